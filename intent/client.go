@@ -212,3 +212,58 @@ func (tx *txn) checkIssuers(o *Object, spec *InboundSpec) error {
 	}
 	return conflictError(&v, "an access point needs an issuer's tokens")
 }
+
+// ClientClusters returns the clusters on which a client's app runs, in path
+// order.
+func (s *Set) ClientClusters(client *Object) []Path {
+	return s.ClustersOfApp(ClientGroup(client), client.Spec.(*ClientSpec).App)
+}
+
+// ClientGroup returns the group to which a client's app belongs.
+func ClientGroup(client *Object) Path {
+	if g := client.Spec.(*ClientSpec).Group; g != nil {
+		return g.Path()
+	}
+	return client.Path.Group()
+}
+
+// ClientNamespaces returns the namespaces from which a client calls, in order:
+// those of its spec, or else the one of its app's group.
+func (s *Set) ClientNamespaces(client *Object) []string {
+	if named := client.Spec.(*ClientSpec).Namespaces; len(named) > 0 {
+		return slices.Compact(slices.Sorted(slices.Values(named)))
+	}
+	if ns := s.Namespace(ClientGroup(client)); ns != "" {
+		return []string{ns}
+	}
+	return nil
+}
+
+// ClientsInNamespace returns the clients, of any group, that call from a
+// namespace on a cluster, in path order.
+func (s *Set) ClientsInNamespace(namespace string, cluster Path) []*Object {
+	found := map[Path]bool{}
+	add := func(client *Object) {
+		if slices.Contains(s.ClientNamespaces(client), namespace) && slices.Contains(s.ClientClusters(client), cluster) {
+			found[client.Path] = true
+		}
+	}
+	for _, group := range s.GroupsInNamespace(namespace, cluster) {
+		for client := range s.List(KindClient, group.Path) {
+			add(client)
+		}
+		for p := range s.CrossGroupClients(group.Path) {
+			add(s.Get(p))
+		}
+	}
+	for group := range s.SelectingCluster(cluster) {
+		for p := range s.lookup(byClientNamespace, namespace+string(group.Path)) {
+			add(s.Get(p))
+		}
+	}
+	var out []*Object
+	for _, p := range sortedKeys(found) {
+		out = append(out, s.Get(Path(p)))
+	}
+	return out
+}

@@ -182,12 +182,6 @@ func (s *Selector) validate(v *field.Violations) {
 	v.In("matchLabels").CheckLabels(s.MatchLabels)
 }
 
-// SplitLabel splits an appLabel, key=value.
-func SplitLabel(s string) (key, value string) {
-	key, value, _ = strings.Cut(s, "=")
-	return key, value
-}
-
 // ClustersOfApp returns the clusters on which a group's app runs, in path
 // order.
 func (s *Set) ClustersOfApp(group Path, app string) []Path {
@@ -211,31 +205,6 @@ func (s *Set) placement(group Path, app string) ClusterChoice {
 		}
 	}
 	return ClusterChoice{}
-}
-
-// ServerClusters returns the clusters that serve an inbound, in path order.
-func (s *Set) ServerClusters(inbound *Object) []Path {
-	return s.ClustersOfApp(inbound.Path.Group(), inbound.Spec.(*InboundSpec).App)
-}
-
-// OutboundClusters returns the clusters from which an outside service is
-// called, in path order.
-func (s *Set) OutboundClusters(outbound *Object) []Path {
-	return s.ClustersOfApp(outbound.Path.Group(), outbound.Spec.(*OutboundSpec).App)
-}
-
-// ClientClusters returns the clusters on which a client's app runs, in path
-// order.
-func (s *Set) ClientClusters(client *Object) []Path {
-	return s.ClustersOfApp(ClientGroup(client), client.Spec.(*ClientSpec).App)
-}
-
-// ClientGroup returns the group to which a client's app belongs.
-func ClientGroup(client *Object) Path {
-	if g := client.Spec.(*ClientSpec).Group; g != nil {
-		return g.Path()
-	}
-	return client.Path.Group()
 }
 
 // ClusterChoice chooses clusters by name, by label, or both.
@@ -337,43 +306,87 @@ func (s *Set) SidecarScopeGroup(namespace string, cluster Path) *Object {
 	return nil
 }
 
-// ClientNamespaces returns the namespaces from which a client calls, in order:
-// those of its spec, or else the one of its app's group.
-func (s *Set) ClientNamespaces(client *Object) []string {
-	if named := client.Spec.(*ClientSpec).Namespaces; len(named) > 0 {
-		return slices.Compact(slices.Sorted(slices.Values(named)))
-	}
-	if ns := s.Namespace(ClientGroup(client)); ns != "" {
-		return []string{ns}
-	}
-	return nil
+// LogicalCloudSpec is a logical cloud, as EMCO calls the namespace that the groups of a
+// project share. A group that names one needs no namespace of its own.
+type LogicalCloudSpec struct {
+	Namespace string `json:"namespace,omitempty"` // default: default, like EMCO's clouds of level 0
 }
 
-// ClientsInNamespace returns the clients, of any group, that call from a
-// namespace on a cluster, in path order.
-func (s *Set) ClientsInNamespace(namespace string, cluster Path) []*Object {
-	found := map[Path]bool{}
-	add := func(client *Object) {
-		if slices.Contains(s.ClientNamespaces(client), namespace) && slices.Contains(s.ClientClusters(client), cluster) {
-			found[client.Path] = true
+func (l *LogicalCloudSpec) normalize() {
+	if l.Namespace == "" {
+		l.Namespace = "default"
+	}
+}
+
+func (l *LogicalCloudSpec) validate(v *field.Violations) {
+	v.In("namespace").Check(field.CheckDNSLabel(l.Namespace))
+}
+
+// logicalCloud returns the path of the logical cloud that a group names, or "". The name
+// may be any text, and the cloud need not exist.
+func (o *Object) logicalCloud() Path {
+	name := o.Spec.(*GroupSpec).LogicalCloud
+	if field.CheckName(name) != "" {
+		return ""
+	}
+	return o.Path.firstSegments(3) + "/logical-clouds/" + Path(name)
+}
+
+// takeNamespace gives a group that has no namespace that of its logical cloud.
+func (tx *txn) takeNamespace(o *Object) (*Object, error) {
+	spec, ok := o.Spec.(*GroupSpec)
+	if !ok || spec.Namespace != "" {
+		return o, nil
+	}
+	cloud := tx.next.Get(o.logicalCloud())
+	if cloud == nil {
+		var v field.Violations
+		v.In("spec").In("logicalCloud").Add("the logical cloud %q does not exist in the project", field.Clip(spec.LogicalCloud))
+		return nil, conflictError(&v, "the group has no namespace: create its logical cloud first, or give spec.namespace")
+	}
+	next, taken := *o, *spec
+	taken.Namespace = cloud.Spec.(*LogicalCloudSpec).Namespace
+	next.Spec = &taken
+	return &next, nil
+}
+
+// checkLogicalCloud requires that a group has the namespace of its logical cloud.
+func (tx *txn) checkLogicalCloud(group *Object, v *field.Violations) {
+	cloud := tx.next.Get(group.logicalCloud())
+	if cloud == nil {
+		return
+	}
+	if namespace := cloud.Spec.(*LogicalCloudSpec).Namespace; namespace != group.Spec.(*GroupSpec).Namespace {
+		v.In("spec").In("namespace").Add("the group's logical cloud, %s, has the namespace %s: give the same, or leave it out", cloud.Path, namespace)
+	}
+}
+
+// checkGroupsOfCloud requires that the groups of a logical cloud have its namespace.
+func (tx *txn) checkGroupsOfCloud(cloud *Object, spec *LogicalCloudSpec) error {
+	var v field.Violations
+	for group := range tx.next.lookup(byLogicalCloud, string(cloud.Path)) {
+		if namespace := tx.next.Namespace(group); namespace != spec.Namespace {
+			v.In("spec").In("namespace").Add("the group %s names this logical cloud, and has the namespace %s", group, namespace)
 		}
 	}
-	for _, group := range s.GroupsInNamespace(namespace, cluster) {
-		for client := range s.List(KindClient, group.Path) {
-			add(client)
-		}
-		for p := range s.CrossGroupClients(group.Path) {
-			add(s.Get(p))
+	return conflictError(&v, "a group of the logical cloud has another namespace")
+}
+
+// LabeledClusters returns the clusters of a provider that have a label without a value,
+// in path order.
+func (s *Set) LabeledClusters(provider, label string) []Path {
+	return slices.DeleteFunc(slices.Collect(s.lookup(byLabel, label+"=")), func(p Path) bool { return p.Segment(2) != provider })
+}
+
+// hasEMCOFields reports whether an object has anything that only EMCO's form of groups and
+// placements needs.
+func (o *Object) hasEMCOFields() bool {
+	if group, ok := o.Spec.(*GroupSpec); ok && group != nil {
+		if group.Namespace == "" || slices.ContainsFunc(group.Placements, func(p Placement) bool { return p.PlacementIntent != "" }) {
+			return true
 		}
 	}
-	for group := range s.SelectingCluster(cluster) {
-		for p := range s.lookup(byClientNamespace, namespace+string(group.Path)) {
-			add(s.Get(p))
-		}
-	}
-	var out []*Object
-	for _, p := range sortedKeys(found) {
-		out = append(out, s.Get(Path(p)))
-	}
-	return out
+	return slices.ContainsFunc(o.clusterChoices(), func(c ClusterChoice) bool {
+		return slices.ContainsFunc(c.Clusters, func(r ClusterRef) bool { return r.ClusterLabel != "" })
+	})
 }

@@ -351,3 +351,14 @@ func (l *LegacyIstio) moveTo(s *InboundSpec) {
 		s.Management.SidecarProxy = l.SidecarProxy
 	}
 }
+
+// ServerClusters returns the clusters that serve an inbound, in path order.
+func (s *Set) ServerClusters(inbound *Object) []Path {
+	return s.ClustersOfApp(inbound.Path.Group(), inbound.Spec.(*InboundSpec).App)
+}
+
+// SplitLabel splits an appLabel, key=value.
+func SplitLabel(s string) (key, value string) {
+	key, value, _ = strings.Cut(s, "=")
+	return key, value
+}

@@ -346,3 +346,9 @@ func opaqueProtocol(a, b *OutboundSpec) Protocol {
 	}
 	return b.Protocol
 }
+
+// OutboundClusters returns the clusters from which an outside service is
+// called, in path order.
+func (s *Set) OutboundClusters(outbound *Object) []Path {
+	return s.ClustersOfApp(outbound.Path.Group(), outbound.Spec.(*OutboundSpec).App)
+}

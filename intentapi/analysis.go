@@ -2,12 +2,15 @@ package intentapi
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intentapi/problem"
 	"github.com/meshwright/meshwright/intentapi/rest"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
@@ -84,4 +87,39 @@ func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
 	})
 	return &rest.Response{Status: http.StatusOK, Body: out}
+}
+
+// getTraffic returns who may call whom.
+func getTraffic(r *request) (*rest.Response, error) {
+	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), CanSee: r.CanSee}
+	if name := r.Gin.Query("cluster"); name != "" {
+		if q.Cluster = intent.ParseClusterName(name); q.Cluster == "" {
+			return nil, rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
+		}
+		if r.Set.Get(q.Cluster) == nil {
+			return nil, objectNotFound(q.Cluster)
+		}
+	}
+	graph, err := traffic.NewGraph(r.Set, q)
+	return trafficResponse(graph, err)
+}
+
+// getOutage returns what the loss of a cluster would mean for the others.
+func getOutage(r *request) (*rest.Response, error) {
+	cluster, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	if r.Set.Get(cluster) == nil {
+		return nil, objectNotFound(cluster)
+	}
+	outage, err := traffic.NewOutage(r.Set, cluster, r.CanSee)
+	return trafficResponse(outage, err)
+}
+
+func trafficResponse(body any, err error) (*rest.Response, error) {
+	if errors.Is(err, traffic.ErrTooLarge) {
+		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
+	}
+	return &rest.Response{Status: http.StatusOK, Body: body}, err
 }
