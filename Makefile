@@ -110,7 +110,7 @@ test-console: build install-chromium ## Test the web console in a real browser.
 screenshots: build install-chromium ## Take the pictures of the web console in docs again. All others are in bin/screenshots.
 	mkdir -p $(BIN)/screenshots
 	$(subst CGO_ENABLED=0,CGO_ENABLED=0 TEST_SCREENSHOTS=$(BIN)/screenshots,$(TEST_SYSTEM)) -count=1 -run '^TestScreenshots$$' ./console
-	for page in fleet services; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
+	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
 .PHONY: e2e
 e2e: build build-istiod build-telemetry test-alerts test-kubernetes test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to a Kubernetes API server.

@@ -22,7 +22,7 @@ const module = "github.com/meshwright/meshwright"
 // lead downward, from the command to the intents. Whoever may import intent may also
 // import the packages below it. Add a new package here.
 var allowedImports = map[string][]string{
-	"intent":         {"intent/field", "intent/routing"},
+	"intent":         {"intent/field", "intent/routing", "intent/waves"},
 	"logging":        {},
 	"access":         {"intent"}, // who calls is the same question for REST and xDS
 	"clusters":       {"intent"},
@@ -31,8 +31,9 @@ var allowedImports = map[string][]string{
 	"snapshot":       {"intent", "snapshot/generate", "snapshot/resource"},
 	"xds":            {"intent", "snapshot", "snapshot/resource", "clusters", "access", "logging", "relay/checkpoint", "relay/relaypb"},
 	"generators":     {"intent", "snapshot/generate", "snapshot/resource", "intentapi/manifest", "generators/generatorpb"},
-	"intentapi":      {"orchestrator", "intent", "clusters", "generators", "snapshot", "snapshot/generate", "snapshot/resource", "snapshot/traffic", "access", "dnsupdate", "intentapi/bundle", "intentapi/codec", "intentapi/emco", "intentapi/manifest", "intentapi/openapi", "intentapi/problem", "intentapi/rest"},
-	"node":           {"relay/checkpoint", "relay/enrollment", "relay/relaypb", "intent", "logging", "clusters", "raftstore", "snapshot", "xds", "intentapi", "intentapi/codec", "access", "dnsupdate", "generators", "orchestrator", "orchestrator/emco", "console"},
+	"rollout":        {"intent", "clusters", "snapshot", "snapshot/generate", "snapshot/traffic", "relay/checkpoint"},
+	"intentapi":      {"rollout", "orchestrator", "intent", "clusters", "generators", "snapshot", "snapshot/generate", "snapshot/resource", "snapshot/traffic", "access", "dnsupdate", "intentapi/bundle", "intentapi/codec", "intentapi/emco", "intentapi/manifest", "intentapi/openapi", "intentapi/problem", "intentapi/rest"},
+	"node":           {"rollout", "relay/checkpoint", "relay/enrollment", "relay/relaypb", "intent", "logging", "clusters", "raftstore", "snapshot", "xds", "intentapi", "intentapi/codec", "access", "dnsupdate", "generators", "orchestrator", "orchestrator/emco", "console"},
 	"cmd/meshwright": {"cmd/meshwright/cli", "cmd/meshwright/clustercmd", "cmd/meshwright/intentcmd", "cmd/meshwright/nodecmd", "logging", "node", "relay"},
 
 	"installer": {"intent", "snapshot/resource"}, // runs in the member clusters
@@ -57,6 +58,7 @@ var allowedImports = map[string][]string{
 	"generators/example":     {"generators/generatorpb"},
 
 	"intent/field":   {},
+	"intent/waves":   {"intent/field"},
 	"intent/routing": {"intent/field"},
 
 	"intentapi/rest":     {"intent", "access", "intentapi/manifest", "intentapi/openapi", "intentapi/problem"}, // what all requests have in common

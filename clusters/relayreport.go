@@ -21,11 +21,13 @@ func isReportDue(set *intent.Set, next intent.Acknowledgment, now time.Time) boo
 	if set.Format() < intent.RelayFormat {
 		return false // some members run an older release
 	}
-	last := set.Acknowledged(next.Cluster)[intent.RelayType]
+	last := set.RelayReport(next.Cluster)
 	age := now.Sub(last.At)
 	switch {
 	case last.Relay == nil || next.Revision != last.Revision || !reflect.DeepEqual(withoutProxies(next.Relay), withoutProxies(last.Relay)):
 		return true
+	case next.Relay.HasProxiesInSync() && !last.Relay.HasProxiesInSync() && len(set.ActiveRollouts()) > 0:
+		return true // a rollout may wait for it
 	case !slices.Equal(next.Relay.Istiods, last.Relay.Istiods):
 		return age >= proxyInterval
 	}

@@ -25,6 +25,17 @@ type Change struct {
 	New  *Object
 }
 
+// Effect returns whether the object was created, replaced or deleted.
+func (c Change) Effect() Effect {
+	switch {
+	case c.Old == nil:
+		return Created
+	case c.New == nil:
+		return Deleted
+	}
+	return Replaced
+}
+
 // Transaction is all that one command changed.
 type Transaction struct {
 	Revision    Revision
@@ -56,7 +67,7 @@ type Result struct {
 // If the error is [ErrUnknownCommand], the node must stop.
 func (s *Set) Apply(c Command) (*Set, Result, error) {
 	switch c.Kind {
-	case Transact, Configure, Restore, Acquire, Release:
+	case Transact, Configure, ControlRollout, Restore, Acquire, Release:
 	case Acknowledge:
 		return s.acknowledge(c)
 	case SetStoreID:
@@ -85,18 +96,30 @@ func (s *Set) Apply(c Command) (*Set, Result, error) {
 	return s.applyChanges(c)
 }
 
-// applyChanges applies a Transact or Configure command.
+// applyChanges applies a Transact, Configure or ControlRollout command.
 func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	tx := s.begin(c.At)
 	r := Result{Revision: tx.next.revision}
 	var err error
-	if c.Kind == Configure {
+	switch c.Kind {
+	case Configure:
 		err = tx.configure(c.Settings)
-	} else if err = s.checkLease(c.Lease); err == nil {
-		err = tx.transact(c.Ops, &r)
+	case ControlRollout:
+		c.By, err = tx.controlRollout(c)
+	default:
+		if err = s.checkLease(c.Lease); err == nil {
+			err = tx.transact(c.Ops, &r)
+		}
+		if err == nil && s.isConfined(c) {
+			err = tx.checkRoleScope(c.By, c.Ops)
+		}
+		if err == nil && c.Rollout != nil { // that was only a trial
+			tx = s.begin(c.At)
+			err = tx.startRollout(c, r.Effects)
+		}
 	}
-	if err == nil && s.isConfined(c) {
-		err = tx.checkRoleScope(c.By, c.Ops)
+	if err == nil {
+		err = tx.carryRollouts(c.By)
 	}
 	if err != nil {
 		return s, Result{Revision: s.revision}, err
@@ -191,6 +214,9 @@ func checkShape(op Op) error {
 	}
 	if p != op.Path {
 		return Errorf(Malformed, "the path must be written %s", p)
+	}
+	if kind == KindRollout {
+		return Errorf(Malformed, "a rollout is written by the server only")
 	}
 	switch op.Method {
 	case Delete:

@@ -31,6 +31,8 @@ const (
 	Restore     CommandKind = "restore"   // applies one Part of a backup that replaces everything
 	Acquire     CommandKind = "acquire"   // grants or renews Lease; a renewal keeps the revision
 	Release     CommandKind = "release"   // ends Lease; keeps the revision
+
+	ControlRollout CommandKind = "rollout" // applies Control
 )
 
 // MaxOps limits the operations of one transaction.
@@ -56,6 +58,9 @@ type Command struct {
 	Format          Format           `json:"format,omitempty"`
 	Part            *RestorePart     `json:"part,omitempty"`
 	Lease           *Lease           `json:"lease,omitempty"` // in a transaction: the lease that it depends on
+
+	Rollout *RolloutPlan    `json:"rollout,omitempty"` // in a transaction: clusters get its changes in waves
+	Control *RolloutControl `json:"control,omitempty"`
 
 	// ID is the client's idempotency key, if it sent one. A command whose ID was
 	// applied before is not applied again. Previews must not have one.
@@ -222,6 +227,7 @@ var formatAdditions = []formatAddition{
 	{4, "A relay", func(c *Command) bool {
 		return slices.ContainsFunc(c.Ops, func(op Op) bool { return op.Path.Kind() == KindRelayAuthority || op.Path.Kind() == KindRelay })
 	}, nil},
+	{4, "A rollout", func(c *Command) bool { return c.Rollout != nil || c.Kind == ControlRollout }, nil},
 	{4, "Server-side apply", func(c *Command) bool {
 		return slices.ContainsFunc(c.Ops, func(op Op) bool { return op.Object != nil && len(op.Object.Metadata.ManagedFields) > 0 })
 	}, nil},

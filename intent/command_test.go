@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/intent/waves"
 )
 
 // examples returns commands of every kind and method, by the names of their golden
@@ -81,6 +82,11 @@ func examples() map[string]Command {
 				LogicalCloud: "lc", Placements: []Placement{{App: "cart", PlacementIntent: "placement/cart", Clusters: []ClusterRef{{ClusterProvider: "acme", ClusterLabel: "core"}}}},
 			}}},
 		}},
+		"rollout": {Kind: Transact, At: at, Ops: []Op{{Method: Delete, Path: resource.Path}}, Rollout: &RolloutPlan{
+			Strategy: waves.Strategy{Waves: []waves.Wave{{Percent: 10}}, Soak: "1m", Absent: waves.Absence{Policy: waves.Skip}, Metric: &waves.Metric{Query: "up", Min: new(0.0)}},
+			Steps:    []waves.Step{{Wave: 1, Clusters: []string{"acme/a"}, Required: map[waves.Phase][]string{waves.Progressing: {"acme/a"}}}},
+		}},
+		"abort":   {Kind: ControlRollout, At: at, Control: &RolloutControl{Rollout: RolloutPath(7), Action: waves.Abort, Reason: "it fails", IfMatch: []string{"8"}}},
 		"trace":   {Kind: Transact, At: at, Ops: []Op{{Method: Delete, Path: lengthen("G/web")}}, TraceParent: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"},
 		"confirm": {Kind: Acknowledge, At: at, Acknowledgments: []Acknowledgment{{Cluster: cluster.Path, Type: "Gateway", Version: "v1", Revision: 7, At: at}}},
 		"report": {Kind: Acknowledge, At: at, Acknowledgments: []Acknowledgment{{

@@ -22,6 +22,9 @@
 // The history leads back to earlier Sets: [Set.AsOf] returns one. So whatever else the
 // objects of clusters come to depend on must be in [SideEffects], or break the history.
 //
+// A rollout is a change that only some clusters get so far (rollout.go). The objects of a
+// cluster are therefore generated from [Set.ForCluster].
+//
 // [Command.Encode] writes one byte for the [Format] and then the command, in CBOR
 // with the names of the json tags. All members of a store must know the format
 // that the store is at; features in command.go lists what each format added.

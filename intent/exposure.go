@@ -334,7 +334,7 @@ func (tx *txn) allocateVIPs(inbounds affectedObjects) (Path, error) {
 		if _, ok := tx.next.vips.Get(host); ok {
 			continue
 		}
-		vip, err := tx.nextFreeVIP()
+		vip, err := tx.chooseVIP(host)
 		if err != nil {
 			return Path(p), err
 		}

@@ -123,14 +123,8 @@ func (tx *txn) recordHistory(by string, changes []Change) {
 		if c.New == nil && c.Path.Kind() == KindCluster {
 			tx.historyGaps().Delete(c.Path)
 		}
-		e := HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: by, Path: c.Path, Effect: Replaced, Before: c.Old, sideEffects: sideEffects}
+		e := HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: by, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects}
 		sideEffects = nil
-		switch {
-		case c.Old == nil:
-			e.Effect = Created
-		case c.New == nil:
-			e.Effect = Deleted
-		}
 		tx.next.history = tx.next.history.add(e)
 	}
 }
@@ -310,7 +304,8 @@ var effects = map[byte]Effect{'c': Created, 'r': Replaced, 'u': Unchanged, 'd': 
 
 // digest identifies what a command asks for, but not when or by whom.
 func (c Command) digest() (string, error) {
-	data, err := json.Marshal(Command{Kind: c.Kind, Ops: c.Ops, Settings: c.Settings, Lease: c.Lease})
+	asked := Command{Kind: c.Kind, Ops: c.Ops, Settings: c.Settings, Lease: c.Lease, Control: c.Control}
+	data, err := json.Marshal(asked)
 	if err != nil {
 		return "", fmt.Errorf("digest command: %w", err)
 	}

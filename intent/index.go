@@ -19,7 +19,7 @@ const (
 	byHost            indexClass = "host"        // global host → inbound
 	byService         indexClass = "service"     // namespace/service → inbound
 	byPodLabel        indexClass = "pods"        // namespace/appLabel → inbound
-	byVIP             indexClass = "vip"         // address → global host
+	byVIP             indexClass = "vip"         // address → global host, or the rollout that has reserved it
 	byIstioResource   indexClass = "resource"    // group/Kind/namespace/name → Istio resource
 	byOutbound        indexClass = "outbound"    // namespace/host → outbound
 	byOutboundHost    indexClass = "outhost"     // outside host → outbound
@@ -43,6 +43,7 @@ const (
 	bySubject         indexClass = "subject"       // user or group → role binding
 	byGenerated       indexClass = "generated"     // what an object of a generator claims → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
+	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
 )
 
 func indexKey(c indexClass, value string, p Path) string {
@@ -105,6 +106,8 @@ func (s *Set) keysOf(o *Object) []string {
 		s.addResourceKeys(o, spec, add)
 	case *GeneratorResultSpec:
 		addGeneratedKeys(spec, add)
+	case *RolloutSpec:
+		spec.addKeys(add)
 	case *RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(bySubject, subject.key())

@@ -161,7 +161,7 @@ func (tx *txn) allocateWantedVIPs() {
 		host := tx.next.Host(inbound)
 		_, hasSome := tx.next.vips.Get(host)
 		isFree := !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String())
-		if !hasSome && isFree {
+		if _, isReserved := tx.reservedVIPs[host]; !hasSome && !isReserved && isFree {
 			tx.setVIP(host, vip)
 		}
 	}
@@ -169,8 +169,20 @@ func (tx *txn) allocateWantedVIPs() {
 
 // setVIP stores the addresses of a host.
 func (tx *txn) setVIP(host string, vip VIP) {
+	if tx.allocatedVIPs == nil {
+		tx.allocatedVIPs = map[string]VIP{}
+	}
+	tx.allocatedVIPs[host] = vip
 	tx.vips().Set(host, vip)
 	for _, key := range vip.keys(host) {
 		tx.index().Set(key, Path(host))
 	}
+}
+
+// chooseVIP returns the addresses for a new host: those that a rollout has reserved, or free ones.
+func (tx *txn) chooseVIP(host string) (VIP, error) {
+	if vip, isReserved := tx.reservedVIPs[host]; isReserved {
+		return vip, nil
+	}
+	return tx.nextFreeVIP()
 }

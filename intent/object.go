@@ -30,6 +30,8 @@ const (
 
 	KindRelayAuthority Kind = "RelayAuthority" // there is at most one
 	KindRelay          Kind = "Relay"          // written by Meshwright only
+
+	KindRollout Kind = "Rollout" // written by Meshwright only
 )
 
 // Kinds lists the kinds that users write, parents before children. The relay authority has
@@ -40,7 +42,7 @@ var Kinds = []Kind{
 }
 
 // storedKinds are all kinds, in the order of the records of a Set.
-var storedKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindRelayAuthority, KindRelay)
+var storedKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindRelayAuthority, KindRelay, KindRollout)
 
 // kindDetails has how messages call an object of a kind, and an empty spec.
 var kindDetails = map[Kind]struct {
@@ -62,6 +64,7 @@ var kindDetails = map[Kind]struct {
 	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
 	KindRelayAuthority:  {"relay authority", func() Spec { return &RelayAuthoritySpec{} }},
 	KindRelay:           {"relay record", func() Spec { return &RelaySpec{} }},
+	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
 }
 
 // Noun returns how messages call an object of kind k, such as "inbound intent".
@@ -75,7 +78,7 @@ type Path string
 // Spec is the part of an object that depends on its kind: one of *ClusterSpec,
 // *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *InboundSpec, *ClientSpec, *AccessPointSpec,
 // *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *RoleBindingSpec, *GeneratorSpec,
-// *GeneratorResultSpec, *RelayAuthoritySpec and *RelaySpec.
+// *GeneratorResultSpec, *RelayAuthoritySpec, *RelaySpec and *RolloutSpec.
 type Spec interface {
 	// normalize replaces alternative spellings and fills in defaults.
 	normalize()
@@ -175,6 +178,7 @@ var pathTemplates = []pathTemplate{
 	{KindGeneratorResult, KindGenerator, segments("v2/dtc-controllers/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
 	{KindRelayAuthority, "", segments("v2/relay-authority")},
 	{KindRelay, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/relay")},
+	{KindRollout, "", segments("v2/rollouts/{rollout}")},
 }
 
 func segments(path string) []string { return strings.Split(path, "/") }
@@ -258,6 +262,9 @@ func (p Path) Kind() Kind {
 	case 3:
 		if strings.HasPrefix(string(p), "/v2/dtc-controllers/") {
 			return KindGenerator
+		}
+		if strings.HasPrefix(string(p), "/v2/rollouts/") {
+			return KindRollout
 		}
 		return KindRoleBinding
 	case 5:

@@ -98,6 +98,7 @@ func (s *Set) writableCopy() *Set {
 func (s *Set) WithNewStoreID(id string) *Set {
 	next := *s.WithoutPendingRestore()
 	next.storeID, next.revision, next.leases = id, s.revision+RevisionGap, &leaseTree{}
+	next.staged = &stagedSets{}
 	return &next
 }
 
@@ -190,6 +191,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 		}
 	}
 	tx.keepRelays()
+	tx.pauseRestoredRollouts()
 	if s.history == (history{}) {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps
 	} else {
@@ -276,4 +278,40 @@ func (tx *txn) mergeCommands(backup *Set) {
 		tx.storeApplied(id, m)
 		return true
 	})
+}
+
+// OpsToRestore returns the operations that make a group, and everything below it, what it is in an
+// earlier Set. They fail if somebody changes one of their objects first. A host that exists keeps
+// its virtual addresses.
+func (s *Set) OpsToRestore(earlier *Set, group Path) []Op {
+	ops := s.opsToRestore(earlier, group, func(*Object) bool { return false })
+	trial, _, err := s.Apply(Command{Kind: Transact, Ops: ops})
+	// Deletions leave restrictions behind, and some lists can't be emptied. Only an object that is
+	// created anew gets exactly its earlier state.
+	return s.opsToRestore(earlier, group, func(o *Object) bool {
+		return err != nil || !slices.Equal(trial.restrictionsOf(o.Path), earlier.restrictionsOf(o.Path))
+	})
+}
+
+func (s *Set) opsToRestore(earlier *Set, group Path, mustRecreate func(earlier *Object) bool) (ops []Op) {
+	isDeleted := map[Path]bool{}
+	for _, o := range slices.AppendSeq([]*Object{s.Get(group)}, s.Children(group)) {
+		switch {
+		case o == nil:
+		case isDeleted[o.Path.Parent()]:
+			isDeleted[o.Path] = true
+		case earlier.Get(o.Path) == nil || mustRecreate(earlier.Get(o.Path)):
+			isDeleted[o.Path] = true
+			ops = append(ops, Op{Method: Delete, Path: o.Path, Cascade: true, IfMatch: []string{o.Metadata.ResourceVersion}})
+		}
+	}
+	for _, o := range slices.AppendSeq([]*Object{earlier.Get(group)}, earlier.Children(group)) {
+		switch now := s.Get(o.Path); {
+		case now == nil || isDeleted[o.Path]:
+			ops = append(ops, Op{Method: Put, Path: o.Path, Object: o, IfNoneMatch: true, State: earlier.StateOf(o)})
+		case now != o:
+			ops = append(ops, Op{Method: Put, Path: o.Path, Object: o, IfMatch: []string{now.Metadata.ResourceVersion}})
+		}
+	}
+	return ops
 }

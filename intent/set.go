@@ -31,7 +31,7 @@ type Set struct {
 	// on any of them at the same time, so all of them share one lock.
 	copying *sync.Mutex
 
-	objects        [15]*objectTree   // in the order of storedKinds
+	objects        [16]*objectTree   // in the order of storedKinds
 	index          *indexTree        // see index.go
 	vips           *vipTree          // by global host
 	acknowledged   *acknowledgedTree // by cluster and type
@@ -43,6 +43,9 @@ type Set struct {
 	leases         *leaseTree        // by name
 
 	restrictions *restrictionTree // see restrictions.go
+
+	staged      *stagedSets     // see rollout.go
+	stagedPaths map[Path][]Path // by rollout; nil unless the Set has changes of rollouts
 }
 
 type (
@@ -71,7 +74,7 @@ func NewSet() *Set {
 		format: NewestFormat, settings: DefaultSettings(), copying: &sync.Mutex{},
 		index: btree.NewMap[string, Path](treeDegree), vips: &vipTree{},
 		acknowledged: &acknowledgedTree{}, byID: &idTree{}, bySeq: &seqTree{}, leases: &leaseTree{},
-		restrictions: &restrictionTree{}, gaps: &gapTree{},
+		restrictions: &restrictionTree{}, gaps: &gapTree{}, staged: &stagedSets{},
 	}
 	for k := range s.objects {
 		s.objects[k] = btree.NewMap[Path, *Object](treeDegree)
@@ -282,7 +285,9 @@ type txn struct {
 	changedPaths []Path // in the order of the first write
 	seen         map[Path]bool
 
-	wantedVIPs          map[Path]VIP // of new inbounds, which had them in another store
+	wantedVIPs          map[Path]VIP   // of new inbounds, which had them in another store
+	reservedVIPs        map[string]VIP // by host, of the rollout that is applied
+	allocatedVIPs       map[string]VIP // by host
 	releasedVIPs        []StoredVIP
 	changedRestrictions []Path // those that were added or removed, and maybe both
 }
@@ -292,6 +297,7 @@ type txn struct {
 func (s *Set) begin(at time.Time) *txn {
 	next := *s
 	next.revision++
+	next.staged = &stagedSets{}
 	next.at = normalizeTime(at)
 	if next.at.Before(s.at) {
 		next.at = s.at

@@ -112,6 +112,21 @@ func (r *RelayReport) UnusedCount() int {
 	return r.Objects - r.Used
 }
 
+// Failures returns the first objects that an istiod does not use. The report may be nil.
+func (r *RelayReport) Failures() (out []FailedObject) {
+	if r != nil {
+		for _, u := range r.Unused {
+			out = append(out, u.FailedObject)
+		}
+	}
+	return out
+}
+
+// HasProxiesInSync reports whether there is an istiod, and all proxies have its configuration.
+func (r *RelayReport) HasProxiesInSync() bool {
+	return len(r.Istiods) > 0 && !slices.ContainsFunc(r.Istiods, func(i Istiod) bool { return i.SyncedProxies < i.Proxies })
+}
+
 // MaxFailures limits the objects that the store keeps of one report.
 const MaxFailures = 20
 
@@ -139,6 +154,12 @@ func (s *Set) Acknowledged(cluster Path) map[string]Acknowledgment {
 		return true
 	})
 	return out
+}
+
+// RelayReport returns the acknowledgment of type [RelayType], which is zero if there is none.
+func (s *Set) RelayReport(cluster Path) Acknowledgment {
+	a, _ := s.acknowledged.Get(acknowledgmentKey(cluster, RelayType))
+	return a
 }
 
 // acknowledge returns s with new acknowledgments, at the same revision, or s

@@ -91,15 +91,11 @@ func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 
 // getTraffic returns who may call whom.
 func getTraffic(r *request) (*rest.Response, error) {
-	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), CanSee: r.CanSee}
-	if name := r.Gin.Query("cluster"); name != "" {
-		if q.Cluster = intent.ParseClusterName(name); q.Cluster == "" {
-			return nil, rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
-		}
-		if r.Set.Get(q.Cluster) == nil {
-			return nil, objectNotFound(q.Cluster)
-		}
+	cluster, err := r.clusterParameter()
+	if err != nil {
+		return nil, err
 	}
+	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), Cluster: cluster, CanSee: r.CanSee}
 	graph, err := traffic.NewGraph(r.Set, q)
 	return trafficResponse(graph, err)
 }
@@ -122,4 +118,18 @@ func trafficResponse(body any, err error) (*rest.Response, error) {
 		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
 	}
 	return &rest.Response{Status: http.StatusOK, Body: body}, err
+}
+
+// clusterParameter returns the cluster that the query names, or "".
+func (r *request) clusterParameter() (intent.Path, error) {
+	name := r.Gin.Query("cluster")
+	cluster := intent.ParseClusterName(name)
+	switch {
+	case name == "":
+	case cluster == "":
+		return "", rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
+	case r.Set.Get(cluster) == nil:
+		return "", objectNotFound(cluster)
+	}
+	return cluster, nil
 }

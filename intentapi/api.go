@@ -69,6 +69,7 @@ type Config struct {
 	// SigningKey signs bundles. nil: they are not signed.
 	SigningKey ed25519.PrivateKey
 
+	HasPrometheus       bool // rollouts can have a metric
 	WarnUnencryptedKeys bool // the store does not encrypt private keys on disk
 
 	MaxBackup         int64         // bytes of a backup to restore

@@ -152,8 +152,8 @@ func postBundle(r *request) (*rest.Response, error) {
 		}
 		return &next, nil
 	})
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	if err := r.waitForConfiguration(done.Revision); err != nil {
 		return nil, err

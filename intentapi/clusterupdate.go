@@ -36,8 +36,8 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, func(old *intent.Object) (*intent.Object, error) {
 		return setKeyValues(p, old, pairs, fields)
 	})
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	resp, err := objectResponse(done)
 	if resp != nil {

@@ -291,7 +291,7 @@ type relayReport struct {
 }
 
 func newRelayReport(set *intent.Set, cluster intent.Path) *relayReport {
-	stored := set.Acknowledged(cluster)[intent.RelayType]
+	stored := set.RelayReport(cluster)
 	if stored.Relay == nil {
 		return nil
 	}

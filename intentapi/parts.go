@@ -174,8 +174,8 @@ func writePart(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done, isNew, err := r.commitUpdate(u, []any{r.Route.Method, p, body})
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	if r.Route.Method == http.MethodDelete {
 		return &rest.Response{Status: http.StatusNoContent, Warnings: done.warnings, Revision: done.Revision}, nil
@@ -205,9 +205,6 @@ func (r *request) commitUpdate(u *update, content []any) (done commitResult, isN
 		return next, err
 	})
 	done.warnings = append(done.warnings, warnings...)
-	if done.preview != nil {
-		done.preview.Warnings = append(done.preview.Warnings, warnings...)
-	}
 	return done, isNew, err
 }
 

@@ -165,6 +165,16 @@ func (r *request) waitForConfiguration(want intent.Revision) error {
 	return r.WaitUntil(r.Snapshots.Advanced, func() bool { return r.Snapshots.IsReady() && r.Snapshots.Revision() >= want })
 }
 
+// catchUp has the request answered from everything that is committed, if the caller still has
+// its roles there.
+func (r *request) catchUp() error {
+	if err := r.Barrier(); err != nil {
+		return err
+	}
+	r.Set = r.Store.Set()
+	return r.Authorize(r.Set)
+}
+
 // foundObject is an object that a search has found.
 type foundObject struct {
 	Path        intent.Path `json:"path"`

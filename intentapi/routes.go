@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intent/waves"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/problem"
 	"github.com/meshwright/meshwright/intentapi/rest"
@@ -54,6 +55,10 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: "/v2/objects"}, searchObjects},
 		{rest.Route{Method: "GET", Template: "/v2/traffic"}, getTraffic},
 		{rest.Route{Method: "POST", Template: "/v2/transactions"}, postTransaction},
+		{rest.Route{Method: "GET", Template: "/v2/diff"}, getDiff},
+		{rest.Route{Method: "POST", Template: intent.KindGroup.Template() + "/restore", Kind: intent.KindGroup}, restoreGroup},
+		{rest.Route{Method: "GET", Template: "/v2/rollouts"}, listRollouts},
+		{rest.Route{Method: "GET", Template: intent.KindRollout.Template(), Kind: intent.KindRollout}, getRollout},
 		{rest.Route{Method: "GET", Template: "/v2/leases"}, listLeases},
 		{rest.Route{Method: "GET", Template: leaseTemplate}, getLease},
 		{rest.Route{Method: "PUT", Template: leaseTemplate}, putLease},
@@ -92,6 +97,9 @@ func routes() []route {
 		{rest.Route{Method: "GET", Template: registryTemplate + "/manifests/{reference}", Kind: intent.KindCluster, BasicAuth: true}, getManifest},
 		{rest.Route{Method: "GET", Template: registryTemplate + "/blobs/{digest}", Kind: intent.KindCluster, BasicAuth: true}, getBlob},
 		{rest.Route{Method: "GET", Template: registryTemplate + "/referrers/{digest}", Kind: intent.KindCluster, BasicAuth: true}, listReferrers},
+	}
+	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Promote, waves.Abort} {
+		all = append(all, route{rest.Route{Method: "POST", Template: intent.KindRollout.Template() + "/" + string(action), Kind: intent.KindRollout}, controlRollout(action)})
 	}
 	for _, implied := range impliedTemplates {
 		collection, item := implied[0], implied[0]+implied[1]

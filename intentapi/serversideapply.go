@@ -46,8 +46,8 @@ func applyFields(r *request) (*rest.Response, error) {
 		}
 		return o, err
 	})
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	return objectResponse(done)
 }

@@ -118,11 +118,11 @@ func (r *request) dnsNames(inbounds []*intent.Object) []dnsupdate.NameStatus {
 
 // clusterSnapshot returns everything that a cluster gets. If the cluster is not
 // connected, the snapshot is built for this request.
-func (r *request) clusterSnapshot(set *intent.Set, cluster intent.Path) *snapshot.Snapshot {
-	if snap := r.Snapshots.Snapshot(cluster); snap != nil {
+func (a *API) clusterSnapshot(set *intent.Set, cluster intent.Path) *snapshot.Snapshot {
+	if snap := a.Snapshots.Snapshot(cluster); snap != nil {
 		return snap
 	}
-	return r.Snapshots.Build(set, cluster)
+	return a.Snapshots.Build(set, cluster)
 }
 
 // newClusterReport returns the status of a cluster, without its problems and warnings:
@@ -237,13 +237,18 @@ func (r *request) visibleFailures(snap *snapshot.Snapshot, all []intent.FailedOb
 // an intent, which an installer could not delete, are shown to those who may read the whole
 // bundle.
 func (r *request) canSeeObject(snap *snapshot.Snapshot, f intent.FailedObject) bool {
+	return r.CanSee(snap.Cluster, originsOf(snap, f)...)
+}
+
+// originsOf returns the intents of an object, or the path "" if it has none.
+func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
 	origins := []intent.Path{""}
 	for _, t := range resource.Types {
 		if o := snap.Resources(t.ID).Get(f.Namespace + "/" + f.Name); t.Kind == f.Kind && o != nil {
 			origins = o.Origins
 		}
 	}
-	return r.CanSee(snap.Cluster, origins...)
+	return origins
 }
 
 // visibleProblems returns the problems of a cluster that the caller may see.

@@ -50,8 +50,8 @@ func postTransaction(r *request) (*rest.Response, error) {
 	} else {
 		done, err = r.commitOperations(ops)
 	}
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), locateOperation(err, ops)
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), locateOperation(err, ops)
 	}
 	out := transactionResult{Revision: done.Revision, Results: []operationResult{}, Warnings: done.warnings}
 	for i, op := range ops {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/intent/waves"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/problem"
 	"github.com/meshwright/meshwright/intentapi/rest"
@@ -45,8 +46,8 @@ func deleteObject(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done, err := r.commitOperation(op)
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	return &rest.Response{Status: http.StatusNoContent, Warnings: done.warnings, Revision: done.Revision}, nil
 }
@@ -67,8 +68,8 @@ func (r *request) writeObject(method intent.Method, p intent.Path, isCollection 
 		return nil, err
 	}
 	done, err := r.commitOperation(intent.Op{Method: method, Path: o.Path, Object: o})
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	return objectResponse(done)
 }
@@ -79,8 +80,8 @@ func (r *request) writeGroupPart(u *update, body any, err error) (*rest.Response
 		return nil, err
 	}
 	done, _, err := r.commitUpdate(u, []any{"group", u.part.Owner, body})
-	if err != nil || done.preview != nil {
-		return previewResponse(done.preview), err
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
 	}
 	return objectResponse(done)
 }
@@ -118,6 +119,7 @@ type preview struct {
 	*snapshot.Diff
 	Objects []objectPreview  `json:"objects"`
 	Traffic []traffic.Change `json:"traffic"`
+	Steps   []waves.Step     `json:"steps,omitempty"` // of a rollout
 }
 
 // objectPreview is an object before and after a write.
@@ -128,26 +130,20 @@ type objectPreview struct {
 	After  *intent.Object `json:"after,omitempty"`
 }
 
-// previewChanges returns what a command would change.
-func (r *request) previewChanges(next *intent.Set, changes []intent.Change) (*preview, error) {
-	diff, err := snapshot.Preview(r.Set, next, changes, r.CanSee)
+// previewChanges returns what differs between two Sets, as far as canSee allows.
+func (r *request) previewChanges(old, next *intent.Set, changes []intent.Change, canSee func(intent.Path, ...intent.Path) bool) (*preview, error) {
+	diff, err := snapshot.Preview(old, next, changes, canSee)
 	if err != nil {
 		return nil, err
 	}
 	out := &preview{Diff: diff, Objects: []objectPreview{}, Traffic: []traffic.Change{}}
-	if calls, err := traffic.Compare(r.Set, next, changes, r.CanSee); err == nil {
+	if calls, err := traffic.Compare(old, next, changes, canSee); err == nil {
 		out.Traffic = calls
 	} else {
 		out.Warnings = append(out.Warnings, "the preview does not say what the change means for calls: "+err.Error())
 	}
 	for _, c := range changes {
-		o := objectPreview{Path: c.Path, Effect: intent.Replaced, Before: codec.RedactKeys(c.Old), After: codec.RedactKeys(c.New)}
-		switch {
-		case c.Old == nil:
-			o.Effect = intent.Created
-		case c.New == nil:
-			o.Effect = intent.Deleted
-		}
+		o := objectPreview{Path: c.Path, Effect: c.Effect(), Before: codec.RedactKeys(c.Old), After: codec.RedactKeys(c.New)}
 		if r.canExport(c.Path) {
 			out.Objects = append(out.Objects, o)
 		}
@@ -155,18 +151,28 @@ func (r *request) previewChanges(next *intent.Set, changes []intent.Change) (*pr
 	return out, nil
 }
 
-func previewResponse(preview *preview) *rest.Response {
-	if preview == nil {
-		return nil
-	}
-	return &rest.Response{Status: http.StatusOK, Body: preview}
-}
-
 // commitResult is the result of a command, or of its dry run.
 type commitResult struct {
 	intent.Result
-	warnings []string // for the author of the command
-	preview  *preview // of a dry run
+	warnings []string       // for the author of the command
+	preview  *preview       // of a dry run
+	rollout  *rolloutReport // that the command has started
+}
+
+// isStored reports whether the objects are now as the command says.
+func (c *commitResult) isStored() bool { return c.preview == nil && c.rollout == nil }
+
+// pendingResponse returns the response to a dry run or to the start of a rollout, else nil.
+func (c *commitResult) pendingResponse() *rest.Response {
+	switch {
+	case c.preview != nil:
+		c.preview.Warnings = append(c.preview.Warnings, c.warnings...)
+		return &rest.Response{Status: http.StatusOK, Body: c.preview}
+	case c.rollout != nil:
+		c.rollout.Warnings = c.warnings
+		return &rest.Response{Status: http.StatusAccepted, Body: c.rollout, Location: string(intent.RolloutPath(c.Revision)), Revision: c.Revision}
+	}
+	return nil
 }
 
 // commitOperation commits one operation, under the conditions of the request's headers.
@@ -249,13 +255,18 @@ func (r *request) commitOnce(command intent.Command) (commitResult, error) {
 		done.warnings = generate.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
 	}
 	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
+	if err := r.planRollout(&command, next, &done); err != nil {
+		return done, err
+	}
 	if dryRun {
-		if done.preview, err = r.previewChanges(next, result.Changes); err == nil {
-			done.preview.Warnings = append(done.preview.Warnings, done.warnings...)
+		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err == nil && command.Rollout != nil {
+			done.preview.Steps = command.Rollout.Steps
 		}
 		return done, err
 	}
-	done.Result, err = r.Propose(command)
+	if done.Result, err = r.Propose(command); err == nil && (command.Rollout != nil || done.Repeated) {
+		done.rollout = r.startedRollout(done.Result)
+	}
 	return done, err
 }
 

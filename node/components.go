@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/dnsupdate"
 	"github.com/meshwright/meshwright/orchestrator"
 	"github.com/meshwright/meshwright/raftstore"
+	"github.com/meshwright/meshwright/rollout"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/xds"
 )
@@ -152,6 +153,14 @@ func (n *Node) listenXDS(context.Context) error {
 
 // runComponents runs the components that have work of their own.
 func (n *Node) runComponents(ctx context.Context) error {
+	rollouts, err := rollout.NewController(rollout.Config{
+		Store: n.store, Snapshots: n.snapshots, States: n.api.RolloutStates, PrometheusURL: n.config.PrometheusURL,
+		Logger: n.componentLogger("rollout"), Registerer: n.registry,
+	})
+	if err != nil {
+		return fmt.Errorf("--prometheus-url: %w", err)
+	}
+	n.run(ctx, "rollout", rollouts.Run)
 	n.run(ctx, "snapshot", n.snapshots.Run)
 	n.run(ctx, "xds", n.xds.Run)
 	n.run(ctx, "acknowledgments", n.recordAcknowledgments)

@@ -124,6 +124,10 @@ type Config struct {
 	// it the server updates none.
 	DNSConfigFile string
 
+	// PrometheusURL is where the leader evaluates the metrics of rollouts. It may have a
+	// user and a password.
+	PrometheusURL string
+
 	// LogLevel is the lowest level that is logged: debug, info, warn or error.
 	LogLevel string
 	// FluentdEndpoint is the URL of a Fluentd that gets the log, tcp://host:port or

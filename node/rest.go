@@ -98,7 +98,7 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	c.Member, c.OtherMembers, c.Orchestrators, c.DNSNames, c.Generators = n.store.Address(), n, n.reporter.Reports, n.dns, n
 	c.Metrics = promhttp.HandlerFor(n.registry, promhttp.HandlerOpts{})
 	c.Logger, c.LogLevel, c.Registerer = n.componentLogger("intentapi"), n.logLevel, n.registry
-	c.RateLimit = n.config.RateLimit
+	c.RateLimit, c.HasPrometheus = n.config.RateLimit, n.config.PrometheusURL != ""
 	if n.config.requiresRESTCredentials() {
 		c.Access = n.authenticator
 	} else {

@@ -60,17 +60,15 @@ func (c *sharedCache) clear() {
 // unitBuild generates one unit for one cluster after another.
 type unitBuild struct {
 	*builder
+	set      *intent.Set    // that the clusters get
 	unit     *intent.Object // nil: there is no such intent
 	clusters []intent.Path  // that the unit concerns, in path order
 }
 
-func (b *builder) unitBuild(path intent.Path) *unitBuild {
-	out := &unitBuild{builder: b}
-	if b.set != nil {
-		out.unit = b.set.Get(path)
-	}
+func (b *builder) unitBuild(set *intent.Set, path intent.Path) *unitBuild {
+	out := &unitBuild{builder: b, set: set, unit: set.Get(path)}
 	if out.unit != nil {
-		out.clusters = generate.UnitClusters(b.set, out.unit)
+		out.clusters = generate.UnitClusters(set, out.unit)
 	}
 	return out
 }
@@ -81,13 +79,13 @@ func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool boo
 	if _, concerned := slices.BinarySearch(u.clusters, cluster); !concerned {
 		return nil, true
 	}
-	return u.generate(u.unit, u.set.Get(cluster), last, usePool)
+	return u.generate(u.set, u.unit, u.set.Get(cluster), last, usePool)
 }
 
 // generate makes a unit's objects for one cluster. If a generator panics, the unit keeps
 // its last good objects and reports a problem, and reliable is false. Objects that are
 // kept come from the pool.
-func (b *builder) generate(unit, cluster *intent.Object, last *generated, usePool bool) (made *generated, reliable bool) {
+func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *generated, usePool bool) (made *generated, reliable bool) {
 	defer func() {
 		if r := recover(); r != nil {
 			b.log.Error("generator panicked", "intent", string(unit.Path), "cluster", cluster.Path.ClusterName(), "panic", fmt.Sprint(r))
@@ -98,7 +96,7 @@ func (b *builder) generate(unit, cluster *intent.Object, last *generated, usePoo
 			reliable = false
 		}
 	}()
-	of := sharedKey{unit, b.set.Namespace(unit.Path), generate.SharedKey(unit, cluster)}
+	of := sharedKey{unit, set.Namespace(unit.Path), generate.SharedKey(unit, cluster)}
 	if of.name != "" {
 		if made := b.shared.get(of); made != nil {
 			return made, true
@@ -110,8 +108,8 @@ func (b *builder) generate(unit, cluster *intent.Object, last *generated, usePoo
 		}()
 	}
 	b.generatedCount.Add(1)
-	resources, problems := generate.Configs(b.set, unit, cluster)
-	made = &generated{problems: problems, owner: generate.OwnerOf(b.set, unit, cluster)}
+	resources, problems := generate.Configs(set, unit, cluster)
+	made = &generated{problems: problems, owner: generate.OwnerOf(set, unit, cluster)}
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
 		if err != nil {
@@ -126,17 +124,22 @@ func (b *builder) generate(unit, cluster *intent.Object, last *generated, usePoo
 	return made, true
 }
 
+// A unitLister lists units that have objects on a cluster.
+type unitLister func(set *intent.Set, cluster intent.Path) []intent.Path
+
 // build builds a cluster's snapshot out of some units. It returns nil if there is no such
 // cluster.
-func (b *builder) build(cluster intent.Path, units []intent.Path, usePool bool, workers int) *Snapshot {
-	record := b.set.Get(cluster)
+func (b *builder) build(cluster intent.Path, list unitLister, usePool bool, workers int) *Snapshot {
+	set := b.set.ForCluster(cluster)
+	record := set.Get(cluster)
 	if record == nil {
 		return nil
 	}
+	units := list(set, cluster)
 	made := make([]*generated, len(units))
 	forEach(len(units), workers, func(i int) {
 		var reliable bool
-		if made[i], reliable = b.generate(b.set.Get(units[i]), record, nil, usePool); !reliable {
+		if made[i], reliable = b.generate(set, set.Get(units[i]), record, nil, usePool); !reliable {
 			made[i].isUnknown = true
 		}
 	})
@@ -145,7 +148,7 @@ func (b *builder) build(cluster intent.Path, units []intent.Path, usePool bool, 
 		all.add(unit, nil, made[i])
 	}
 	snap := b.pool.emptySnapshot(record).apply(all, b.pool)
-	snap.Revision = b.set.Revision()
+	snap.Revision = set.Revision()
 	return snap
 }
 

@@ -119,29 +119,32 @@ func (c *Cache) Summary(cluster intent.Path) *Summary {
 // Build builds a cluster's snapshot from a Set, for the caller only: the cache does
 // not keep it. It returns nil if the Set has no such cluster.
 func (c *Cache) Build(set *intent.Set, cluster intent.Path) *Snapshot {
-	return c.buildUnits(set, cluster, generate.ClusterUnits(set, cluster))
+	return c.buildUnits(set, cluster, generate.ClusterUnits)
 }
 
 // BuildFor is like Build, but builds only the part of the snapshot that concerns one
 // intent.
 func (c *Cache) BuildFor(set *intent.Set, cluster, of intent.Path) *Snapshot {
-	return c.buildUnits(set, cluster, generate.UnitsOfIntent(set, cluster, of))
+	return c.buildUnits(set, cluster, func(set *intent.Set, cluster intent.Path) []intent.Path {
+		return generate.UnitsOfIntent(set, cluster, of)
+	})
 }
 
 // Rebuild returns the snapshot of the same cluster from another Set, given the changes that
 // lead there from the Set of snap. It builds only what the changes concern. Like Build, it
 // is for the caller only, and returns nil if there is no such cluster.
 func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.Change) *Snapshot {
+	old, next = old.ForCluster(snap.Cluster), next.ForCluster(snap.Cluster)
 	record := next.Get(snap.Cluster)
 	if record == nil {
 		return nil
 	}
 	b := builder{set: next, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
-	units, _ := generate.UnitsAffectedBy(old, next, changes)
+	units, _ := generate.UnitsAffectedBy(old, next, stagedChanges(old, next, changes))
 	d := newClusterDelta()
 	for _, unit := range units {
 		was, _ := snap.units.Get(unit)
-		is, _ := b.unitBuild(unit).forCluster(snap.Cluster, nil, false)
+		is, _ := b.unitBuild(next, unit).forCluster(snap.Cluster, nil, false)
 		d.add(unit, was, is)
 	}
 	rebuilt := snap.apply(d, c.pool)
@@ -149,7 +152,7 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.
 	return rebuilt
 }
 
-func (c *Cache) buildUnits(set *intent.Set, cluster intent.Path, units []intent.Path) *Snapshot {
+func (c *Cache) buildUnits(set *intent.Set, cluster intent.Path, units unitLister) *Snapshot {
 	b := builder{set: set, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
 	return b.build(cluster, units, false, 1)
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -51,15 +52,9 @@ type ObjectPatch struct {
 // from; a nil canShow means all objects.
 func Preview(old, next *intent.Set, changes []intent.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*Diff, error) {
 	d := &Diff{Revision: old.Revision(), Clusters: []ClusterDiff{}, Warnings: []string{}}
-	before, after := objectsByCluster{}, objectsByCluster{}
-	units, _ := generate.UnitsAffectedBy(old, next, changes)
-	for _, path := range units {
-		if err := before.add(old, path, canShow); err != nil {
-			return nil, err
-		}
-		if err := after.add(next, path, canShow); err != nil {
-			return nil, err
-		}
+	before, after, err := affectedObjects(transitions(old, next, changes), canShow)
+	if err != nil {
+		return nil, err
 	}
 	for _, cluster := range sortedClusters(before, after) {
 		c := ClusterDiff{Cluster: cluster.ClusterName(), Added: []map[string]any{}, Changed: []ObjectPatch{}, Removed: []ObjectRef{}}
@@ -73,16 +68,42 @@ func Preview(old, next *intent.Set, changes []intent.Change, canShow func(cluste
 	return d, nil
 }
 
+// ChangedClusters lists the clusters whose objects differ between two Sets, in path order. It takes
+// the Sets as they are, whatever rollouts they have.
+func ChangedClusters(old, next *intent.Set, changes []intent.Change) ([]intent.Path, error) {
+	before, after, err := affectedObjects([]*transition{{old: old, next: next, changes: changes, isDefault: true}}, nil)
+	return slices.DeleteFunc(sortedClusters(before, after), func(cluster intent.Path) bool {
+		return maps.EqualFunc(before[cluster], after[cluster], sameObject)
+	}), err
+}
+
+// affectedObjects generates the objects of the units that transitions affect.
+func affectedObjects(all []*transition, canShow func(intent.Path, ...intent.Path) bool) (before, after objectsByCluster, err error) {
+	before, after = objectsByCluster{}, objectsByCluster{}
+	for _, t := range all {
+		units, _ := generate.UnitsAffectedBy(t.old, t.next, t.changes)
+		for _, path := range units {
+			if err := errors.Join(before.add(t, t.old, path, canShow), after.add(t, t.next, path, canShow)); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
+	return before, after, nil
+}
+
 // objectsByCluster holds the objects of each cluster.
 type objectsByCluster map[intent.Path]map[ObjectRef]*resource.Resource
 
-// add generates the objects of one unit for all its clusters.
-func (m objectsByCluster) add(set *intent.Set, path intent.Path, canShow func(intent.Path, ...intent.Path) bool) error {
+// add generates the objects of one unit for its clusters that make a transition.
+func (m objectsByCluster) add(t *transition, set *intent.Set, path intent.Path, canShow func(intent.Path, ...intent.Path) bool) error {
 	unit := set.Get(path)
 	if unit == nil {
 		return nil
 	}
 	for _, cluster := range generate.UnitClusters(set, unit) {
+		if !t.includes(cluster) {
+			continue
+		}
 		resources, _ := generate.Configs(set, unit, set.Get(cluster))
 		if m[cluster] == nil {
 			m[cluster] = map[ObjectRef]*resource.Resource{}

@@ -28,12 +28,23 @@ type stateUpdate struct {
 // applyChanges brings all built clusters up to the next Set. It generates only the
 // units that the changes concern.
 func (u *stateUpdate) applyChanges(changes []intent.Change) {
-	units, touched := generate.UnitsAffectedBy(u.old.set, u.next.set, changes)
+	if len(changes) == 0 {
+		return
+	}
+	for _, t := range transitions(u.old.set, u.next.set, changes) {
+		u.applyTransition(t)
+	}
+}
+
+func (u *stateUpdate) applyTransition(t *transition) {
+	units, touched := generate.UnitsAffectedBy(t.old, t.next, t.changes)
 	made := make([][]rebuild, len(units))
-	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(units[i]) })
+	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i]) })
 	deltas := map[intent.Path]*clusterDelta{}
 	for cluster := range touched {
-		deltas[cluster] = newClusterDelta()
+		if t.includes(cluster) {
+			deltas[cluster] = newClusterDelta()
+		}
 	}
 	for i, unit := range units {
 		for _, m := range made[i] {
@@ -59,11 +70,11 @@ type rebuild struct {
 
 // rebuildUnit generates one unit again for all built clusters that it concerns. For a
 // cluster without a snapshot, it also generates what the unit made before.
-func (u *stateUpdate) rebuildUnit(path intent.Path) []rebuild {
-	was, is := u.old.unitBuild(path), u.next.unitBuild(path)
+func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path) []rebuild {
+	was, is := u.old.unitBuild(t.old, path), u.next.unitBuild(t.next, path)
 	var out []rebuild
 	for _, cluster := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(was.clusters, is.clusters)))) {
-		if u.summaries[cluster] == nil || u.next.set.Get(cluster) == nil {
+		if !t.includes(cluster) || u.summaries[cluster] == nil || u.next.set.Get(cluster) == nil {
 			continue
 		}
 		r := rebuild{cluster: cluster, reliable: true}
@@ -81,7 +92,7 @@ func (u *stateUpdate) rebuildUnit(path intent.Path) []rebuild {
 
 // applyDelta applies a delta to the snapshot or the summary of a cluster.
 func (u *stateUpdate) applyDelta(cluster intent.Path, d *clusterDelta) {
-	record := u.next.set.Get(cluster)
+	record := u.next.set.ForCluster(cluster).Get(cluster)
 	if record == nil {
 		u.removeCluster(cluster)
 		return
@@ -134,13 +145,14 @@ func (u *stateUpdate) rebuildAll() {
 
 // regenerate generates all units of a cluster again and returns what differs.
 func (u *stateUpdate) regenerate(snap *Snapshot) *clusterDelta {
-	is := generate.ClusterUnits(u.next.set, snap.Cluster)
+	set := u.next.set.ForCluster(snap.Cluster)
+	is := generate.ClusterUnits(set, snap.Cluster)
 	units := slices.Compact(slices.Sorted(slices.Values(slices.Concat(is, snap.units.Keys()))))
 	made := make([]*generated, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
 		if _, concerned := slices.BinarySearch(is, units[i]); concerned {
 			last, _ := snap.units.Get(units[i])
-			made[i], _ = u.next.generate(u.next.set.Get(units[i]), u.next.set.Get(snap.Cluster), last, true)
+			made[i], _ = u.next.generate(set, set.Get(units[i]), set.Get(snap.Cluster), last, true)
 		}
 	})
 	d := newClusterDelta()
@@ -164,7 +176,7 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 	snaps, kept := make([]*Snapshot, len(clusters)), make([]bool, len(clusters))
 	forEach(len(clusters), maxWorkers(), func(i int) {
 		kept[i] = watched(clusters[i])
-		snaps[i] = u.next.build(clusters[i], generate.ClusterUnits(u.next.set, clusters[i]), kept[i], workers)
+		snaps[i] = u.next.build(clusters[i], generate.ClusterUnits, kept[i], workers)
 	})
 	for i, cluster := range clusters {
 		delete(u.unbuilt, cluster)
@@ -185,8 +197,9 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 // buildEmpty builds the summary of a cluster that nobody watches and no intent concerns, as
 // of one that was just registered. It reports whether the cluster is such a one.
 func (u *stateUpdate) buildEmpty(cluster intent.Path, watched func(intent.Path) bool) bool {
-	record := u.next.set.Get(cluster)
-	if record == nil || u.summaries[cluster] != nil || watched(cluster) || len(generate.ClusterUnits(u.next.set, cluster)) > 0 {
+	set := u.next.set.ForCluster(cluster)
+	record := set.Get(cluster)
+	if record == nil || u.summaries[cluster] != nil || watched(cluster) || len(generate.ClusterUnits(set, cluster)) > 0 {
 		return false
 	}
 	delete(u.unbuilt, cluster)

@@ -107,6 +107,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.EMCOControllerAddr, "emco-controller-addr", "The `address` at which EMCO's orchestrator reaches --rest-addr.")
 	flags.IntVar(&c.EMCOPriority, "emco-priority", c.EMCOPriority, "The `number` that orders the controllers at --emco-url. The lowest comes first.")
 
+	text(&c.PrometheusURL, "prometheus-url", "The `URL` of the Prometheus that evaluates the metrics of rollouts. By default rollouts can have none.")
 	text(&c.DNSConfigFile, "dns-config", "YAML `file` of the name servers at which the leader publishes the external names of services. By default there are none.")
 
 	text(&c.LogLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")

@@ -55,6 +55,7 @@ tags:
   - { name: clusters, description: 'The clusters of the fleet, and what each gets.' }
   - { name: relays, description: 'Relays, which bring clusters their configuration: how they join, and how they are revoked.' }
   - { name: intents, description: 'Traffic intents.' }
+  - { name: rollouts, description: 'Changes that clusters get in waves. A write with the query parameter `rollout` starts one.' }
   - name: emco
     description: >-
       Resources that only EMCO has, so that its clients and files work unchanged. Labels and app intents are parts of
@@ -205,6 +206,7 @@ paths:
         - { $ref: '#/components/parameters/provider' }
         - { $ref: '#/components/parameters/cluster' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -232,6 +234,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Cluster' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -256,6 +259,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -282,6 +286,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Cluster' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -462,6 +467,7 @@ paths:
         - { $ref: '#/components/parameters/provider' }
         - { $ref: '#/components/parameters/cluster' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -489,6 +495,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Cluster' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1347,6 +1354,7 @@ paths:
         - { $ref: '#/components/parameters/compositeApp' }
         - { $ref: '#/components/parameters/version' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1376,6 +1384,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1438,6 +1447,7 @@ paths:
         - { $ref: '#/components/parameters/version' }
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1465,6 +1475,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/DeploymentIntentGroup' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1491,6 +1502,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1517,6 +1529,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/DeploymentIntentGroup' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1542,12 +1555,14 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -1647,6 +1662,7 @@ paths:
         - { $ref: '#/components/parameters/version' }
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1674,6 +1690,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/DeploymentIntentGroup' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1732,6 +1749,7 @@ paths:
         - { $ref: '#/components/parameters/version' }
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1761,6 +1779,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1825,6 +1844,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1852,6 +1872,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/TrafficGroupIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1879,6 +1900,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -1905,6 +1927,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/TrafficGroupIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1931,12 +1954,14 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -2039,6 +2064,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2066,6 +2092,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/TrafficGroupIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2126,6 +2153,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2155,6 +2183,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2221,6 +2250,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2248,6 +2278,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/InboundIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2276,6 +2307,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2302,6 +2334,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/InboundIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2329,12 +2362,14 @@ paths:
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -2440,6 +2475,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2467,6 +2503,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/InboundIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2529,6 +2566,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2558,6 +2596,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2626,6 +2665,7 @@ paths:
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/client' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2653,6 +2693,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Client' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2682,6 +2723,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2708,6 +2750,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Client' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2736,12 +2779,14 @@ paths:
         - { $ref: '#/components/parameters/client' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -2850,6 +2895,7 @@ paths:
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/client' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2877,6 +2923,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Client' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -2941,6 +2988,7 @@ paths:
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/client' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -2970,6 +3018,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3040,6 +3089,7 @@ paths:
         - { $ref: '#/components/parameters/client' }
         - { $ref: '#/components/parameters/ap' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3067,6 +3117,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/AccessPoint' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3097,6 +3148,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3123,6 +3175,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/AccessPoint' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3152,12 +3205,14 @@ paths:
         - { $ref: '#/components/parameters/ap' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -3269,6 +3324,7 @@ paths:
         - { $ref: '#/components/parameters/client' }
         - { $ref: '#/components/parameters/ap' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3296,6 +3352,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/AccessPoint' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3358,6 +3415,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3387,6 +3445,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3455,6 +3514,7 @@ paths:
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/rule' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3482,6 +3542,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/RoutingRule' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3511,6 +3572,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3537,6 +3599,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/RoutingRule' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3565,12 +3628,14 @@ paths:
         - { $ref: '#/components/parameters/rule' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -3679,6 +3744,7 @@ paths:
         - { $ref: '#/components/parameters/inbound' }
         - { $ref: '#/components/parameters/rule' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3706,6 +3772,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/RoutingRule' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3766,6 +3833,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3795,6 +3863,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3861,6 +3930,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/outbound' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3888,6 +3958,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/OutboundIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3916,6 +3987,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -3942,6 +4014,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/OutboundIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -3969,12 +4042,14 @@ paths:
         - { $ref: '#/components/parameters/outbound' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -4080,6 +4155,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/outbound' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -4107,6 +4183,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/OutboundIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -4167,6 +4244,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -4196,6 +4274,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -4262,6 +4341,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/name' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -4289,6 +4369,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/IstioResource' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -4317,6 +4398,7 @@ paths:
         - { $ref: '#/components/parameters/fieldManager' }
         - { $ref: '#/components/parameters/force' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -4343,6 +4425,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/IstioResource' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -4370,12 +4453,14 @@ paths:
         - { $ref: '#/components/parameters/name' }
         - { $ref: '#/components/parameters/cascade' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Deleted.
           headers:
@@ -4481,6 +4566,7 @@ paths:
         - { $ref: '#/components/parameters/tg' }
         - { $ref: '#/components/parameters/name' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -4508,6 +4594,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/IstioResource' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -4901,6 +4988,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/placementIntent' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -4930,6 +5018,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -4989,6 +5078,7 @@ paths:
         - { $ref: '#/components/parameters/placementIntent' }
         - { $ref: '#/components/parameters/appIntent' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
@@ -5016,6 +5106,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { $ref: '#/components/schemas/AppIntent' } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -5042,12 +5133,14 @@ paths:
         - { $ref: '#/components/parameters/placementIntent' }
         - { $ref: '#/components/parameters/appIntent' }
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/IfMatch' }
         - { $ref: '#/components/parameters/IfNoneMatch' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       responses:
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '204':
           description: Removed.
           headers:
@@ -6516,6 +6609,266 @@ paths:
         '500': { $ref: '#/components/responses/Internal' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/Timeout' }
+  /v2/diff:
+    get:
+      operationId: diff
+      tags: [store]
+      summary: 'Show what differs between two moments.'
+      description: >-
+        The objects of each cluster are those that it was given, rollouts included. Intents and calls are those of the store.
+      x-roles: [viewer, editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/diffFrom' }
+        - { $ref: '#/components/parameters/diffTo' }
+        - { $ref: '#/components/parameters/diffCluster' }
+        - { $ref: '#/components/parameters/minRevision' }
+        - { $ref: '#/components/parameters/consistency' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'What leads from the first moment to the second.'
+          headers:
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { $ref: '#/components/schemas/Preview' } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '410': { $ref: '#/components/responses/Gone' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
+  /v2/projects/{project}/composite-apps/{compositeApp}/{version}/deployment-intent-groups/{group}/restore:
+    post:
+      operationId: restoreDeploymentIntentGroup
+      tags: [intents]
+      summary: 'Write a group and everything below it as it was at an earlier moment.'
+      description: >-
+        This is one transaction, of at most 1,000 operations. It brings back what was deleted, and deletes what was added.
+        A service that was open to all callers then is open again.
+      x-roles: [editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/project' }
+        - { $ref: '#/components/parameters/compositeApp' }
+        - { $ref: '#/components/parameters/version' }
+        - { $ref: '#/components/parameters/group' }
+        - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
+        - { $ref: '#/components/parameters/Lease' }
+        - { $ref: '#/components/parameters/RequestId' }
+      requestBody:
+        required: true
+        content:
+          application/json: { schema: { $ref: '#/components/schemas/GroupRestore' } }
+          application/yaml: { schema: { $ref: '#/components/schemas/GroupRestore' } }
+      responses:
+        '200':
+          description: 'The objects that have changed, or the preview of a dry run.'
+          headers:
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { anyOf: [{ $ref: '#/components/schemas/TransactionResult' }, { $ref: '#/components/schemas/Preview' }] } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '410': { $ref: '#/components/responses/Gone' }
+        '412': { $ref: '#/components/responses/PreconditionFailed' }
+        '413': { $ref: '#/components/responses/TooLarge' }
+        '415': { $ref: '#/components/responses/UnsupportedMediaType' }
+        '422': { $ref: '#/components/responses/Invalid' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+  /v2/rollouts:
+    get:
+      operationId: listRollouts
+      tags: [rollouts]
+      summary: 'List the latest 100 rollouts, the newest first.'
+      description: >-
+        The list has those whose objects the caller may read.
+      x-roles: [viewer, editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/minRevision' }
+        - { $ref: '#/components/parameters/consistency' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'The rollouts.'
+          headers:
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { type: array, items: { $ref: '#/components/schemas/Rollout' } } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
+  /v2/rollouts/{rollout}:
+    get:
+      operationId: getRollout
+      tags: [rollouts]
+      summary: 'Show a rollout, and the state of its clusters.'
+      x-roles: [viewer, editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/rolloutName' }
+        - { $ref: '#/components/parameters/minRevision' }
+        - { $ref: '#/components/parameters/consistency' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'The rollout.'
+          headers:
+            ETag: { $ref: '#/components/headers/ETag' }
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
+  /v2/rollouts/{rollout}/pause:
+    post:
+      operationId: pauseRollout
+      tags: [rollouts]
+      summary: 'Keep a rollout where it is.'
+      description: >-
+        The caller must be allowed to write all objects that the rollout changes.
+      x-roles: [editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/rolloutName' }
+        - { $ref: '#/components/parameters/IfMatch' }
+        - { $ref: '#/components/parameters/IdempotencyKey' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'The rollout after the action.'
+          headers:
+            ETag: { $ref: '#/components/headers/ETag' }
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '412': { $ref: '#/components/responses/PreconditionFailed' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
+  /v2/rollouts/{rollout}/resume:
+    post:
+      operationId: resumeRollout
+      tags: [rollouts]
+      summary: 'Let a paused rollout go on. Its current wave confirms and soaks again.'
+      description: >-
+        The caller must be allowed to write all objects that the rollout changes.
+      x-roles: [editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/rolloutName' }
+        - { $ref: '#/components/parameters/IfMatch' }
+        - { $ref: '#/components/parameters/IdempotencyKey' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'The rollout after the action.'
+          headers:
+            ETag: { $ref: '#/components/headers/ETag' }
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '412': { $ref: '#/components/responses/PreconditionFailed' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
+  /v2/rollouts/{rollout}/promote:
+    post:
+      operationId: promoteRollout
+      tags: [rollouts]
+      summary: 'End the current wait of a rollout, without its checks.'
+      description: >-
+        The caller must be allowed to write all objects that the rollout changes.
+      x-roles: [editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/rolloutName' }
+        - { $ref: '#/components/parameters/IfMatch' }
+        - { $ref: '#/components/parameters/IdempotencyKey' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'The rollout after the action.'
+          headers:
+            ETag: { $ref: '#/components/headers/ETag' }
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '412': { $ref: '#/components/responses/PreconditionFailed' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
+  /v2/rollouts/{rollout}/abort:
+    post:
+      operationId: abortRollout
+      tags: [rollouts]
+      summary: 'Take the change back from all clusters, the last step first.'
+      description: >-
+        The caller must be allowed to write all objects that the rollout changes.
+      x-roles: [editor, admin]
+      parameters:
+        - { $ref: '#/components/parameters/rolloutName' }
+        - { $ref: '#/components/parameters/IfMatch' }
+        - { $ref: '#/components/parameters/IdempotencyKey' }
+        - { $ref: '#/components/parameters/RequestId' }
+      responses:
+        '200':
+          description: 'The rollout after the action.'
+          headers:
+            ETag: { $ref: '#/components/headers/ETag' }
+            Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+            X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+          content:
+            application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
+        '400': { $ref: '#/components/responses/Malformed' }
+        '401': { $ref: '#/components/responses/Unauthorized' }
+        '403': { $ref: '#/components/responses/Forbidden' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '412': { $ref: '#/components/responses/PreconditionFailed' }
+        '429': { $ref: '#/components/responses/TooManyRequests' }
+        '500': { $ref: '#/components/responses/Internal' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/Timeout' }
   /v2/transactions:
     post:
       operationId: transact
@@ -6524,6 +6877,7 @@ paths:
       x-roles: [editor, admin]
       parameters:
         - { $ref: '#/components/parameters/dryRun' }
+        - { $ref: '#/components/parameters/rollout' }
         - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
@@ -6543,6 +6897,7 @@ paths:
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
           content:
             application/json: { schema: { anyOf: [{ $ref: '#/components/schemas/TransactionResult' }, { $ref: '#/components/schemas/Preview' }] } }
+        '202': { $ref: '#/components/responses/RolloutStarted' }
         '400': { $ref: '#/components/responses/Malformed' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -7078,6 +7433,36 @@ components:
       in: query
       description: 'With linearizable, the response shows everything that was committed before the request. The default is local: what this node has.'
       schema: { type: string, enum: [local, linearizable], default: local }
+    rollout:
+      name: rollout
+      in: query
+      description: >-
+        Bring the change to the clusters in waves. The objects are stored when the last wave has confirmed it. A write that
+        changes the objects of no cluster is stored at once.
+      content:
+        application/json: { schema: { $ref: '#/components/schemas/RolloutStrategy' } }
+    rolloutName:
+      name: rollout
+      in: path
+      required: true
+      description: 'The name of a rollout, which is the revision at which it started.'
+      schema: { type: string }
+    diffFrom:
+      name: from
+      in: query
+      required: true
+      description: 'A revision, or a time (RFC 3339).'
+      schema: { type: string }
+    diffTo:
+      name: to
+      in: query
+      description: 'A revision, or a time (RFC 3339). The default is now.'
+      schema: { type: string }
+    diffCluster:
+      name: cluster
+      in: query
+      description: 'Show the objects and calls of this cluster only: provider/cluster.'
+      schema: { type: string }
     dryRun:
       name: dryRun
       in: query
@@ -7279,6 +7664,13 @@ components:
     X-Request-Id: { description: The id of the request., schema: { type: string } }
     Warning: { description: 'A warning about the deletion (RFC 7234, section 5.5). There are at most five such headers. The status of the affected intents has all warnings.', schema: { type: string } }
   responses:
+    RolloutStarted:
+      description: 'The rollout has started. The header Location has its path.'
+      headers:
+        Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
+        X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
+      content:
+        application/json: { schema: { $ref: '#/components/schemas/Rollout' } }
     Malformed:
       description: 'The form of the request is wrong: the body is not JSON or YAML, a field is unknown or has the wrong type, or a name is invalid.'
       headers:
@@ -8773,6 +9165,117 @@ components:
         token: { type: integer, readOnly: true, description: 'The revision at which the lease was granted. Each grant has a greater one.' }
         grantedAt: { type: string, format: date-time, readOnly: true }
         expiresAt: { type: string, format: date-time, readOnly: true, description: 'When the lease expires, if it is not renewed.' }
+    GroupRestore:
+      type: object
+      required: [to]
+      additionalProperties: false
+      properties:
+        to: { type: [integer, string], description: 'A revision, or a time (RFC 3339).' }
+    RolloutStrategy:
+      type: object
+      required: [waves]
+      additionalProperties: false
+      description: 'In which waves clusters get a change, and what must hold before the next wave.'
+      properties:
+        waves:
+          type: array
+          description: 'The affected clusters that no wave chooses form a last wave.'
+          items:
+            type: object
+            additionalProperties: false
+            properties:
+              percent: { type: integer, minimum: 1, maximum: 100, description: 'The share of the affected clusters that has the change after this wave.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'Clusters by name: provider/cluster.' }
+              matchLabels: { type: object, additionalProperties: { type: string }, description: 'Clusters that have all of these labels.' }
+        soak: { type: string, description: 'How long each wave is watched after it has confirmed the change, such as 10m.' }
+        description: { type: string, description: 'What the change is for.' }
+        require:
+          type: string
+          enum: [acknowledged, accepted, proxies-in-sync]
+          default: accepted
+          description: 'What confirms the change: istiod has received it, uses it (if a relay can tell), or has passed it to all proxies (needs a relay).'
+        timeout: { type: string, default: 10m, description: 'A connected cluster that has not confirmed after this time has failed.' }
+        maxFailures: { type: integer, default: 0, description: 'How many clusters may fail without a rollback.' }
+        absent:
+          type: object
+          additionalProperties: false
+          description: 'What it means that a cluster is not connected.'
+          properties:
+            policy: { type: string, enum: [wait, skip, late], default: wait, description: 'The wave waits for it, goes on without it, or counts it as failed after the timeout.' }
+            waitFor: { type: integer, description: 'With the policy wait, a wave goes on without absent clusters once so many have confirmed.' }
+            after: { type: string, default: 2m, description: 'How long a cluster may take to reconnect before it is absent.' }
+        metric:
+          type: object
+          required: [query]
+          additionalProperties: false
+          description: 'A Prometheus query whose values must stay in a range while a wave soaks.'
+          properties:
+            query: { type: string, description: 'PromQL. $clusters stands for a regular expression of the clusters that have the change, without their providers.' }
+            min: { type: number, description: 'The lowest value that is acceptable.' }
+            max: { type: number, description: 'The highest value that is acceptable.' }
+    RolloutStep:
+      type: object
+      required: [wave, clusters]
+      additionalProperties: false
+      description: 'Clusters that get the change together. A wave has several steps if some of its clusters depend on others.'
+      properties:
+        wave: { type: integer, description: 'Counts from 1.' }
+        clusters: { $ref: '#/components/schemas/Strings' }
+        required:
+          type: object
+          additionalProperties: { $ref: '#/components/schemas/Strings' }
+          description: 'By phase, the clusters without which the rollout never goes on, because clients in other steps need them.'
+        startRevision: { type: integer, description: 'The revision from which the clusters get the change.' }
+        rollbackRevision: { type: integer, description: 'The revision from which they no longer do.' }
+    Rollout:
+      type: object
+      required: [name, createdAt, changes, strategy, phase, since, steps, reached, events]
+      additionalProperties: false
+      properties:
+        name: { type: string }
+        by: { type: string, description: 'Who has started it.' }
+        createdAt: { type: string, format: date-time }
+        changes:
+          type: array
+          items:
+            type: object
+            required: [method, path]
+            additionalProperties: false
+            properties:
+              method: { type: string, enum: [POST, PUT, DELETE] }
+              path: { type: string }
+              object: { type: object, description: 'What is written, until the rollout ends.' }
+        strategy: { $ref: '#/components/schemas/RolloutStrategy' }
+        phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
+        since: { type: string, format: date-time, description: 'The time of the last event.' }
+        reason: { type: string, description: 'Why it is paused, rolled back or superseded.' }
+        steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' } }
+        reached: { type: integer, description: 'How many of the steps get the change.' }
+        events:
+          type: array
+          description: 'The latest 100, oldest first.'
+          items:
+            type: object
+            required: [action, revision, at]
+            additionalProperties: false
+            properties:
+              action: { type: string, enum: [start, promote, pause, resume, abort, supersede] }
+              revision: { type: integer }
+              at: { type: string, format: date-time }
+              by: { type: string }
+              reason: { type: string }
+        message: { type: string, description: 'What an active rollout waits for. Lists leave it out.' }
+        clusters:
+          type: object
+          description: 'The clusters that have got the change of an active rollout, by provider/cluster. Lists leave them out.'
+          additionalProperties:
+            type: object
+            required: [state]
+            additionalProperties: false
+            properties:
+              state: { type: string, enum: [Confirmed, Pending, Away, Refused] }
+              message: { type: string }
+        warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
     Rollback:
       type: object
       required: [resourceVersion]
@@ -8839,6 +9342,7 @@ components:
           type: array
           description: 'What the write would mean for calls. It is empty if nobody calls differently.'
           items: { $ref: '#/components/schemas/TrafficChange' }
+        steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' }, description: 'The steps of the rollout that the write would start.' }
         revision: { type: integer, description: 'The revision on which the preview is based.' }
         clusters:
           type: array

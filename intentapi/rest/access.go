@@ -175,9 +175,10 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 	return nil
 }
 
-// CanRead reports whether the caller may read an object.
+// CanRead reports whether the caller may read an object. Nobody may read a rollout as it is
+// stored, with the private keys in its operations: it has routes of its own.
 func (r *Request) CanRead(p intent.Path) bool {
-	return r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
+	return p.Kind() != intent.KindRollout && r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
 }
 
 // CanSee reports whether the caller may know what some intents produce for a

@@ -84,9 +84,14 @@ func (m *MemoryStore) WaitReady(ctx context.Context) error {
 
 // Apply applies a transaction, and returns the error if it is refused.
 func (m *MemoryStore) Apply(ops ...intent.Op) error {
+	return m.Run(intent.Command{Kind: intent.Transact, At: Epoch, Ops: ops})
+}
+
+// Run is like Apply, for any command.
+func (m *MemoryStore) Run(c intent.Command) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	next, result, err := m.set.Apply(intent.Command{Kind: intent.Transact, At: Epoch, Ops: ops})
+	next, result, err := m.set.Apply(c)
 	if err != nil || next == m.set {
 		return err
 	}

@@ -33,6 +33,7 @@ type CallRoute struct {
 type CallShare struct {
 	Weight  int               // of 100
 	Version map[string]string // labels of the instances, or nil for all of them
+	Subset  string            // that the caller asks for; gateways must know it
 	// Clusters has the clusters in the order in which proxies use them. Each element is used only
 	// when all instances on the clusters before it fail.
 	Clusters [][]intent.Path
@@ -85,6 +86,14 @@ func (r *CallerRoutes) OfClient(path intent.Path, port intent.ServicePort) []Cal
 		return nil
 	}
 	return p.callRoutes(entries[at].callerLocation(p), entries[at].servers, c, port)
+}
+
+// GatewayPort returns the port at which calls reach the gateway of another cluster, or 0.
+func (r *CallerRoutes) GatewayPort(cluster intent.Path) int {
+	if g := r.plan.remoteGateway(cluster, intent.EastWest, &output{}); g != nil && r.Service.IsInMesh() {
+		return tlsPort(g)
+	}
+	return 0
 }
 
 // OfOthers returns the routes of calls that apps make without being declared as clients. They
@@ -213,7 +222,7 @@ func (p *servicePlan) callRoute(caller callerLocation, servers []servingCluster,
 // clusters weights.
 func (p *servicePlan) callShares(to destination, servers []servingCluster) []CallShare {
 	selected := p.selectorOf(to.subset)
-	share := CallShare{Weight: to.weight, TLSMode: p.spec.TLSMode()}
+	share := CallShare{Weight: to.weight, Subset: to.subset, TLSMode: p.spec.TLSMode()}
 	if selected.version != nil {
 		share.Version = maps.Clone(selected.version.Labels)
 	}

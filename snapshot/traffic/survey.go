@@ -151,9 +151,13 @@ type serviceCalls struct {
 	routes  map[intent.Path]*generate.CallerRoutes // by the caller's cluster
 }
 
+func (s *survey) newServiceCalls(inbound *intent.Object) *serviceCalls {
+	return &serviceCalls{survey: s, inbound: inbound, servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*generate.CallerRoutes{}}
+}
+
 func (s *survey) addInbound(inbound *intent.Object) {
 	spec := inbound.Spec.(*intent.InboundSpec)
-	c := &serviceCalls{survey: s, inbound: inbound, servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*generate.CallerRoutes{}}
+	c := s.newServiceCalls(inbound)
 	c.to = s.appNode(inbound.Path.Group(), spec.App)
 	for client := range s.set.List(intent.KindClient, inbound.Path) {
 		c.addClient(client, spec.AllPorts())

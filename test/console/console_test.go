@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -71,6 +72,51 @@ func TestMendEdge(t *testing.T) {
 	p.checkAccessibility("activity in the dark")
 }
 
+// TestRollout rolls a change out, steers it, looks at what it did to an edge, and goes back in time.
+func TestRollout(t *testing.T) {
+	node := startExample(t)
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/change?path=" + catalog)
+	p.fill("Port", "8081")
+	p.click("Show the plan")
+	p.click("Roll out in waves…")
+	p.click("Show the steps")
+	p.see("would fail whichever gets the change first")
+	p.fill("Percent", "101")
+	p.click("Show the steps")
+	p.see("at most 100")
+	p.fill("Percent", "100")
+	p.click("Show the steps")
+	p.see("get the change together")
+	p.checkAccessibility("the form of a rollout")
+	p.click("Start the rollout")
+	p.see("wave 1 soaks until")
+	p.see("2 confirmed")
+	p.checkAccessibility("rollout")
+	p.click("Pause")
+	p.see("it waits to be resumed")
+	p.click("Go on")
+	p.see("wave 1 soaks until")
+	p.click("Skip this wait")
+	p.see("Succeeded")
+
+	p.click("edge/shop-1")
+	p.click("What if this edge is lost?")
+	p.see("catalog.shop.global runs nowhere else, and is lost")
+	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
+	p.see("http-8081")
+	p.checkAccessibility("edge with its history")
+
+	group, _, _ := strings.Cut(catalog, "/traffic-group-intents")
+	p.open(node.URL() + "/ui/change?path=" + group)
+	p.fill("Revision or time", "1")
+	p.click("Plan the restore")
+	p.see("can now call catalog.shop.global:8080")
+	p.click("Restore")
+	p.see("Rollout 2")
+	node.Run(t, "", "diff", "--from", "1") // fails if anything differs
+}
+
 // TestYAML checks that an intent can be edited as YAML, and that errors have their line.
 func TestYAML(t *testing.T) {
 	node := startExample(t)
@@ -125,8 +171,9 @@ func TestNodeGoesAway(t *testing.T) {
 	p.see("This server does not answer")
 	node.Launch(t)
 	node.WaitReady(t)
+	registerFleet(t, node, 1)
 	wait.Until(t, "the page to be current again", func() error {
-		if shown := p.text(); strings.Contains(shown, "does not answer") || !strings.Contains(shown, "2 of 2 edges need attention") {
+		if shown := p.text(); strings.Contains(shown, "does not answer") || !strings.Contains(shown, "1 of 3 edges") {
 			return fmt.Errorf("it shows %q", shown)
 		}
 		return nil
@@ -284,12 +331,16 @@ func TestScreenshots(t *testing.T) {
 		disconnect[i]()
 	}
 	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
+	rollout := node.StartRollout(t, http.MethodPut, path.Join(catalog, "../../istio-resources/logs"), `{metadata: {name: logs}, spec: {clusters: {selector: {matchLabels: {tier: shop}}},
+  resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {accessLogging: [{providers: [{name: envoy}]}]}}}}`,
+		`{"description":"Access logs in all shops","waves":[{"clusters":["edge/shop-0001","edge/shop-0002"]},{"clusters":["edge/shop-0003","edge/shop-0004","edge/shop-0005","edge/shop-0006","edge/shop-0007"]},{"percent":9}]}`)
 	b := browser(t)
 	for _, shot := range []struct{ name, path, text string }{
 		{"fleet", "/ui/", "2 refuse configuration"},
 		{"edge", "/ui/edges/edge/shop-1", "Istiod refuses"},
 		{"services", "/ui/services", "frontend calls"},
 		{"change", "/ui/change?path=" + catalog, "Service name"},
+		{"rollout", "/ui/rollouts/" + path.Base(rollout), "4 confirmed"},
 		{"activity", "/ui/activity", "Leader"},
 	} {
 		for _, width := range []int64{1400, 820, 390} {

@@ -4,15 +4,19 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/test/wait"
 )
 
 // client has a timeout, because a killed node may never answer.
@@ -146,4 +150,27 @@ func Raw(t testing.TB, cluster, manifest string) (name, body string) {
 		t.Fatal(err)
 	}
 	return name, string(text)
+}
+
+// StartRollout sends a write with a strategy in JSON, and returns the path of the rollout.
+func (node *Node) StartRollout(t testing.TB, method, path, body, strategy string) string {
+	t.Helper()
+	var started struct{ Name string }
+	if err := json.Unmarshal(node.must(t, method, path+"?rollout="+url.QueryEscape(strategy), body, http.StatusAccepted), &started); err != nil {
+		t.Fatal(err)
+	}
+	return "/v2/rollouts/" + started.Name
+}
+
+// WaitForRollout waits until a rollout is in a phase, and its reason or message has a text.
+func (node *Node) WaitForRollout(t testing.TB, path, phase, text string) {
+	t.Helper()
+	wait.Within(t, 4*wait.Limit, "the rollout to be "+phase+" with "+text, func() error {
+		var got struct{ Phase, Reason, Message string }
+		_, answer, err := node.Send(http.MethodGet, path+"?consistency=linearizable", "")
+		if err != nil || json.Unmarshal(answer, &got) != nil || got.Phase != phase || !strings.Contains(got.Reason+"; "+got.Message, text) {
+			return errors.Join(err, fmt.Errorf("it is %s", answer))
+		}
+		return nil
+	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/meshwright/client"
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intent/waves"
 )
 
 // Change is what a command did to one object.
@@ -64,14 +65,34 @@ func (r *ChangeReport) Add(changes ...Change) {
 
 // Apply sends a transaction and reports what it did.
 func (r *ChangeReport) Apply(ctx context.Context, c *client.Client, t *client.Transaction) error {
-	results, warnings, err := c.Apply(ctx, t)
+	answer, err := c.Apply(ctx, t)
 	if err != nil {
 		return err
 	}
-	for _, result := range mergeResults(results) {
+	return r.AddAnswer(answer)
+}
+
+// AddAnswer reports the server's answer to a write: the results of a transaction, or a rollout. If it
+// is neither, it reports the given changes.
+func (r *ChangeReport) AddAnswer(body []byte, otherwise ...Change) error {
+	var answer struct {
+		Results  []client.Result `json:"results"`
+		Rollout  string          `json:"name"`
+		Warnings []string        `json:"warnings"`
+	}
+	if err := json.Unmarshal(body, &answer); err != nil {
+		return fmt.Errorf("read the answer to the write: %w", err)
+	}
+	switch {
+	case answer.Rollout != "":
+		r.Add(Change{intent.Path("/v2/rollouts/" + answer.Rollout), "started"})
+	case answer.Results == nil:
+		r.Add(otherwise...)
+	}
+	for _, result := range mergeResults(answer.Results) {
 		r.Add(Change{result.Path, EffectName(result.Effect)})
 	}
-	PrintWarnings(r.Stderr, warnings)
+	PrintWarnings(r.Stderr, answer.Warnings)
 	return nil
 }
 
@@ -127,7 +148,8 @@ type preview struct {
 		Effect string `json:"effect"` // possible, impossible or different
 		Text   string `json:"text"`
 	} `json:"traffic"`
-	Warnings []string `json:"warnings"`
+	Steps    []waves.Step `json:"steps"`
+	Warnings []string     `json:"warnings"`
 }
 
 // trafficSigns show what calls become.
@@ -165,15 +187,33 @@ func PrintPreview(out, stderr io.Writer, f Format, answer []byte) error {
 			fmt.Fprintf(out, "would delete %s\n", o.Path)
 		}
 	}
+	for i, step := range p.Steps {
+		fmt.Fprintf(out, "wave %d, step %d: %s\n", step.Wave, i+1, strings.Join(step.Clusters, ", "))
+	}
+	if err := p.printEffects(out); err != nil || len(p.Clusters) > 0 {
+		return err
+	}
+	_, err := fmt.Fprintln(out, "No cluster's configuration would change.")
+	return err
+}
+
+// PrintEffects prints how calls and clusters differ between two moments, and reports whether any
+// cluster does.
+func PrintEffects(out, stderr io.Writer, answer []byte) (differs bool, err error) {
+	var p preview
+	if err := json.Unmarshal(answer, &p); err != nil {
+		return false, fmt.Errorf("read the differences: %w", err)
+	}
+	PrintWarnings(stderr, p.Warnings)
+	return len(p.Clusters) > 0, p.printEffects(out)
+}
+
+func (p *preview) printEffects(out io.Writer) error {
 	if len(p.Traffic) > 0 {
 		fmt.Fprintln(out, "calls")
 	}
 	for _, c := range p.Traffic {
 		fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
-	}
-	if len(p.Clusters) == 0 {
-		_, err := fmt.Fprintln(out, "No cluster's configuration would change.")
-		return err
 	}
 	for _, c := range p.Clusters {
 		fmt.Fprintf(out, "cluster %s\n", c.Cluster)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -33,6 +32,8 @@ type Operation struct {
 
 // Transaction is a list of operations that the server applies all or not at all.
 type Transaction struct {
+	Rollout string // the strategy in JSON, if clusters get the change in waves
+
 	operations []Operation
 	encoded    bytes.Buffer // the operations as JSON, separated by commas
 }
@@ -77,26 +78,31 @@ type Result struct {
 	Effect intent.Effect `json:"effect"`
 }
 
-// Apply sends a transaction.
-func (c *Client) Apply(ctx context.Context, t *Transaction) (results []Result, warnings []string, err error) {
-	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()})
-	if err != nil {
-		return nil, nil, WithPlaces(err, t.locate)
-	}
-	var answer struct {
-		Results  []Result `json:"results"`
-		Warnings []string `json:"warnings"`
-	}
-	if err := json.Unmarshal(body, &answer); err != nil {
-		return nil, nil, fmt.Errorf("read the answer to POST /v2/transactions: %w", err)
-	}
-	return answer.Results, answer.Warnings, nil
+// Apply sends a transaction, and returns the server's answer.
+func (c *Client) Apply(ctx context.Context, t *Transaction) (json.RawMessage, error) {
+	return c.transact(ctx, t, false)
 }
 
 // Preview returns the server's preview of a transaction, which it does not apply.
 func (c *Client) Preview(ctx context.Context, t *Transaction) (json.RawMessage, error) {
-	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Query: url.Values{"dryRun": {"true"}}, Body: t.body()})
+	return c.transact(ctx, t, true)
+}
+
+func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (json.RawMessage, error) {
+	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Query: WriteQuery(dryRun, t.Rollout), Body: t.body()})
 	return body, WithPlaces(err, t.locate)
+}
+
+// WriteQuery returns the query of a write. rollout is a strategy in JSON, or "".
+func WriteQuery(dryRun bool, rollout string) url.Values {
+	query := url.Values{}
+	if dryRun {
+		query.Set("dryRun", "true")
+	}
+	if rollout != "" {
+		query.Set("rollout", rollout)
+	}
+	return query
 }
 
 // locate is the transaction's [Locator]: it finds /operations/3/body/spec/port in

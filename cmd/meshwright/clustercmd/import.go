@@ -227,11 +227,10 @@ func (i *importCommand) store(ctx context.Context, parents []client.Operation, i
 			}
 			return printPreviewWarnings(i.stderr, answer)
 		}
-		_, warnings, err := i.client.Apply(ctx, t)
-		if err != nil {
+		report := cli.ChangeReport{Out: io.Discard, Stderr: i.stderr}
+		if err := report.Apply(ctx, i.client, t); err != nil {
 			return err
 		}
-		cli.PrintWarnings(i.stderr, warnings)
 		parents, items = nil, rest
 	}
 	return nil
@@ -312,7 +311,7 @@ func (i *importCommand) deleteIntents(ctx context.Context, items []importer.Item
 		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(item.Intent)})
 	}
 	for _, t := range client.Transactions(ops) {
-		if _, _, err := i.client.Apply(ctx, t); err != nil {
+		if _, err := i.client.Apply(ctx, t); err != nil {
 			return err
 		}
 	}

@@ -52,6 +52,8 @@ func newApply(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	a.addTo(cmd)
+	a.rollout.addTo(cmd)
+	cmd.MarkFlagsMutuallyExclusive("rollout", "server-side")
 	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
 	cli.AddOutputFlag(cmd, &a.format, "How to print what changed.")
 	return conn.AddTo(cmd)
@@ -101,6 +103,7 @@ type applier struct {
 	show   func(answer []byte) error // prints the answer to a dry run
 
 	files    fileFlags
+	rollout  strategyFlag
 	identity string // file that opens sealed private keys
 	set      string // to which the objects will belong, "" for none
 	prune    bool   // delete the objects of the set that no document describes
@@ -158,7 +161,10 @@ func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
 		}
 	}
 	ops = append(ops, parts...)
-	transactions := client.Transactions(ops)
+	transactions, err := a.rollout.transactions(ops)
+	if err != nil {
+		return err
+	}
 	consequence := cli.PartialEffect
 	if a.dryRun {
 		consequence = "Each is checked without the others, so it may be refused here for lack of an object that another one creates."

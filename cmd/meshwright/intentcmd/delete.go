@@ -43,6 +43,7 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	files.addTo(cmd)
+	d.rollout.addTo(cmd)
 	cmd.Flags().BoolVar(&d.cascade, "cascade", false, "Also delete everything below the objects.")
 	cmd.Flags().BoolVar(&d.ignoreAbsent, "ignore-absent", false, "Leave out objects that do not exist.")
 	cli.AddOutputFlag(cmd, &d.report.Format, "How to print what was deleted.")
@@ -97,6 +98,7 @@ type deleter struct {
 	client       *client.Client
 	cascade      bool
 	ignoreAbsent bool
+	rollout      strategyFlag
 	report       cli.ChangeReport
 }
 
@@ -111,7 +113,10 @@ func (d *deleter) delete(ctx context.Context, paths []intent.Path) error {
 	for _, p := range paths {
 		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(p), Cascade: d.cascade})
 	}
-	transactions := client.Transactions(ops)
+	transactions, err := d.rollout.transactions(ops)
+	if err != nil {
+		return err
+	}
 	cli.ExplainTransactions(d.report.Stderr, len(ops), len(transactions), cli.PartialEffect)
 	for _, t := range transactions {
 		if err := d.report.Apply(ctx, d.client, t); err != nil {

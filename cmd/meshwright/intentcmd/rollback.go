@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/url"
 
 	"github.com/spf13/cobra"
 
@@ -17,10 +16,14 @@ import (
 const rollbackLong = `Write an object again as it was at an earlier version. ` + "`meshwright history PATH`" + ` lists the versions.
 
 The server checks the object like any other write, so it refuses what is no longer legal. An object that was deleted
-comes back without the objects that were below it.`
+comes back without the objects that were below it.
+
+With --cascade, a deployment intent group and everything below it become what they were at a revision or a time, in one
+transaction. What was added since is deleted.`
 
 func newRollback(conn *cli.Connection) *cobra.Command {
-	f, dryRun := cli.FormatTable, false
+	f, dryRun, cascade := cli.FormatTable, false, false
+	var rollout strategyFlag
 	cmd := &cobra.Command{
 		Use:   "rollback PATH VERSION",
 		Short: "Bring an object back to an earlier version",
@@ -30,11 +33,18 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.ExactArgs(2),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, _, err := intent.ParsePath(documents.RESTPath(args[0]))
+			path, kind, err := intent.ParsePath(documents.RESTPath(args[0]))
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
-			body, err := json.Marshal(map[string]string{"resourceVersion": args[1]})
+			action, member := "/rollback", "resourceVersion"
+			if cascade {
+				if kind != intent.KindGroup {
+					return cli.Usagef("--cascade needs the path of a deployment intent group")
+				}
+				action, member = "/restore", "to"
+			}
+			body, err := json.Marshal(map[string]string{member: args[1]})
 			if err != nil {
 				return fmt.Errorf("encode the version: %w", err)
 			}
@@ -42,10 +52,7 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			r := client.Request{Method: http.MethodPost, Path: string(path) + "/rollback", Body: body}
-			if dryRun {
-				r.Query = url.Values{"dryRun": {"true"}}
-			}
+			r := client.Request{Method: http.MethodPost, Path: string(path) + action, Query: client.WriteQuery(dryRun, string(rollout)), Body: body}
 			answer, err := c.Do(cmd.Context(), r)
 			if err != nil {
 				return err
@@ -53,18 +60,12 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 			if dryRun {
 				return cli.PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, answer)
 			}
-			var written struct {
-				Warnings []string `json:"warnings"`
-			}
-			if err := json.Unmarshal(answer, &written); err != nil {
-				return fmt.Errorf("read the answer to POST %s: %w", r.Path, err)
-			}
-			cli.PrintWarnings(cmd.ErrOrStderr(), written.Warnings)
-			report := cli.ChangeReport{Out: cmd.OutOrStdout(), Format: f}
-			report.Add(cli.Change{Path: path, Effect: "restored"})
-			return report.Finish(nil)
+			report := cli.ChangeReport{Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr(), Format: f}
+			return report.Finish(report.AddAnswer(answer, cli.Change{Path: path, Effect: "restored"}))
 		},
 	}
+	rollout.addTo(cmd)
+	cmd.Flags().BoolVar(&cascade, "cascade", false, "Bring back a whole group. VERSION is then any revision, or a time such as 2026-03-01T14:00:00Z.")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
 	cli.AddOutputFlag(cmd, &f, "How to print what changed.")
 	return conn.AddTo(cmd)

@@ -4,6 +4,7 @@ import { get, request } from './api.js';
 import { ago, count, fill, h, icon, panel, table } from './dom.js';
 import { fleet, onFleetChange } from './fleetstate.js';
 import { describePath, intentLink } from './intents.js';
+import { rolloutList } from './rollout.js';
 
 const effects = { created: 'created', replaced: 'changed', deleted: 'deleted' };
 
@@ -45,12 +46,13 @@ export async function render({ main, query, signal }) {
   const filter = h('input', { type: 'search', id: 'author', value: query.get('by') ?? '', placeholder: 'All', autocomplete: 'off' });
   const changes = h('ol.changes');
   const more = h('button', { type: 'button', hidden: true }, 'Show earlier changes');
+  const rollouts = h('div');
   const members = h('div');
   const health = h('div');
   const objects = h('div');
   fill(main, h('h1', 'Activity'), h('div.columns',
     panel('Changes', h('div.tools', h('label', { for: 'author' }, 'By'), filter), changes, more),
-    h('div', panel('Store', health, members), panel('Contents', objects))));
+    h('div', panel('Rollouts', rollouts), panel('Store', health, members), panel('Contents', objects))));
 
   let next = null;
   let hasMore = false; // the user reads earlier changes: a new one must not take them away
@@ -70,6 +72,7 @@ export async function render({ main, query, signal }) {
   };
   const reload = () => {
     if (!hasMore) reloadChanges();
+    load(rollouts, '/v2/rollouts', signal, rolloutList);
     load(members, '/v2/members', signal, (all) => table('Members of the store', ['Member', 'Role', 'State'], all.map(memberRow)));
     load(health, '/readyz', signal, ({ status, detail }) => h('p', status === 'ready' ? `The store is healthy, at revision ${count(fleet.revision)}.` : `The store is ${status}: ${detail}`));
     load(objects, '/v2/status', signal, (status) => h('dl.facts', Object.entries(status.objects).filter(([, n]) => n).map(([kind, n]) => h('div', h('dt', kind), h('dd', count(n))))));

@@ -1,11 +1,13 @@
 // The page Change: finds an object, edits it, shows what the change would do, and applies it.
 
 import { get, Problem, request } from './api.js';
-import { count, fill, h, icon, panel, sentence } from './dom.js';
+import { failure, fill, h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
 import { onFleetChange } from './fleetstate.js';
 import { SchemaForm } from './form.js';
 import { describePath, intentLink } from './intents.js';
+import { describePlan } from './plan.js';
+import { strategyPanel } from './rollout.js';
 import { findLine, toYAML } from './yaml.js';
 
 let openapi; // the OpenAPI document, once it is loaded
@@ -117,7 +119,7 @@ async function renderEditor({ main, signal, go }, path) {
   const remove = h('button.quiet.danger', { type: 'button', onclick: () => preview('DELETE'), hidden: !etag }, 'Delete…');
   fill(main, h('p', h('a', { href: '/ui/change' }, 'Change'), place && h('span.faint', ` / ${place}`)), h('h1', sentence(`${noun} ${name}`)),
     h('div.columns.change', h('section.panel', { 'aria-label': 'Content' }, h('div.tabs', { role: 'group', 'aria-label': 'Edit as' }, formTab, yamlTab), messages, editor, h('div.actions', show, remove)),
-      h('div', plan, delivery, children)));
+      h('div', plan, delivery, children, openapi.paths[`${template}/restore`] && restorePanel((to) => previewRestore(to)))));
 
   const mark = () => {
     formTab.setAttribute('aria-pressed', String(Boolean(form)));
@@ -180,7 +182,7 @@ async function renderEditor({ main, signal, go }, path) {
       if (form) buildForm(form.read());
       planned = { method, body, headers, url: method === 'DELETE' ? `${path}?cascade=true` : path };
       const apply = h(`button.primary${method === 'DELETE' ? '.danger' : ''}`, { type: 'button', onclick: () => commit(apply) }, method === 'DELETE' ? 'Delete' : 'Apply');
-      fill(plan, planPanel(answer.body, path, apply));
+      showPlan(answer.body, apply, openapi.paths[template][method.toLowerCase()]);
       apply.focus({ preventScroll: innerWidth > 1080 });
     } catch (error) {
       fill(plan);
@@ -189,11 +191,33 @@ async function renderEditor({ main, signal, go }, path) {
     show.disabled = false;
   };
 
+  const showPlan = (answer, apply, operation) => {
+    const inWaves = h('button', { type: 'button' }, 'Roll out in waves…');
+    inWaves.addEventListener('click', () => {
+      inWaves.parentElement.remove();
+      plan.append(strategyPanel(openapi, planned, go));
+      plan.querySelector('input').focus();
+    });
+    fill(plan, panel('Plan', describePlan(answer, path), h('div.actions', apply, answer.clusters.length > 0 && operation.responses[202] && inWaves)));
+  };
+
+  const previewRestore = async (to) => {
+    planned = { method: 'POST', url: `${path}/restore`, body: JSON.stringify({ to }), headers: { 'Content-Type': 'application/json' } };
+    try {
+      const apply = h('button.primary', { type: 'button', onclick: () => commit(apply) }, 'Restore');
+      showPlan((await request(`${planned.url}?dryRun=true`, planned)).body, apply, openapi.paths[`${template}/restore`].post);
+      apply.focus();
+    } catch (error) {
+      fill(plan, failure(error));
+    }
+  };
+
   const commit = async (button) => {
     button.disabled = true;
     try {
       const { body, headers } = await request(planned.url, { method: planned.method, body: planned.body, headers: planned.headers });
       if (planned.method === 'DELETE') return void go('/ui/change');
+      if (planned.method === 'POST') return void go('/ui/activity');
       etag = headers.get('ETag');
       object = editable(body);
       remove.hidden = false;
@@ -237,6 +261,17 @@ async function renderEditor({ main, signal, go }, path) {
   onFleetChange(() => { showDelivery().catch(ignore); }, signal);
 }
 
+function restorePanel(preview) {
+  const moment = h('input', { id: 'moment', required: true, autocomplete: 'off', placeholder: '42, or 2026-03-01T14:00:00Z' });
+  const submit = (event) => {
+    event.preventDefault();
+    preview(moment.value.trim());
+  };
+  return panel('Go back in time', h('form.fields', { onsubmit: submit },
+    h('div.field', h('label', { for: 'moment' }, 'Revision or time'), moment, h('p.hint', 'The group and everything below it become what they were then.')),
+    h('button', { type: 'submit' }, 'Plan the restore')));
+}
+
 const deliveryStates = { Pending: 'Behind', Sent: 'Behind', Acknowledged: 'InSync', Applied: 'InSync', Failed: 'Refused' };
 
 function deliveryState(state) {
@@ -250,34 +285,4 @@ function selectLine(area, line) {
   area.focus();
   area.setSelectionRange(start, start + area.value.split('\n')[line].length);
   area.scrollTop = Math.max(0, line - 5) * parseFloat(getComputedStyle(area).lineHeight);
-}
-
-// ---- the plan
-
-function planPanel(preview, path, apply) {
-  const deleted = preview.objects.filter(({ effect, path: other }) => effect === 'deleted' && other !== path);
-  const { clusters } = preview;
-  return panel('Plan',
-    deleted.length > 0 && h('p', `${count(deleted.length, 'object')} below it ${deleted.length === 1 ? 'is' : 'are'} deleted, too.`),
-    preview.traffic?.length > 0 && h('ul.traffic', preview.traffic.map(({ effect, text }) => h(`li.${{ possible: 'InSync', impossible: 'Refused', different: 'Behind' }[effect]}`, icon({ possible: 'check', impossible: 'cross', different: 'dot' }[effect]), h('span', text)))),
-    h('p', clusters.length ? `${count(clusters.length, 'cluster')} ${clusters.length === 1 ? 'gets' : 'get'} another configuration:` : 'No cluster gets another configuration.'),
-    clusters.slice(0, 50).map(clusterPlan),
-    clusters.length > 50 && h('p.faint', `and ${count(clusters.length - 50)} others`),
-    preview.warnings.map((warning) => h('p.notice.warned', icon('warning'), h('span', warning))),
-    h('div.actions', apply));
-}
-
-function clusterPlan({ cluster, added, changed, removed }) {
-  const counts = [added.length && `${added.length} added`, changed.length && `${changed.length} changed`, removed.length && `${removed.length} removed`].filter(Boolean).join(', ');
-  const fullName = ({ namespace, name }) => [namespace, name].filter(Boolean).join('/');
-  const content = h('ul');
-  const details = h('details', h('summary', h('b', cluster), h('span.faint', counts)), content);
-  const item = (sign, word, kind, name, value) => h('li', h('span.sign', { 'aria-label': word, role: 'img' }, sign), h('b', kind), ` ${name}`, value && h('pre', { tabindex: 0 }, toYAML(value)));
-  details.addEventListener('toggle', () => {
-    if (content.firstChild) return;
-    fill(content, added.map((object) => item('+', 'added', object.kind, fullName(object.metadata), object.spec)),
-      changed.map((object) => item('~', 'changed', object.kind, fullName(object), object.patch)),
-      removed.map((object) => item('−', 'removed', object.kind, fullName(object))));
-  });
-  return details;
 }

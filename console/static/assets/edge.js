@@ -6,6 +6,7 @@ import { ago, count, failure, fill, h, icon, panel, table } from './dom.js';
 import { badge } from './fleet.js';
 import { fleet, onFleetChange } from './fleetstate.js';
 import { intentLink } from './intents.js';
+import { callList, clusterPlan } from './plan.js';
 import { toYAML } from './yaml.js';
 
 const kindOf = (type) => type.split('/').at(-1);
@@ -124,6 +125,31 @@ function objectList(items, status, text) {
   ];
 }
 
+/** Returns a part that asks the server when the user opens it. */
+function onDemand(summary, path, signal, show) {
+  const content = h('div');
+  const details = h('details', h('summary', summary), content);
+  details.addEventListener('toggle', async () => {
+    if (details.open) fill(content, await get(path, signal).then(show, failure));
+  });
+  return details;
+}
+
+function describeOutage({ services, calls }) {
+  return callList([
+    ...services.map(({ clusters, text }) => ({ text, effect: clusters.length ? 'possible' : 'impossible' })),
+    ...calls.map(({ effect, text }) => ({ text, effect: { stay: 'possible', failOver: 'different' }[effect] ?? 'impossible' })),
+  ]) || h('p.faint', 'No service runs on this edge.');
+}
+
+/** Shows one revision of an edge, and what it has changed there. */
+function revisionItem(name, { revision, at, objects }, earlier, signal) {
+  const summary = [ago(at), h('span.faint', `revision ${revision}, ${count(objects, 'object')}`)];
+  if (!earlier) return h('li.first', summary);
+  return h('li', onDemand(summary, `/v2/diff?cluster=${name}&from=${revision - 1}&to=${revision}`, signal,
+    ({ traffic, clusters }) => [callList(traffic), clusters.map((cluster) => Object.assign(clusterPlan(cluster), { open: true }))]));
+}
+
 export async function render({ main, rest, signal }) {
   const name = rest.join('/');
   const path = clusterPath(name);
@@ -133,8 +159,9 @@ export async function render({ main, rest, signal }) {
   const relay = h('div');
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
-  const changes = panel('History', h('p.faint', 'Loading…'));
-  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, panel('Objects', search, objects)), h('div', relay, changes))));
+  const changes = panel('History', h('div', 'Loading…'));
+  const outage = panel('Outage', onDemand('What if this edge is lost?', `${path}/outage`, signal, describeOutage));
+  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, panel('Objects', search, objects)), h('div', relay, outage, changes))));
 
   let status;
   let cluster;
@@ -157,7 +184,7 @@ export async function render({ main, rest, signal }) {
     const list = changes.lastElementChild;
     try {
       const revisions = await get(`${path}/bundle/revisions?limit=20`, signal);
-      fill(list, revisions.length ? h('ol.history', revisions.map(({ revision, at, objects: n }) => h('li', ago(at), h('span', `revision ${revision}, ${count(n, 'object')}`)))) : 'Nothing is known of earlier configurations.');
+      fill(list, revisions.length ? h('ol.history', revisions.map((revision, i) => revisionItem(name, revision, revisions[i + 1], signal))) : 'Nothing is known of earlier configurations.');
     } catch (error) {
       fill(list, `Earlier configurations can't be shown: ${error.message}.`);
     }

@@ -7,6 +7,7 @@ import { fleet, followFleet, onFleetChange } from './fleetstate.js';
 const pages = [
   { path: '', name: 'Fleet', load: () => import('./fleet.js') },
   { path: 'edges', load: () => import('./edge.js') },
+  { path: 'rollouts', load: () => import('./rollout.js') },
   { path: 'services', name: 'Services', load: () => import('./services.js') },
   { path: 'change', name: 'Change', load: () => import('./change.js') },
   { path: 'activity', name: 'Activity', load: () => import('./activity.js') },

@@ -1,0 +1,41 @@
+// What a change does, or did: to calls, and to the objects of each cluster.
+
+import { count, fill, h, icon } from './dom.js';
+import { toYAML } from './yaml.js';
+
+const looks = { possible: ['InSync', 'check'], impossible: ['Refused', 'cross'], different: ['Behind', 'dot'] };
+
+/** Lists calls that are possible, impossible or different. */
+export const callList = (calls) => calls.length > 0 && h('ul.traffic', calls.map(({ effect, text }) => h(`li.${looks[effect][0]}`, icon(looks[effect][1]), h('span', text))));
+
+export const warningList = (warnings) => warnings.map((warning) => h('p.notice.warned', icon('warning'), h('span', warning)));
+
+/** Shows the answer to a dry run of a write of the object at a path. */
+export function describePlan(preview, path) {
+  const deleted = preview.objects.filter(({ effect, path: other }) => effect === 'deleted' && other !== path);
+  const { clusters } = preview;
+  return [
+    deleted.length > 0 && h('p', `${count(deleted.length, 'object')} below it ${deleted.length === 1 ? 'is' : 'are'} deleted, too.`),
+    callList(preview.traffic),
+    h('p', clusters.length ? `${count(clusters.length, 'cluster')} ${clusters.length === 1 ? 'gets' : 'get'} another configuration:` : 'No cluster gets another configuration.'),
+    clusters.slice(0, 50).map(clusterPlan),
+    clusters.length > 50 && h('p.faint', `and ${count(clusters.length - 50)} others`),
+    warningList(preview.warnings),
+  ];
+}
+
+/** Shows how the objects of one cluster change. */
+export function clusterPlan({ cluster, added, changed, removed }) {
+  const counts = [added.length && `${added.length} added`, changed.length && `${changed.length} changed`, removed.length && `${removed.length} removed`].filter(Boolean).join(', ');
+  const fullName = ({ namespace, name }) => [namespace, name].filter(Boolean).join('/');
+  const content = h('ul');
+  const details = h('details', h('summary', h('b', cluster), h('span.faint', counts)), content);
+  const item = (sign, word, kind, name, value) => h('li', h('span.sign', { 'aria-label': word, role: 'img' }, sign), h('b', kind), ` ${name}`, value && h('pre', { tabindex: 0 }, toYAML(value)));
+  details.addEventListener('toggle', () => {
+    if (content.firstChild) return;
+    fill(content, added.map((object) => item('+', 'added', object.kind, fullName(object.metadata), object.spec)),
+      changed.map((object) => item('~', 'changed', object.kind, fullName(object), object.patch)),
+      removed.map((object) => item('−', 'removed', object.kind, fullName(object))));
+  });
+  return details;
+}

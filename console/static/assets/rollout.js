@@ -1,0 +1,113 @@
+// Rollouts: the form that starts one, the page that follows one, and their list.
+
+import { request } from './api.js';
+import { ago, count, failure, fill, h, icon, panel } from './dom.js';
+import { SchemaForm } from './form.js';
+import { intentLink } from './intents.js';
+import { warningList } from './plan.js';
+import { toYAML } from './yaml.js';
+
+const phases = {
+  Progressing: { look: ['Behind', 'clock', 'Progressing'], actions: ['pause', 'promote', 'abort'] },
+  Soaking: { look: ['Behind', 'clock', 'Soaking'], actions: ['pause', 'promote', 'abort'] },
+  Paused: { look: ['Away', 'away', 'Paused'], actions: ['resume', 'abort'] },
+  RollingBack: { look: ['Refused', 'clock', 'Rolling back'], actions: ['promote'] },
+  Succeeded: { look: ['InSync', 'check', 'Succeeded'], actions: [] },
+  RolledBack: { look: ['Refused', 'cross', 'Rolled back'], actions: [] },
+  Superseded: { look: ['Refused', 'cross', 'Superseded'], actions: [] },
+};
+const states = { Refused: ['Refused', 'cross', 'refused'], Pending: ['Behind', 'clock', 'pending'], Away: ['Away', 'away', 'away'], Confirmed: ['InSync', 'check', 'confirmed'] };
+const buttons = { pause: 'Pause', resume: 'Go on', promote: 'Skip this wait', abort: 'Abort and roll back' };
+const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', supersede: 'superseded' };
+
+const badge = ([color, sign, text]) => h(`span.badge.${color}`, icon(sign), text);
+const mostListed = 24; // clusters of a step, the worst ones first
+
+function stepItem(step, i, clusters) {
+  const rank = (name) => Object.keys(states).indexOf(clusters[name]?.state);
+  const byState = Map.groupBy(step.clusters.filter((name) => clusters[name]), (name) => clusters[name].state);
+  const names = step.clusters.toSorted((a, b) => rank(a) - rank(b));
+  const [color, gets] = step.rollbackRevision ? ['Refused', 'taken back'] : step.startRevision ? ['InSync', 'gets the change'] : ['Unknown', 'not started'];
+  const link = (name) => {
+    const [look, sign, word] = states[clusters[name]?.state] ?? ['Unknown', 'dot'];
+    return h('li', h(`a.badge.${look}`, { href: `/ui/edges/${name}`, title: clusters[name]?.message, 'aria-label': word && `${name}, ${word}` }, icon(sign), name));
+  };
+  return h(`li.${color}`,
+    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(names.length, 'cluster'), gets, ...[...byState].map(([state, all]) => `${count(all.length)} ${states[state][2]}`)].join(' · '))),
+    h('ul', names.slice(0, mostListed).map(link), names.length > mostListed && h('li.faint', `and ${count(names.length - mostListed)} others`)));
+}
+
+const stepList = ({ steps, clusters = {} }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters)));
+
+/** Lists the latest rollouts, and all that are active. */
+export const rolloutList = (all) => h('ul.delivery', all.filter(({ phase }, i) => i < 8 || phases[phase].actions.length).map(({ name, phase, strategy, createdAt, by }) => h('li',
+  h('a', { href: `/ui/rollouts/${name}` }, `Rollout ${name}`), badge(phases[phase].look), h('p.faint', strategy.description && `${strategy.description} · `, by && `${by} · `, ago(createdAt)))),
+!all.length && h('li.faint', 'There has been none. The page Change starts one.'));
+
+/** Returns the form that sends a planned request as a rollout. */
+export function strategyPanel(openapi, planned, go) {
+  const editor = h('div');
+  const result = h('div');
+  let form;
+  const build = (value, errors) => {
+    form = new SchemaForm(openapi, openapi.components.schemas.RolloutStrategy, value, errors);
+    fill(editor, form.element);
+  };
+  const send = async (dryRun) => {
+    const url = new URL(planned.url, location);
+    url.searchParams.set('rollout', JSON.stringify(form.read()));
+    url.searchParams.set('dryRun', dryRun);
+    fill(result);
+    try {
+      const { body, status } = await request(url, planned);
+      if (!dryRun) return void go(status === 202 ? `/ui/rollouts/${body.name}` : '/ui/activity');
+      build(form.read());
+      fill(result, stepList({ steps: body.steps ?? [] }), warningList(body.warnings), h('button.primary', { type: 'button', onclick: () => send(false) }, 'Start the rollout'));
+      result.lastChild.focus();
+    } catch (error) {
+      build(form.read(), error.errors?.map(({ field, message }) => ({ field: field.replace('?rollout', ''), message })));
+      fill(result, failure(error), form.otherErrors.map(({ field, message }) => h('p', `${field}: ${message}`)));
+    }
+  };
+  editor.addEventListener('input', () => fill(result)); // the steps were for the strategy before
+  build({ waves: [{ percent: 10 }], soak: '5m' });
+  return panel('Waves', editor, h('div.actions', h('button', { type: 'button', onclick: () => send(true) }, 'Show the steps')), result);
+}
+
+export async function render({ main, rest, signal }) {
+  const path = `/v2/rollouts/${encodeURIComponent(rest[0])}`;
+  const [head, actions, refusal, steps, events, change] = [h('div', { 'aria-live': 'polite' }), h('div.actions'), h('div'), h('div'), h('ol.changes'), h('ul.objects')];
+  fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity')), head, actions, refusal,
+    h('div.columns', h('div', panel('Waves', steps), panel('Events', events)), h('div', panel('What it changes', change))));
+
+  const shown = new Map(); // a part is drawn only when it changes, so that it keeps the focus
+  const update = (element, value, draw) => {
+    if (shown.get(element) !== JSON.stringify(value)) fill(element, draw());
+    shown.set(element, JSON.stringify(value));
+  };
+  let etag;
+  const act = async (action) => {
+    try { // nobody may skip a wait that they have not seen
+      show(await request(`${path}/${action}`, { method: 'POST', headers: action === 'promote' ? { 'If-Match': etag } : {} }));
+      fill(refusal);
+    } catch (error) {
+      fill(refusal, failure(error));
+    }
+  };
+  const show = ({ body: r, headers }) => {
+    const { look, actions: possible } = phases[r.phase];
+    etag = headers.get('ETag');
+    update(head, [r.phase, r.message], () => h('header.edge-head', h('h1', `Rollout ${r.name}`, badge(look)),
+      h('p.summary', [r.strategy.description, r.message].filter(Boolean).join(' · ')), r.reason && h('p.notice.refused', icon('warning'), h('span', r.reason))));
+    update(actions, possible, () => possible.map((action) => h(action === 'abort' ? 'button.quiet.danger' : 'button', { type: 'button', onclick: () => act(action) }, buttons[action])));
+    update(steps, [r.steps, r.clusters], () => stepList(r));
+    update(events, r.events, () => r.events.toReversed().map(({ at, by, action, reason, revision }) => h('li', ago(at), h('div', reason ?? `${by ?? 'Somebody'} ${verbs[action]} it`, h('small', `revision ${revision}`)))));
+    update(change, r.changes, () => r.changes.map(({ method, path: changed, object }) => h('li', h('p', method === 'DELETE' ? 'Deletes the ' : 'Writes the ', intentLink(changed)), object && h('pre', { tabindex: 0 }, toYAML(object.spec)))));
+    return possible.length > 0;
+  };
+  const follow = async () => {
+    const isActive = await request(path, { signal }).then(show, () => true); // the frame says that the server is away
+    if (isActive && !signal.aborted) setTimeout(follow, 1000);
+  };
+  if (show(await request(path, { signal }))) setTimeout(follow, 1000);
+}

@@ -1,0 +1,16 @@
+// Package waves defines how a change is rolled out to one wave of clusters after another: the
+// [Strategy] that a user asks for, and the state machine that the store replicates.
+//
+//	             ┌────────── next step ──────────┐
+//	             ▼                               │
+//	start ─▶ Progressing ─▶ Soaking (end of a wave) ─▶ Succeeded
+//	             ▲ │           │
+//	      resume │ ▼ pause     │
+//	           Paused ◀────────┘
+//
+//	abort, in any of these three ─▶ RollingBack, last step first ─▶ RolledBack
+//	a write that contradicts the change, in any of these four ────▶ Superseded
+//
+// Package intent applies the change, and package rollout plans the steps and decides when to
+// take the next one.
+package waves

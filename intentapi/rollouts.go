@@ -1,0 +1,234 @@
+package intentapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/intent/waves"
+	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/manifest"
+	"github.com/meshwright/meshwright/intentapi/problem"
+	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/rollout"
+)
+
+// rolloutReport is a rollout as clients see it.
+type rolloutReport struct {
+	Name      string             `json:"name"`
+	By        string             `json:"by,omitempty"`
+	CreatedAt time.Time          `json:"createdAt"`
+	Changes   []rolloutOperation `json:"changes"`
+	Strategy  waves.Strategy     `json:"strategy"`
+	waves.Progress
+
+	// Only the answer about one rollout has these, while it is active.
+	Message  string                          `json:"message,omitempty"`  // what it waits for
+	Clusters map[string]rollout.ClusterState `json:"clusters,omitempty"` // that have got the change
+
+	Warnings []string `json:"warnings,omitempty"` // of the write that has started it
+}
+
+type rolloutOperation struct {
+	Method intent.Method  `json:"method"`
+	Path   intent.Path    `json:"path"`
+	Object *intent.Object `json:"object,omitempty"`
+}
+
+func newRolloutReport(o *intent.Object) *rolloutReport {
+	spec := o.Spec.(*intent.RolloutSpec)
+	out := &rolloutReport{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
+	for _, op := range spec.Ops {
+		out.Changes = append(out.Changes, rolloutOperation{op.Method, op.Path, codec.RedactKeys(op.Object)})
+	}
+	return out
+}
+
+// readStrategy reads the query parameter rollout. It returns nil if there is none.
+func (r *request) readStrategy() (*waves.Strategy, error) {
+	text, isGiven := r.Gin.GetQuery("rollout")
+	if !isGiven {
+		return nil, nil
+	}
+	value, err := manifest.DecodeJSON([]byte(text))
+	if err != nil {
+		return nil, rest.InvalidParameter("rollout", `must be a strategy in JSON, such as {"waves":[{"percent":10}]}`)
+	}
+	if violations := r.decoder.Document.Check("RolloutStrategy", value); len(violations) > 0 {
+		return nil, inMember("?rollout", problem.Malformed(violations...))
+	}
+	var s waves.Strategy
+	if err := json.Unmarshal([]byte(text), &s); err != nil {
+		return nil, rest.InvalidParameter("rollout", "has a number that is out of range")
+	}
+	var v field.Violations
+	s.Normalize()
+	if s.Validate(&v); s.Metric != nil && !r.HasPrometheus {
+		v.In("metric").Add("needs a Prometheus: start the nodes with --prometheus-url")
+	}
+	if len(v.All()) > 0 {
+		return nil, inMember("?rollout", problem.New(http.StatusUnprocessableEntity, "the strategy of the rollout is invalid", v.All()...))
+	}
+	return &s, nil
+}
+
+// planRollout makes a rollout of a command if the request asks for one. next and done are what the
+// command would lead to as a plain write.
+func (r *request) planRollout(command *intent.Command, next *intent.Set, done *commitResult) error {
+	strategy, err := r.readStrategy()
+	if err != nil || done.Repeated {
+		return err
+	}
+	if strategy == nil {
+		done.warnings = append(done.warnings, describeSuperseded(done.Changes)...)
+		return nil
+	}
+	steps, warnings, err := rollout.Plan(r.Set, next, done.Changes, strategy)
+	if err != nil {
+		return err
+	}
+	if len(steps) == 0 {
+		done.warnings = slices.Concat(done.warnings, []string{"no cluster's objects change, so the write needs no rollout"}, describeSuperseded(done.Changes))
+		return nil
+	}
+	done.warnings = append(done.warnings, warnings...)
+	command.Rollout = &intent.RolloutPlan{Strategy: *strategy, Steps: steps}
+	_, _, err = r.Set.Apply(*command) // a dry run is refused like the write
+	return err
+}
+
+// describeSuperseded returns a warning for each rollout that a plain write ends.
+func describeSuperseded(changes []intent.Change) (out []string) {
+	for _, c := range changes {
+		if c.Path.Kind() == intent.KindRollout && c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.Superseded {
+			out = append(out, "the write contradicts rollout "+c.Path.Name()+" and ends it: all clusters lose its change at once")
+		}
+	}
+	return out
+}
+
+// startedRollout returns the rollout that a command has started, or nil.
+func (r *request) startedRollout(done intent.Result) *rolloutReport {
+	hasChanges := slices.ContainsFunc(done.Effects, func(e intent.Effect) bool { return e != intent.Unchanged })
+	if o := r.Store.Set().Get(intent.RolloutPath(done.Revision)); o != nil && hasChanges { // else the revision is that of another command
+		return newRolloutReport(o)
+	}
+	return nil
+}
+
+// canReadRollout reports whether the caller may read all objects that a rollout changes.
+func (r *request) canReadRollout(o *intent.Object) bool {
+	return !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
+}
+
+// listRollouts returns the rollouts that the caller may read, the newest first.
+func listRollouts(r *request) (*rest.Response, error) {
+	out := []*rolloutReport{}
+	for _, o := range slices.Backward(r.Set.Rollouts()) {
+		if r.canReadRollout(o) {
+			out = append(out, newRolloutReport(o))
+		}
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out}, nil
+}
+
+// findRollout returns the rollout in the request's URL.
+func (r *request) findRollout() (*intent.Object, error) {
+	p, err := r.Path()
+	if err == nil && r.Set.Get(p) == nil { // another node may have started it just before
+		err = r.catchUp()
+	}
+	if err != nil {
+		return nil, err
+	}
+	if o := r.Set.Get(p); o != nil && r.canReadRollout(o) {
+		return o, nil
+	}
+	return nil, objectNotFound(p)
+}
+
+// getRollout returns a rollout with the state of its clusters.
+func getRollout(r *request) (*rest.Response, error) {
+	o, err := r.findRollout()
+	if err != nil {
+		return nil, err
+	}
+	out, spec := newRolloutReport(o), o.Spec.(*intent.RolloutSpec)
+	if !out.Phase.IsFinal() {
+		if err := r.waitForConfiguration(o.Revision()); err != nil {
+			return nil, err
+		}
+		out.Clusters = r.RolloutStates(r.Context, r.Set, spec)
+		d := rollout.Decide(spec, out.Clusters, r.Now())
+		if out.Message = d.Reason; d.Action == waves.Promote && out.Phase == waves.Soaking && out.Strategy.Metric != nil {
+			out.Message = "it waits for a value of the metric"
+		}
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out, ETag: o.Metadata.ResourceVersion}, nil
+}
+
+// controlRollout returns the handler of an action. It takes the roles that the change itself takes.
+func controlRollout(action waves.Action) handler {
+	return func(r *request) (*rest.Response, error) {
+		o, err := r.findRollout()
+		if err != nil {
+			return nil, err
+		}
+		var ops []intent.Op
+		for _, op := range o.Spec.(*intent.RolloutSpec).Ops {
+			ops = append(ops, intent.Op{Method: op.Method, Path: op.Path})
+		}
+		if r.AuthorizeOps(ops) != nil {
+			return nil, intent.Errorf(intent.Forbidden, "%s may not write all objects that the rollout changes", r.Caller.Name)
+		}
+		command := intent.Command{Kind: intent.ControlRollout, Control: &intent.RolloutControl{Rollout: o.Path, Action: action}}
+		if command.Control.IfMatch, _, err = r.readConditions(); err != nil {
+			return nil, err
+		}
+		if command.ID, err = r.IdempotencyKey(); err != nil {
+			return nil, err
+		}
+		r.SetAuthor(&command)
+		if _, err := r.Propose(command); err != nil {
+			return nil, err
+		}
+		r.Set = r.Store.Set()
+		return getRollout(r)
+	}
+}
+
+// maxDetailedReports is the number of clusters up to which the other nodes are asked what these have
+// acknowledged. The store knows it a few seconds later.
+const maxDetailedReports = 200
+
+// RolloutStates returns the states of the clusters that have got the change of a rollout, by
+// provider/cluster.
+func (a *API) RolloutStates(ctx context.Context, set *intent.Set, spec *intent.RolloutSpec) map[string]rollout.ClusterState {
+	watched := rollout.WatchedClusters(set, spec)
+	detailed := watched
+	if len(detailed) > maxDetailedReports {
+		detailed = nil
+	}
+	known, out := a.collectReports(ctx, detailed...), map[string]rollout.ClusterState{}
+	for _, cluster := range watched {
+		summary := a.Snapshots.Summary(cluster)
+		if summary == nil {
+			out[cluster.ClusterName()] = rollout.ClusterState{State: rollout.Pending, Message: "its configuration has not been built yet"}
+			continue
+		}
+		report := newClusterReport(set, summary, known.status(cluster))
+		out[cluster.ClusterName()] = rollout.StateOf(set, spec, cluster, rollout.Delivery{
+			Status: report.Status, IsBundleCurrent: report.Installer != nil && report.Installer.State != statePending,
+			CanName: func(f intent.FailedObject) bool { // whoever reads the rollout may read the groups that it changes
+				return !slices.ContainsFunc(originsOf(a.clusterSnapshot(set, cluster), f), func(origin intent.Path) bool {
+					return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })
+				})
+			},
+		})
+	}
+	return out
+}

@@ -1,0 +1,120 @@
+package intentapi_test
+
+import (
+	"net/url"
+	"path"
+	"testing"
+)
+
+const (
+	canaryPath = inboundPath + "/routing-rules/canary"
+	canary     = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}}`
+)
+
+func withStrategy(strategy string) string { return "?rollout=" + url.QueryEscape(strategy) }
+
+var serverFirst = withStrategy(`{"waves":[{"clusters":["acme/edge-1"]}]}`)
+
+// member returns one member of a JSON response.
+func (r reply) member(t testing.TB, name string) any { return r.decoded(t).(map[string]any)[name] }
+
+// bundles returns the hashes of what the two clusters get.
+func (s *server) bundles(query string) (out [2]string) {
+	for i, cluster := range []string{edge1, clustersPath + "/edge-2"} {
+		out[i] = s.must(200, "GET", cluster+"/bundle"+query, "").header.Get("ETag")
+	}
+	return out
+}
+
+func (s *server) currentRevision() string {
+	return s.must(200, "GET", "/v2/rollouts", "").header.Get("Meshwright-Revision")
+}
+
+// TestRollout takes a rollout through its steps by hand, and then looks back at it.
+func TestRollout(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	old, before := s.bundles(""), s.currentRevision()
+	diff(t, "steps", parse(t, `[{"wave":1,"clusters":["acme/edge-1"],"required":{"Progressing":["acme/edge-1"]}},{"wave":2,"clusters":["acme/edge-2"]}]`),
+		s.must(200, "PUT", canaryPath+serverFirst+"&dryRun=true", canary).member(t, "steps"))
+	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary, "Idempotency-Key: k").header.Get("Location")
+	diff(t, "the same write again", rollout, s.must(202, "PUT", canaryPath+serverFirst, canary, "Idempotency-Key: k").header.Get("Location"))
+	first, started := s.bundles(""), s.currentRevision()
+	s.must(404, "GET", canaryPath, "")
+	s.must(409, "POST", rollout+"/resume", "")
+	s.must(412, "POST", rollout+"/promote", "", `If-Match: "1"`)
+	s.must(200, "POST", rollout+"/promote", "")
+	both := s.bundles("")
+	if first != [2]string{both[0], old[1]} || both[0] == old[0] || both[1] == old[1] {
+		t.Errorf("the bundles are %v, then %v, then %v", old, first, both)
+	}
+	diff(t, "phase", "Succeeded", s.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
+	s.must(200, "GET", canaryPath, "")
+	s.must(409, "POST", rollout+"/abort", "")
+	diff(t, "bundles at the end", both, s.bundles(""))
+	diff(t, "bundles in the history", first, s.bundles("?revision="+started))
+	for query, want := range map[string]int{"": 2, "&to=" + started: 1, "&cluster=acme/edge-2": 1, "&cluster=acme/edge-2&to=" + started: 0, "&to=2999-01-01T00:00:00Z": 2} {
+		diff(t, "clusters that differ with "+query, want, len(s.must(200, "GET", "/v2/diff?from="+before+query, "").member(t, "clusters").([]any)))
+	}
+	s.must(400, "GET", "/v2/diff?from=yesterday", "")
+	s.must(410, "GET", "/v2/diff?from=1999-01-01T00:00:00Z", "")
+	s.must(404, "GET", "/v2/diff?from=9999", "")
+}
+
+func TestRolloutConflicts(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	diff(t, "form", problemJSON(t, 400, shapeDetail, "?rollout/soke", "is not a known field"), s.do("PUT", canaryPath+withStrategy(`{"waves":[],"soke":"1m"}`), canary).problem(t))
+	diff(t, "values", problemJSON(t, 422, "the strategy of the rollout is invalid",
+		"?rollout/waves/1/percent", "must be more than 50 and at most 100: it includes the waves before",
+		"?rollout/metric", "needs a Prometheus: start the nodes with --prometheus-url"),
+		s.do("PUT", canaryPath+withStrategy(`{"waves":[{"percent":50},{"percent":10}],"metric":{"query":"up","min":1}}`), canary).problem(t))
+	s.must(422, "POST", "/v2/transactions"+serverFirst, tx(op("PUT", canaryPath, `,"body":`+canary), op("PUT", clustersPath+"/new", `,"body":{"metadata":{"name":"new"},"spec":{}}`)))
+
+	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
+	name := path.Base(rollout)
+	diff(t, "a second rollout", "rollout "+name+" affects the same services: wait for it to end, or abort it", s.must(409, "DELETE", clientPath+serverFirst+"&cascade=true", "").member(t, "detail"))
+	diff(t, "a plain write", []any{"the write contradicts rollout " + name + " and ends it: all clusters lose its change at once"}, s.must(201, "PUT", canaryPath, canary).member(t, "warnings"))
+	diff(t, "reason", "the write of revision "+s.currentRevision()+" contradicts it: both change the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
+}
+
+func TestRolloutAccess(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	editor, elsewhere := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
+	rollout := editor.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
+	diff(t, "the list of another project", []any{}, elsewhere.must(200, "GET", "/v2/rollouts", "").decoded(t))
+	diff(t, "its audit", []any{}, elsewhere.must(200, "GET", "/v2/audit?path=/v2/rollouts", "").decoded(t))
+	elsewhere.must(404, "POST", rollout+"/abort", "")
+	s.withToken(issuer.Token("viewer")).must(403, "POST", rollout+"/abort", "")
+	diff(t, "phase", "RollingBack", editor.must(200, "POST", rollout+"/abort", "").member(t, "phase"))
+}
+
+// TestRestoreGroup goes back and forth between moments at which a service was open, closed and gone.
+func TestRestoreGroup(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	calls := func() any { return s.must(200, "GET", "/v2/traffic", "").decoded(t) }
+	bundles, moments := map[string][2]string{}, map[string]any{}
+	for _, write := range [][3]string{
+		{"PUT", canaryPath, canary},
+		{"DELETE", clientPath + "?cascade=true"},
+		{"DELETE", inboundPath + "?cascade=true"},
+		{"PUT", inboundPath, string(s.must(200, "GET", inboundPath, "").body)},
+		{"PUT", clientPath, string(s.must(200, "GET", clientPath, "").body)},
+		{"DELETE", groupPath + "?cascade=true"},
+	} {
+		bundles[s.currentRevision()], moments[s.currentRevision()] = s.bundles(""), calls()
+		s.do(write[0], write[1], write[2])
+	}
+	diff(t, "moments", 6, len(moments))
+	s.must(404, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
+	for from := range moments {
+		for to, want := range moments {
+			s.must(200, "POST", groupPath+"/restore", `{"to":`+from+`}`)
+			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
+			s.must(200, "POST", groupPath+"/restore", `{"to":`+to+`}`)
+			diff(t, "calls from "+from+" to "+to, want, calls())
+			s.must(204, "DELETE", groupPath+"?cascade=true", "")
+		}
+	}
+}

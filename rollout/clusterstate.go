@@ -1,0 +1,153 @@
+package rollout
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intent/waves"
+)
+
+// State says whether a cluster has what a rollout wants it to have: the change or, after a
+// rollback, the configuration without it.
+type State string
+
+// The states.
+const (
+	Confirmed State = "Confirmed"
+	Pending   State = "Pending" // it is connected, and has not confirmed yet
+	Away      State = "Away"    // it is not connected, and has not confirmed yet
+	Refused   State = "Refused"
+)
+
+// ClusterState is the state of one cluster in a rollout.
+type ClusterState struct {
+	State   State         `json:"state"`
+	Message string        `json:"message,omitempty"` // what is missing, or what it refuses
+	For     time.Duration `json:"-"`                 // how long the controller has seen the state
+}
+
+// Delivery is how far the current configuration of a cluster has come.
+type Delivery struct {
+	clusters.Status // with the wanted version of each type that the cluster gets over xDS
+
+	IsBundleCurrent bool // the last report of its installer is about the current bundle
+
+	// CanName reports whether the state may name an object. It may belong to another project.
+	CanName func(intent.FailedObject) bool
+}
+
+// WatchedClusters returns the existing clusters that have got the change of a rollout, even if they
+// have lost it since.
+func WatchedClusters(set *intent.Set, r *intent.RolloutSpec) (out []intent.Path) {
+	for _, step := range r.Progress.Steps {
+		for _, name := range step.Clusters {
+			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && set.Get(cluster) != nil {
+				out = append(out, cluster)
+			}
+		}
+	}
+	return out
+}
+
+// StateOf returns the state of one of the [WatchedClusters].
+func StateOf(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d Delivery) ClusterState {
+	name, reports := cluster.ClusterName(), set.Acknowledged(cluster)
+	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
+	c := confirmation{Delivery: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
+	if step.RollbackRevision > 0 {
+		c.require, c.since = waves.Acknowledged, intent.Revision(step.RollbackRevision)
+	}
+	hasXDS := set.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
+	installer, hasInstaller := reports[intent.BundleType]
+	if hasInstaller {
+		c.checkInstaller(installer)
+	}
+	switch {
+	case hasXDS && d.Connectivity != clusters.NeverSeen:
+		c.checkRelay(reports[intent.RelayType], c.checkTypes())
+	case !hasInstaller:
+		return ClusterState{State: Away, Message: "neither an istiod nor an installer has ever reported"}
+	}
+	switch {
+	case c.refusal != "":
+		return ClusterState{State: Refused, Message: c.refusal}
+	case c.missing == "":
+		return ClusterState{State: Confirmed}
+	case d.Connectivity == clusters.Connected:
+		return ClusterState{State: Pending, Message: c.missing}
+	}
+	return ClusterState{State: Away, Message: c.missing}
+}
+
+// confirmation checks the reports of one cluster. Each counts if it is about the current
+// configuration, or about any since the cluster's step: a busy cluster is always a little behind.
+type confirmation struct {
+	Delivery
+	require waves.Requirement
+	since   intent.Revision
+	known   []intent.FailedObject // are not the fault of the rollout
+
+	missing, refusal string // the first ones that were found
+}
+
+func (c *confirmation) miss(what string) { c.missing = cmp.Or(c.missing, what) }
+
+// checkTypes checks the answers over xDS, and returns the latest revision that was acknowledged.
+func (c *confirmation) checkTypes() (latest intent.Revision) {
+	for _, t := range c.Types {
+		kind, acked := path.Base(t.Type), cmp.Or(t.Acknowledged, &clusters.VersionAt{})
+		latest = max(latest, acked.Revision)
+		switch no := t.Rejected; {
+		case no != nil && (no.Version == t.Wanted || t.Sent != nil && no.Version == t.Sent.Version && t.Sent.Revision >= c.since):
+			c.refusal = cmp.Or(c.refusal, kind+": "+no.Message)
+		case acked.Version != t.Wanted && acked.Revision < c.since:
+			c.miss("it has not acknowledged its " + kind + " objects")
+		}
+	}
+	return latest
+}
+
+func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
+	if !c.IsBundleCurrent && report.Revision < c.since {
+		c.miss("its installer has not applied the bundle")
+		return
+	}
+	c.checkFailures("the installer could not apply", report.Failures)
+}
+
+// checkRelay checks what the relay has read back from istiod. A relay reports the revision of its
+// last update, which is older than the step if the change has nothing for xDS.
+func (c *confirmation) checkRelay(report intent.Acknowledgment, acknowledged intent.Revision) {
+	hasRelay := report.Relay != nil
+	if len(c.Connections) > 0 {
+		hasRelay = slices.ContainsFunc(c.Connections, func(s clusters.ConnectionStatus) bool { return s.Protocol == "relay" })
+	}
+	if c.missing != "" || c.require == waves.Acknowledged || c.require == waves.Accepted && !hasRelay {
+		return
+	}
+	if report.Relay == nil || report.Revision < min(c.since, acknowledged) {
+		c.miss("no relay has reported what istiod uses")
+		return
+	}
+	c.checkFailures("istiod does not use", report.Relay.Failures())
+	if c.require == waves.ProxiesInSync && !report.Relay.HasProxiesInSync() {
+		c.miss("its relay has not seen all proxies in sync")
+	}
+}
+
+func (c *confirmation) checkFailures(complaint string, failures []intent.FailedObject) {
+	for _, f := range failures {
+		if c.refusal != "" || slices.Contains(c.known, f) {
+			continue
+		}
+		c.refusal = complaint + " an object of another intent: see the cluster's status"
+		if c.CanName(f) {
+			c.refusal = fmt.Sprintf("%s %s %s/%s: %s", complaint, f.Kind, f.Namespace, f.Name, f.Message)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package snapshot
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/intent"
+)
+
+// A transition leads from the Set that some clusters had to the one that they get. All clusters
+// make the same transition, except those that a rollout has reached.
+type transition struct {
+	old, next *intent.Set
+	changes   []intent.Change
+
+	all       map[intent.Path]*transition // of the clusters that a rollout has reached
+	isDefault bool                        // all other clusters make this one
+}
+
+// includes reports whether a cluster makes the transition.
+func (t *transition) includes(cluster intent.Path) bool {
+	own := t.all[cluster]
+	return own == t || own == nil && t.isDefault
+}
+
+// transitions returns all transitions that clusters make between two Sets of the store.
+func transitions(old, next *intent.Set, changes []intent.Change) []*transition {
+	all := map[intent.Path]*transition{}
+	out := []*transition{{old: old, next: next, changes: changes, all: all, isDefault: true}}
+	for _, o := range slices.Concat(old.ActiveRollouts(), next.ActiveRollouts()) {
+		progress := o.Spec.(*intent.RolloutSpec).Progress
+		for _, step := range progress.Steps[:progress.Reached] {
+			for _, name := range step.Clusters {
+				provider, name, _ := strings.Cut(name, "/")
+				cluster := intent.ClusterPath(provider, name)
+				if all[cluster] != nil {
+					continue
+				}
+				was, is := old.ForCluster(cluster), next.ForCluster(cluster)
+				i := slices.IndexFunc(out, func(t *transition) bool { return t.old == was && t.next == is })
+				if i < 0 {
+					i, out = len(out), append(out, &transition{old: was, next: is, changes: stagedChanges(was, is, changes), all: all})
+				}
+				all[cluster] = out[i]
+			}
+		}
+	}
+	return out
+}
+
+// stagedChanges returns the changes between two results of [intent.Set.ForCluster], given those of
+// the store. A rollout that is in both changes nothing.
+func stagedChanges(was, is *intent.Set, changes []intent.Change) []intent.Change {
+	var paths []intent.Path
+	for _, c := range changes {
+		paths = append(paths, c.Path)
+	}
+	for _, pair := range [][2]*intent.Set{{was, is}, {is, was}} {
+		for rollout, changed := range pair[0].StagedPaths() {
+			if pair[1].StagedPaths()[rollout] == nil {
+				paths = append(paths, changed...)
+			}
+		}
+	}
+	return was.ChangesTo(is, paths)
+}

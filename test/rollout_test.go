@@ -1,0 +1,206 @@
+package test
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/test/faults"
+	"github.com/meshwright/meshwright/test/istiod"
+	"github.com/meshwright/meshwright/test/meshwright"
+	"github.com/meshwright/meshwright/test/wait"
+)
+
+// rolloutFleet is three nodes with 22 clusters. shop-1 runs the catalog, and has a real istiod. The others
+// call it: shop-2 has a real istiod behind a relay, and 20 have simulated edges, in three rings.
+type rolloutFleet struct {
+	*faults.Store
+	node    *meshwright.Node // that gets the requests
+	edges   []*meshwright.Edge
+	istiods map[string]*istiod.Istiod
+}
+
+const (
+	reservedPort = 8666 // on sim-07, in ring 1
+	byRing       = `"waves":[{"clusters":["edge/shop-2"],"matchLabels":{"ring":"0"}},{"matchLabels":{"ring":"1"}}]`
+	webIntents   = group + "/traffic-group-intents/web"
+)
+
+func startRolloutFleet(t *testing.T) *rolloutFleet {
+	hub, relay := hubFlags(t)
+	f := &rolloutFleet{Store: faults.Start(t, 3, func(_ testing.TB, n *meshwright.Node) { n.AddFlags(hub...) })}
+	f.node = f.Nodes[0]
+	for i := range 20 {
+		e := &meshwright.Edge{Authority: fmt.Sprintf("sim-%02d", i), Addrs: []string{f.Nodes[i%3].XDSAddr(1), f.Nodes[(i+1)%3].XDSAddr(1)}}
+		if i == 7 {
+			e.ReservedPort = reservedPort
+		}
+		f.node.Put(t, "/v2/cluster-providers/edge/clusters/"+e.Authority, fmt.Sprintf("{metadata: {name: %s, labels: {simulated: 'yes', ring: '%d'}}, spec: {authorities: [%[1]s]}}", e.Authority, min(i/5, 2)))
+		e.Connect(t)
+		f.edges = append(f.edges, e)
+	}
+	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
+	debugAddr := meshwright.FreeAddr(t)
+	r := meshwright.NewRelay(t, append(relay, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)...)
+	r.Launch(t)
+	r.WaitReady(t)
+	f.istiods = map[string]*istiod.Istiod{
+		"edge/shop-1": istiod.Start(t, istiod.Config{ConfigSource: f.node.XDSAddr(2)}),
+		"edge/shop-2": istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr, Revision: "stable"}),
+	}
+	return f
+}
+
+// hashes waits until all clusters have what they should, and returns what that is.
+func (f *rolloutFleet) hashes(t *testing.T) map[string]any {
+	t.Helper()
+	wait.Within(t, 4*wait.Limit, "all clusters to be in sync", func() error {
+		var status struct{ Behind []any }
+		if f.node.Get(t, "/v2/status?consistency=linearizable", &status); len(status.Behind) > 0 {
+			return fmt.Errorf("%v are behind", status.Behind)
+		}
+		return nil
+	})
+	return f.held(t)
+}
+
+// held returns what the clusters have now, by their own account.
+func (f *rolloutFleet) held(t *testing.T) map[string]any {
+	out := map[string]any{}
+	for _, e := range f.edges {
+		out[e.Authority] = e.Versions()
+	}
+	for cluster, i := range f.istiods {
+		waitForBundle(t, f.node, i, cluster)
+		out[cluster] = readConfig(t, i)
+	}
+	return out
+}
+
+func (f *rolloutFleet) waitForHashes(t *testing.T, want map[string]any) {
+	t.Helper()
+	wait.Until(t, "all clusters to have what they had", func() error {
+		if diff := cmp.Diff(want, f.hashes(t)); diff != "" {
+			return fmt.Errorf("(-before +now):\n%s", diff)
+		}
+		return nil
+	})
+}
+
+// killLeader kills the leader, and starts it again when another node leads.
+func (f *rolloutFleet) killLeader(t *testing.T) {
+	t.Helper()
+	leader := f.Leader(t, 0, 1, 2)
+	f.Nodes[leader].Kill()
+	f.Leader(t, (leader+1)%3, (leader+2)%3)
+	f.Nodes[leader].Launch(t)
+	f.Nodes[leader].WaitReady(t)
+}
+
+// rollOutServices starts a rollout of new services of the catalog that the frontend calls.
+func (f *rolloutFleet) rollOutServices(t *testing.T, strategy string, port int, names ...string) string {
+	t.Helper()
+	var ops []string
+	for _, name := range names {
+		ops = append(ops, fmt.Sprintf(`{method: PUT, path: %s/inbound-intents/%s, body: {metadata: {name: %[2]s}, spec: {app: catalog, appLabel: app=%[2]s, serviceName: %[2]s, port: %d, protocol: HTTP}}},
+  {method: PUT, path: %[1]s/inbound-intents/%[2]s/clients/frontend, body: {metadata: {name: frontend}, spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}}}`, webIntents, name, port))
+	}
+	return f.node.StartRollout(t, http.MethodPost, "/v2/transactions", "{operations: ["+strings.Join(ops, ",")+"]}", "{"+strategy+"}")
+}
+
+// gets reports whether a cluster gets objects of an intent.
+func (f *rolloutFleet) gets(t *testing.T, cluster, name string) bool {
+	return slices.ContainsFunc(f.node.Bundle(t, "edge/"+cluster), func(o meshwright.Object) bool { return strings.Contains(o.ID(), name) })
+}
+
+// TestRolloutRefused has the second wave refuse. The rollback deletes so much that the relay holds it
+// back at first.
+func TestRolloutRefused(t *testing.T) {
+	t.Parallel()
+	f := startRolloutFleet(t)
+	before := f.hashes(t)
+	rollout := f.rollOutServices(t, byRing, reservedPort, "a", "b", "c", "d", "e", "f")
+	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/sim-07 in wave 2 refuses the change: ServiceEntry: ")
+	f.waitForHashes(t, before)
+
+	// A real istiod acknowledges an object of another revision, and drops it.
+	rollout = f.node.StartRollout(t, http.MethodPut, webIntents+"/istio-resources/other", `{metadata: {name: other}, spec: {clusters: {clusters: [`+edge2+`], selector: {matchLabels: {simulated: 'yes'}}},
+  resource: {apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: other, labels: {istio.io/rev: canary}}, spec: {egress: [{hosts: [./*]}]}}}}`,
+		`{"waves":[{"matchLabels":{"ring":"0"}},{"clusters":["edge/shop-2"]}]}`)
+	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/shop-2 in wave 2 refuses the change: istiod does not use Sidecar shop/other")
+	f.waitForHashes(t, before)
+}
+
+// TestRolloutLeaderKilled kills the leader in each phase, each time while an edge is away.
+func TestRolloutLeaderKilled(t *testing.T) {
+	t.Parallel()
+	f := startRolloutFleet(t)
+	before := f.hashes(t)
+	f.edges[0].Disconnect()
+	rollout := f.rollOutServices(t, byRing+`,"soak":"1h"`, 80, "reviews")
+	survives := func(phase, text string) {
+		t.Helper()
+		f.node.WaitForRollout(t, rollout, phase, text)
+		f.killLeader(t)
+		f.node.WaitForRollout(t, rollout, phase, text)
+	}
+	survives("Progressing", "it waits for edge/sim-00")
+	f.edges[0].Connect(t)
+	f.hashes(t)
+	f.edges[1].Disconnect()
+	survives("Soaking", "wave 1")
+	f.node.Run(t, "", "rollout", "pause", rollout)
+	survives("Paused", "")
+	f.node.Run(t, "", "rollout", "abort", rollout)
+	f.node.WaitForRollout(t, rollout, "RollingBack", "")
+	f.killLeader(t)
+	f.edges[1].Connect(t)
+	f.node.WaitForRollout(t, rollout, "RolledBack", "aborted it")
+	f.waitForHashes(t, before)
+
+	rollout = f.rollOutServices(t, byRing+`,"soak":"1s"`, 80, "reviews")
+	f.killLeader(t)
+	f.node.Run(t, "", "rollout", "status", "--wait", rollout)
+}
+
+// TestRolloutAmongOthers has a plain write and other rollouts happen during a rollout, and an edge miss
+// all of it.
+func TestRolloutAmongOthers(t *testing.T) {
+	t.Parallel()
+	f := startRolloutFleet(t)
+	f.hashes(t)
+	f.edges[3].Disconnect()
+	const strategy = byRing + `,"absent":{"policy":"skip","after":"1s"}`
+	slow := f.rollOutServices(t, strategy+`,"soak":"1h"`, 80, "reviews")
+	f.node.WaitForRollout(t, slow, "Soaking", "wave 1")
+
+	status, answer, err := f.node.Send(http.MethodDelete, webIntents+"?cascade=true&rollout="+url.QueryEscape("{"+byRing+"}"), "")
+	if status != http.StatusConflict || !strings.Contains(string(answer), "rollout "+path.Base(slow)) {
+		t.Errorf("a rollout that touches the first: %d %s %v", status, answer, err)
+	}
+	f.node.Put(t, webIntents+"/outbound-intents/payments", "{metadata: {name: payments}, spec: {app: frontend, externalServiceName: pay.example.com, port: 443, protocol: TLS}}")
+	f.node.WaitForRollout(t, f.rollOutServices(t, strategy, 80, "ratings"), "Succeeded", "")
+	for cluster, want := range map[string][3]bool{"sim-04": {true, true, true}, "sim-19": {false, true, true}} {
+		if got := [3]bool{f.gets(t, cluster, "reviews"), f.gets(t, cluster, "payments"), f.gets(t, cluster, "ratings")}; got != want {
+			t.Errorf("%s gets reviews, payments and ratings: %v, want %v", cluster, got, want)
+		}
+	}
+	f.edges[3].Connect(t)
+	if all := f.hashes(t); !cmp.Equal(all["sim-03"], all["sim-04"]) {
+		t.Errorf("the edge that has returned has %v, and its wave %v", all["sim-03"], all["sim-04"])
+	}
+	for _, wave := range []string{"wave 1", "wave 2", "wave 3"} {
+		f.node.WaitForRollout(t, slow, "Soaking", wave)
+		f.node.Run(t, "", "rollout", "promote", slow)
+	}
+	f.node.WaitForRollout(t, slow, "Succeeded", "")
+	if all := f.hashes(t); !cmp.Equal(all["sim-03"], all["sim-19"]) {
+		t.Errorf("the first wave has %v, and the last %v", all["sim-03"], all["sim-19"])
+	}
+}
