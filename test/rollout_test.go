@@ -29,7 +29,6 @@ type rolloutFleet struct {
 const (
 	reservedPort = 8666 // on sim-07, in ring 1
 	byRing       = `"waves":[{"clusters":["edge/shop-2"],"matchLabels":{"ring":"0"}},{"matchLabels":{"ring":"1"}}]`
-	webIntents   = group + "/traffic-group-intents/web"
 )
 
 func startRolloutFleet(t *testing.T) *rolloutFleet {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +16,11 @@ import (
 	"github.com/meshwright/meshwright/test/wait"
 )
 
-const exampleFile = "../../deploy/example/fleet.yaml"
+// exampleFile is found from this file, because tests of other folders start stores, too.
+var exampleFile = func() string {
+	_, file, _, _ := runtime.Caller(0)
+	return filepath.Join(file, "../../../deploy/example/fleet.yaml")
+}()
 
 // Store is a group of nodes that replicate one store.
 type Store struct {
