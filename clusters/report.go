@@ -38,7 +38,7 @@ func (h *connectionHistory) rejectedTypes() []TypeStatus {
 	for c := range h.connections {
 		for _, state := range c.types {
 			if state.rejected != nil {
-				out = append(out, TypeStatus{Type: state.name, Rejected: state.rejected})
+				out = append(out, TypeStatus{Type: state.name, Sent: new(state.sent), Rejected: state.rejected})
 			}
 		}
 	}

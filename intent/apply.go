@@ -119,7 +119,7 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 		}
 	}
 	if err == nil {
-		err = tx.carryRollouts(c.By)
+		err = tx.carryRollouts(c)
 	}
 	if err != nil {
 		return s, Result{Revision: s.revision}, err

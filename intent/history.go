@@ -339,11 +339,11 @@ func (s *Set) findApplied(c Command) (Result, bool, error) {
 	if !ok {
 		return refused, false, nil
 	}
-	if was.Digest != c.Digest || len(was.Effects) != len(c.Ops) {
+	if was.Digest != c.Digest {
 		return refused, false, Errorf(Conflict, "the idempotency key %q was used for another request, at revision %s: take a new key for each request", c.ID, was.Revision)
 	}
 	r := Result{Revision: was.Revision, Repeated: true}
-	for i, op := range c.Ops {
+	for i, op := range c.Ops[:min(len(c.Ops), len(was.Effects))] { // those of a restore depend on the Set
 		r.Objects = append(r.Objects, s.Get(op.Path))
 		r.Effects = append(r.Effects, effects[was.Effects[i]])
 	}

@@ -289,7 +289,13 @@ func (s *Set) OpsToRestore(earlier *Set, group Path) []Op {
 	// Deletions leave restrictions behind, and some lists can't be emptied. Only an object that is
 	// created anew gets exactly its earlier state.
 	return s.opsToRestore(earlier, group, func(o *Object) bool {
-		return err != nil || !slices.Equal(trial.restrictionsOf(o.Path), earlier.restrictionsOf(o.Path))
+		together := []*Object{o}
+		if o.Kind() == KindInbound { // its deletion would restrict the others
+			together = earlier.InboundsOfService(o)
+		}
+		return err != nil || slices.ContainsFunc(together, func(o *Object) bool {
+			return !slices.Equal(trial.restrictionsOf(o.Path), earlier.restrictionsOf(o.Path))
+		})
 	})
 }
 

@@ -303,6 +303,13 @@ func (s *Set) checkNamespaceScope(group *Object, namespace string) string {
 			return taken
 		}
 	}
+	for _, o := range s.ActiveRollouts() {
+		for _, op := range o.Spec.(*RolloutSpec).Ops {
+			if op.Object != nil && op.Path.firstSegments(3) != group.Path.firstSegments(3) && s.namespaceOf(op.Object) == namespace {
+				return taken
+			}
+		}
+	}
 	for other := range s.List(KindIstioResource, "") { // a resource that is there already would affect the new group
 		if other.Path.firstSegments(3) != group.Path.firstSegments(3) && s.ResourceNamespace(other) == namespace {
 			return taken
@@ -312,6 +319,20 @@ func (s *Set) checkNamespaceScope(group *Object, namespace string) string {
 		if slices.Contains(istioNamespaces(cluster.Spec.(*ClusterSpec)), namespace) {
 			return namespace + " is where Istio runs on cluster " + cluster.Path.ClusterName() + ": only an admin, or an editor of all projects, may use it"
 		}
+	}
+	return ""
+}
+
+// namespaceOf returns the namespace that a group or an Istio resource would use if it were stored.
+func (s *Set) namespaceOf(o *Object) string {
+	switch spec := o.Spec.(type) {
+	case *GroupSpec:
+		if cloud := s.Get(o.logicalCloud()); cloud != nil {
+			return cloud.Spec.(*LogicalCloudSpec).Namespace
+		}
+		return spec.Namespace
+	case *IstioResourceSpec:
+		return s.ResourceNamespace(o)
 	}
 	return ""
 }

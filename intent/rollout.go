@@ -25,7 +25,13 @@ type RolloutSpec struct {
 	// ReservedVIPs are the addresses of the hosts that the change adds.
 	ReservedVIPs map[string]VIP `json:"reservedVips,omitempty"`
 	// KnownFailures has, by provider/cluster, the objects that had failed before the start.
-	KnownFailures map[string][]FailedObject `json:"knownFailures,omitempty"`
+	KnownFailures map[string]Failures `json:"knownFailures,omitempty"`
+}
+
+// Failures are the objects that the installer and the relay of a cluster complain of.
+type Failures struct {
+	Count   int            `json:"count"`
+	Objects []FailedObject `json:"objects"` // the first of them
 }
 
 func (*RolloutSpec) normalize() {}
@@ -87,8 +93,8 @@ func (r *RolloutSpec) addKeys(add func(indexClass, string)) {
 	}
 }
 
-// writes reports whether the rollout writes or deletes the object at a path.
-func (r *RolloutSpec) writes(p Path) bool {
+// Writes reports whether the rollout writes or deletes the object at a path.
+func (r *RolloutSpec) Writes(p Path) bool {
 	return slices.ContainsFunc(r.Ops, func(op Op) bool { return op.Path == p || op.Cascade && p.IsWithin(op.Path) })
 }
 
@@ -151,6 +157,11 @@ func (s *Set) stage(r *RolloutSpec) (*txn, error) {
 
 func (tx *txn) applyRollout(r *RolloutSpec) error {
 	tx.reservedVIPs = r.ReservedVIPs
+	for host := range r.ReservedVIPs {
+		if !tx.next.has(byHost, host) {
+			tx.vips().Delete(host) // a result of AsOf also has the addresses that hosts got later
+		}
+	}
 	if err := tx.transact(r.Ops, &Result{}); err != nil || !r.Confined {
 		return err
 	}
@@ -205,8 +216,8 @@ func (s *Set) checkIndependent(r *RolloutSpec, active []*Object) error {
 		other := o.Spec.(*RolloutSpec)
 		s = s.WithRollout(o)
 		_, err := s.stage(r) // its text could name objects of another project
-		if err != nil || slices.ContainsFunc(r.Ops, func(op Op) bool { return other.writes(op.Path) }) ||
-			slices.ContainsFunc(other.Ops, func(op Op) bool { return r.writes(op.Path) }) {
+		if err != nil || slices.ContainsFunc(r.Ops, func(op Op) bool { return other.Writes(op.Path) }) ||
+			slices.ContainsFunc(other.Ops, func(op Op) bool { return r.Writes(op.Path) }) {
 			return Errorf(Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
 		}
 	}
@@ -214,16 +225,16 @@ func (s *Set) checkIndependent(r *RolloutSpec, active []*Object) error {
 }
 
 // reportedFailures returns the objects that the installers and relays of some clusters complain of.
-func (s *Set) reportedFailures(steps []waves.Step) map[string][]FailedObject {
-	var out map[string][]FailedObject
+func (s *Set) reportedFailures(steps []waves.Step) map[string]Failures {
+	var out map[string]Failures
 	for _, step := range steps {
 		for _, name := range step.Clusters {
 			reports := s.Acknowledged(ParseClusterName(name))
 			if failures := slices.Concat(reports[BundleType].Failures, reports[RelayType].Relay.Failures()); len(failures) > 0 {
 				if out == nil {
-					out = map[string][]FailedObject{}
+					out = map[string]Failures{}
 				}
-				out[name] = failures
+				out[name] = Failures{reports[BundleType].Failed + reports[RelayType].Relay.UnusedCount(), failures}
 			}
 		}
 	}
@@ -274,7 +285,7 @@ func (tx *txn) putRollout(p Path, r RolloutSpec) {
 
 // carryRollouts checks the active rollouts against what the command has changed. The command always
 // wins, because it may be the repair of an outage: a rollout that no longer fits is superseded.
-func (tx *txn) carryRollouts(by string) error {
+func (tx *txn) carryRollouts(c Command) error {
 	var together *Set // with the changes of all rollouts so far
 	for _, o := range tx.next.ActiveRollouts() {
 		r := *o.Spec.(*RolloutSpec)
@@ -283,8 +294,8 @@ func (tx *txn) carryRollouts(by string) error {
 		if err == nil && together != nil {
 			all, err = together.stage(&r)
 		}
-		if i := slices.IndexFunc(tx.changedPaths, r.writes); i >= 0 {
-			err = fmt.Errorf("both change the %s %s", tx.changedPaths[i].Kind().Noun(), tx.changedPaths[i])
+		if p := tx.firstWritten(c, r.Writes); p != "" {
+			err = fmt.Errorf("both write the %s %s", p.Kind().Noun(), p)
 		}
 		if err == nil {
 			together = all.next
@@ -292,11 +303,26 @@ func (tx *txn) carryRollouts(by string) error {
 			continue
 		}
 		reason := "the write of revision " + tx.next.revision.String() + " contradicts it: " + err.Error()
-		if err := tx.moveRollout(o.Path, r, waves.Event{Action: waves.Supersede, By: by, Reason: reason}); err != nil {
+		if err := tx.moveRollout(o.Path, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason}); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// firstWritten returns the first object of a command that matches, or "". An intent that is written
+// as it is stored counts, too: that is how a change is reverted. Installers do it to clusters all
+// the time.
+func (tx *txn) firstWritten(c Command, matches func(Path) bool) Path {
+	if i := slices.IndexFunc(tx.changedPaths, matches); i >= 0 {
+		return tx.changedPaths[i]
+	}
+	for _, op := range c.Ops {
+		if c.Rollout == nil && op.Path.Kind() != KindCluster && matches(op.Path) {
+			return op.Path
+		}
+	}
+	return ""
 }
 
 // reserveVIPs keeps the addresses that a rollout's hosts got in a trial, so that they get the same

@@ -58,7 +58,7 @@ func getAudit(r *request) (*rest.Response, error) {
 				return
 			}
 			isBelow := string(e.Path) == top || strings.HasPrefix(string(e.Path), top+"/")
-			if isBelow && (!hasAuthor || e.By == author) && r.CanRead(e.Path) && !yield(e, nil) {
+			if isBelow && (!hasAuthor || e.By == author) && r.canAudit(e) && !yield(e, nil) {
 				return
 			}
 		}

@@ -126,6 +126,9 @@ func (r *request) reportIntent(p intent.Path) (*intentReport, error) {
 		return nil, err
 	}
 	out := &intentReport{Path: p, Revision: r.Set.Revision(), Clusters: []clusterDelivery{}, Warnings: r.readableProblems(generate.Warnings(r.Set, p))}
+	for _, o := range r.rolloutsWithin(p) {
+		out.Warnings = append(out.Warnings, resource.NewProblem(p, "rollout %s changes it: some clusters get something else than what is stored", o.Path.Name()))
+	}
 	var known memberReports
 	concerned := generate.ClustersOf(r.Set, p)
 	failures := map[intent.Path]resource.Problem{} // of an external generator, by cluster

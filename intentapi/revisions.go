@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/intent/waves"
 	"github.com/meshwright/meshwright/intentapi/bundle"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/problem"
@@ -190,16 +191,14 @@ func restoreGroup(r *request) (*rest.Response, error) {
 	if earlier.Get(group) == nil {
 		return nil, intent.Errorf(intent.NotFound, "the group did not exist at revision %s: see its history", earlier.Revision())
 	}
-	ops := r.Set.OpsToRestore(earlier, group)
-	for _, op := range ops {
-		if op.Object == nil {
-			continue
-		}
-		if err := op.Object.Validate(); err != nil { // the rules may have changed since
-			return nil, locateViolations(err, "")
-		}
+	command, err := r.newUpdateCommand([]any{"restore", group, body})
+	if err != nil {
+		return nil, err
 	}
-	done, err := r.commit(intent.Command{Ops: ops})
+	if command.Ops, err = r.restoreOperations(earlier, group); err != nil {
+		return nil, err
+	}
+	done, err := r.commit(command)
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), locateViolations(err, "")
 	}
@@ -210,4 +209,23 @@ func restoreGroup(r *request) (*rest.Response, error) {
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
+}
+
+// restoreOperations returns the operations that restore a group, if they are legal.
+func (r *request) restoreOperations(earlier *intent.Set, group intent.Path) ([]intent.Op, error) {
+	for _, o := range r.rolloutsWithin(group) {
+		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
+			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the group again: abort it first", o.Path.Name())
+		}
+	}
+	ops := r.Set.OpsToRestore(earlier, group)
+	for _, op := range ops {
+		if op.Object == nil {
+			continue
+		}
+		if err := op.Object.Validate(); err != nil { // the rules may have changed since
+			return nil, locateViolations(err, "")
+		}
+	}
+	return ops, nil
 }

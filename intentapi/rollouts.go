@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -92,7 +93,10 @@ func (r *request) planRollout(command *intent.Command, next *intent.Set, done *c
 		return err
 	}
 	if len(steps) == 0 {
-		done.warnings = slices.Concat(done.warnings, []string{"no cluster's objects change, so the write needs no rollout"}, describeSuperseded(done.Changes))
+		if len(describeSuperseded(done.Changes)) > 0 {
+			return intent.Errorf(intent.Conflict, "another rollout changes the same objects: wait for it to end, or abort it")
+		}
+		done.warnings = append(done.warnings, "no cluster's objects change, so the write needs no rollout")
 		return nil
 	}
 	done.warnings = append(done.warnings, warnings...)
@@ -123,6 +127,27 @@ func (r *request) startedRollout(done intent.Result) *rolloutReport {
 // canReadRollout reports whether the caller may read all objects that a rollout changes.
 func (r *request) canReadRollout(o *intent.Object) bool {
 	return !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
+}
+
+// canAudit reports whether the audit shows an entry to the caller. Of a rollout it shows what people
+// have done.
+func (r *request) canAudit(e *intent.HistoryEntry) bool {
+	if e.Path.Kind() != intent.KindRollout {
+		return r.CanRead(e.Path)
+	}
+	if e.By == rollout.Author || e.Effect == intent.Deleted {
+		return false
+	}
+	o := cmp.Or(e.Before, r.Set.Get(e.Path))
+	return o != nil && r.canReadRollout(o) || r.Caller.HasRole(r.Set, intent.EditAllProjects)
+}
+
+// rolloutsWithin returns the active rollouts that change an object or anything below it.
+func (r *request) rolloutsWithin(p intent.Path) []*intent.Object {
+	return slices.DeleteFunc(r.Set.ActiveRollouts(), func(o *intent.Object) bool {
+		spec := o.Spec.(*intent.RolloutSpec)
+		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
+	})
 }
 
 // listRollouts returns the rollouts that the caller may read, the newest first.

@@ -3,6 +3,7 @@ package intentapi_test
 import (
 	"net/url"
 	"path"
+	"strings"
 	"testing"
 )
 
@@ -75,7 +76,19 @@ func TestRolloutConflicts(t *testing.T) {
 	name := path.Base(rollout)
 	diff(t, "a second rollout", "rollout "+name+" affects the same services: wait for it to end, or abort it", s.must(409, "DELETE", clientPath+serverFirst+"&cascade=true", "").member(t, "detail"))
 	diff(t, "a plain write", []any{"the write contradicts rollout " + name + " and ends it: all clusters lose its change at once"}, s.must(201, "PUT", canaryPath, canary).member(t, "warnings"))
-	diff(t, "reason", "the write of revision "+s.currentRevision()+" contradicts it: both change the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
+	diff(t, "reason", "the write of revision "+s.currentRevision()+" contradicts it: both write the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
+}
+
+// TestRolloutReverted checks that a write of the old content is not lost.
+func TestRolloutReverted(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	old, client := s.bundles(""), string(s.must(200, "GET", clientPath, "").body)
+	s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "")
+	s.must(409, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
+	s.must(409, "PUT", clientPath+serverFirst, client)
+	s.must(200, "PUT", clientPath, client)
+	diff(t, "bundles", old, s.bundles(""))
 }
 
 func TestRolloutAccess(t *testing.T) {
@@ -84,6 +97,9 @@ func TestRolloutAccess(t *testing.T) {
 	rollout := editor.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	diff(t, "the list of another project", []any{}, elsewhere.must(200, "GET", "/v2/rollouts", "").decoded(t))
 	diff(t, "its audit", []any{}, elsewhere.must(200, "GET", "/v2/audit?path=/v2/rollouts", "").decoded(t))
+	diff(t, "the audit of the author", 1, len(editor.must(200, "GET", "/v2/audit?path=/v2/rollouts", "").decoded(t).([]any)))
+	editor.must(202, "PUT", groupPath+"2"+serverFirst, `{"metadata":{"name":"production2"},"spec":{"namespace":"new","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
+	elsewhere.must(403, "POST", bankGroups, group("production", "new"))
 	elsewhere.must(404, "POST", rollout+"/abort", "")
 	s.withToken(issuer.Token("viewer")).must(403, "POST", rollout+"/abort", "")
 	diff(t, "phase", "RollingBack", editor.must(200, "POST", rollout+"/abort", "").member(t, "phase"))
@@ -100,13 +116,14 @@ func TestRestoreGroup(t *testing.T) {
 		{"DELETE", clientPath + "?cascade=true"},
 		{"DELETE", inboundPath + "?cascade=true"},
 		{"PUT", inboundPath, string(s.must(200, "GET", inboundPath, "").body)},
+		{"PUT", inboundPath + "2", strings.Replace(string(s.must(200, "GET", inboundPath, "").body), `"basket"`, `"basket2"`, 1)},
 		{"PUT", clientPath, string(s.must(200, "GET", clientPath, "").body)},
 		{"DELETE", groupPath + "?cascade=true"},
 	} {
 		bundles[s.currentRevision()], moments[s.currentRevision()] = s.bundles(""), calls()
 		s.do(write[0], write[1], write[2])
 	}
-	diff(t, "moments", 6, len(moments))
+	diff(t, "moments", 7, len(moments))
 	s.must(404, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
 	for from := range moments {
 		for to, want := range moments {
@@ -117,4 +134,14 @@ func TestRestoreGroup(t *testing.T) {
 			s.must(204, "DELETE", groupPath+"?cascade=true", "")
 		}
 	}
+}
+
+func TestRestoreGroupTwice(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	body := `{"to":` + s.currentRevision() + `}`
+	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
+	s.must(201, "PUT", canaryPath, canary)
+	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
+	s.must(200, "GET", canaryPath, "")
 }

@@ -67,12 +67,15 @@ func StateOf(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d Deli
 	if hasInstaller {
 		c.checkInstaller(installer)
 	}
-	switch {
-	case hasXDS && d.Connectivity != clusters.NeverSeen:
-		c.checkRelay(reports[intent.RelayType], c.checkTypes())
-	case !hasInstaller:
-		return ClusterState{State: Away, Message: "neither an istiod nor an installer has ever reported"}
+	var acknowledged intent.Revision
+	if hasXDS && d.Connectivity != clusters.NeverSeen {
+		acknowledged = c.checkTypes()
 	}
+	isHeardOf := hasInstaller || hasXDS && (d.Connectivity == clusters.Connected || acknowledged >= c.since)
+	if !isHeardOf && step.RollbackRevision == 0 {
+		return ClusterState{State: Away, Message: "neither an istiod nor an installer has reported"}
+	}
+	c.checkRelay(reports[intent.RelayType], acknowledged)
 	switch {
 	case c.refusal != "":
 		return ClusterState{State: Refused, Message: c.refusal}
@@ -90,7 +93,7 @@ type confirmation struct {
 	Delivery
 	require waves.Requirement
 	since   intent.Revision
-	known   []intent.FailedObject // are not the fault of the rollout
+	known   intent.Failures // are not the fault of the rollout
 
 	missing, refusal string // the first ones that were found
 }
@@ -103,8 +106,9 @@ func (c *confirmation) checkTypes() (latest intent.Revision) {
 		kind, acked := path.Base(t.Type), cmp.Or(t.Acknowledged, &clusters.VersionAt{})
 		latest = max(latest, acked.Revision)
 		switch no := t.Rejected; {
-		case no != nil && (no.Version == t.Wanted || t.Sent != nil && no.Version == t.Sent.Version && t.Sent.Revision >= c.since):
+		case no != nil && t.Sent != nil && no.Version == t.Sent.Version && t.Sent.Revision >= c.since:
 			c.refusal = cmp.Or(c.refusal, kind+": "+no.Message)
+		case no != nil && no.Version == t.Wanted: // it refused the same before the step
 		case acked.Version != t.Wanted && acked.Revision < c.since:
 			c.miss("it has not acknowledged its " + kind + " objects")
 		}
@@ -117,7 +121,7 @@ func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
 		c.miss("its installer has not applied the bundle")
 		return
 	}
-	c.checkFailures("the installer could not apply", report.Failures)
+	c.checkFailures("the installer could not apply", report.Failed, report.Failures)
 }
 
 // checkRelay checks what the relay has read back from istiod. A relay reports the revision of its
@@ -134,20 +138,23 @@ func (c *confirmation) checkRelay(report intent.Acknowledgment, acknowledged int
 		c.miss("no relay has reported what istiod uses")
 		return
 	}
-	c.checkFailures("istiod does not use", report.Relay.Failures())
+	c.checkFailures("istiod does not use", report.Relay.UnusedCount(), report.Relay.Failures())
 	if c.require == waves.ProxiesInSync && !report.Relay.HasProxiesInSync() {
 		c.miss("its relay has not seen all proxies in sync")
 	}
 }
 
-func (c *confirmation) checkFailures(complaint string, failures []intent.FailedObject) {
+func (c *confirmation) checkFailures(complaint string, count int, failures []intent.FailedObject) {
 	for _, f := range failures {
-		if c.refusal != "" || slices.Contains(c.known, f) {
+		if c.refusal != "" || slices.Contains(c.known.Objects, f) {
 			continue
 		}
 		c.refusal = complaint + " an object of another intent: see the cluster's status"
 		if c.CanName(f) {
 			c.refusal = fmt.Sprintf("%s %s %s/%s: %s", complaint, f.Kind, f.Namespace, f.Name, f.Message)
 		}
+	}
+	if count > c.known.Count { // reports name only the first ones
+		c.refusal = cmp.Or(c.refusal, fmt.Sprintf("%s %d objects, more than before", complaint, count))
 	}
 }

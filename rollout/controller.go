@@ -57,8 +57,8 @@ type Controller struct {
 
 // watch is what this leader has seen of an active rollout.
 type watch struct {
-	verified *intent.Set // at which its steps were safe
-	states   map[string]ClusterState
+	verified *intent.Set                        // at which its steps were safe
+	lasted   map[string]map[State]time.Duration // by cluster
 	seenAt   time.Time
 	phase    waves.Phase
 
@@ -112,14 +112,19 @@ func (c *Controller) check(ctx context.Context) {
 
 func (c *Controller) decide(ctx context.Context, set *intent.Set, o *intent.Object, w *watch) Decision {
 	r := o.Spec.(*intent.RolloutSpec)
+	if r.Progress.Phase == waves.Paused {
+		*w = watch{}
+		return Decision{}
+	}
 	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, set, o) {
 		if err := Verify(set, o); err != nil {
 			return Decision{waves.Abort, "a later write contradicts it: " + err.Error()}
 		}
 	}
 	w.verified = set
-	w.observe(r.Progress.Phase, c.config.States(ctx, set, r))
-	d := Decide(r, w.states, time.Now())
+	states := c.config.States(ctx, set, r)
+	w.observe(r.Progress.Phase, states, time.Now())
+	d := Decide(r, states, time.Now())
 	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
 		return c.applyMetric(ctx, r, w, d)
 	}
@@ -138,20 +143,25 @@ func (c *Controller) isAffected(old, set *intent.Set, o *intent.Object) bool {
 	return !isKnown || slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 
-// observe takes the current states, and adds how long each has lasted. The clocks stand at zero
-// during a pause, and start again with a rollback.
-func (w *watch) observe(phase waves.Phase, states map[string]ClusterState) {
-	now := time.Now()
-	if phase == waves.Paused || phase == waves.RollingBack && w.phase != phase {
-		w.states = nil
+// observe adds to the states how long each has lasted since the cluster last confirmed, so that a
+// cluster whose connection flaps is late some time, too. A rollback starts the clocks again.
+func (w *watch) observe(phase waves.Phase, states map[string]ClusterState, now time.Time) {
+	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
+		w.lasted = map[string]map[State]time.Duration{}
 	}
 	for name, c := range states {
-		if last := w.states[name]; last.State == c.State {
-			c.For = last.For + now.Sub(w.seenAt)
+		switch lasted := w.lasted[name]; {
+		case c.State == Confirmed:
+			delete(w.lasted, name)
+		case lasted == nil:
+			w.lasted[name] = map[State]time.Duration{}
+		default:
+			lasted[c.State] += now.Sub(w.seenAt)
+			c.For = lasted[c.State]
 			states[name] = c
 		}
 	}
-	if w.states, w.seenAt, w.phase = states, now, phase; phase != waves.Soaking {
+	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}
 	}
 }

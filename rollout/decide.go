@@ -85,7 +85,7 @@ func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision 
 	}
 	confirmed, confirmedInWave := 0, 0
 	for _, reached := range p.Steps[:p.Reached] {
-		n := len(reached.Clusters) - len(unconfirmed(reached.Clusters, states))
+		n := len(slices.DeleteFunc(slices.Clone(reached.Clusters), func(name string) bool { return states[name].State != Confirmed }))
 		if confirmed += n; reached.Wave == step.Wave {
 			confirmedInWave += n
 		}
@@ -99,6 +99,8 @@ func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision 
 	switch {
 	case len(awaited) > 0:
 		return wait("it waits for %s", listClusters(awaited))
+	case confirmed == 0 && len(missing) == 0:
+		return Decision{waves.Abort, "the clusters that should try the change were deleted"}
 	case confirmed == 0:
 		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:

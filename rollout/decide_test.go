@@ -49,6 +49,7 @@ func TestDecide(t *testing.T) {
 func TestStateOf(t *testing.T) {
 	const before, after = 1, 100 // revisions
 	cluster, known, fresh := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}, intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "new", Message: "no"}
+	refusedBefore := clusters.TypeStatus{Wanted: "bad", Sent: &clusters.VersionAt{Version: "bad", Revision: before}, Rejected: &clusters.Rejection{Version: "bad"}}
 	relay := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
 		report := &intent.RelayReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
 		return intent.Acknowledgment{Type: intent.RelayType, Revision: revision, Relay: report}
@@ -64,6 +65,7 @@ func TestStateOf(t *testing.T) {
 		{waves.Accepted, relay(after, 2, fresh), "Refused istiod does not use Gateway shop/new: no"},
 		{waves.ProxiesInSync, relay(after, 1, known), "Pending its relay has not seen all proxies in sync"},
 		{waves.ProxiesInSync, relay(after, 2, known), "Confirmed "},
+		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Refused the installer could not apply 21 objects, more than before"},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: before}, "Pending its installer has not applied the bundle"},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Refused the installer could not apply Gateway shop/new: no"},
 	} {
@@ -79,11 +81,38 @@ func TestStateOf(t *testing.T) {
 		rollout := start(t, store, strategy, split(t, "v1"))
 		report(tc.report, time.Minute)
 		got := StateOf(store.Set(), specOf(store.Set(), rollout), cluster, Delivery{
-			Status:  clusters.Status{Connectivity: clusters.Connected, Types: []clusters.TypeStatus{{Wanted: "newer", Acknowledged: &clusters.VersionAt{Revision: after}}}},
+			Status:  clusters.Status{Connectivity: clusters.Connected, Types: []clusters.TypeStatus{{Wanted: "newer", Acknowledged: &clusters.VersionAt{Revision: after}}, refusedBefore}},
 			CanName: func(intent.FailedObject) bool { return true },
 		})
 		if string(got.State)+" "+got.Message != tc.want {
 			t.Errorf("%s: got %v, want %s", tc.require, got, tc.want)
 		}
+	}
+}
+
+// TestSilentClusters checks clusters that never connect, flap, or are deleted.
+func TestSilentClusters(t *testing.T) {
+	store := fleettest.Fleet(t, 2)
+	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
+	stateOf := func(c clusters.Connectivity) State {
+		return StateOf(store.Set(), specOf(store.Set(), rollout), fleettest.ClusterPath(0), Delivery{Status: clusters.Status{Connectivity: c}}).State
+	}
+	if got := stateOf(clusters.Disconnected); got != Away {
+		t.Errorf("a cluster that has not reported since the start is %s", got)
+	}
+	if d := Decide(specOf(store.Set(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
+		t.Errorf("without its first wave: %v", d)
+	}
+	var w watch
+	states := map[string]ClusterState{}
+	for i := range 30 {
+		states["edge/c0"] = ClusterState{State: []State{Away, Pending}[i%2]}
+		w.observe(waves.Progressing, states, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
+	}
+	if d := Decide(specOf(store.Set(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
+		t.Errorf("after half an hour of flapping: %v", d)
+	}
+	if err := store.Run(control(store.Set(), rollout, waves.Abort)); err != nil || stateOf(clusters.NeverSeen) != Confirmed {
+		t.Errorf("the rollback waits for a cluster that never had the change: %v", err)
 	}
 }

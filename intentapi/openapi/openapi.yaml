@@ -6657,6 +6657,7 @@ paths:
         - { $ref: '#/components/parameters/group' }
         - { $ref: '#/components/parameters/dryRun' }
         - { $ref: '#/components/parameters/rollout' }
+        - { $ref: '#/components/parameters/IdempotencyKey' }
         - { $ref: '#/components/parameters/Lease' }
         - { $ref: '#/components/parameters/RequestId' }
       requestBody:

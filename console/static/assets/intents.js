@@ -13,6 +13,7 @@ const nouns = {
   'outbound-intents': 'outbound intent',
   'istio-resources': 'Istio resource',
   'role-bindings': 'role binding',
+  rollouts: 'rollout',
   generators: 'generator',
 };
 
@@ -30,5 +31,5 @@ export function describePath(path) {
 /** Links to the page that changes an object. */
 export function intentLink(path) {
   const { noun, name, place } = describePath(path);
-  return h('a', { href: `/ui/change?path=${encodeURIComponent(path)}`, title: place }, `${noun} ${name}`);
+  return h('a', { href: noun === 'rollout' ? `/ui/rollouts/${name}` : `/ui/change?path=${encodeURIComponent(path)}`, title: place }, `${noun} ${name}`);
 }
