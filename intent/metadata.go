@@ -161,7 +161,7 @@ func (tx *txn) allocateWantedVIPs() {
 		host := tx.next.Host(inbound)
 		_, hasSome := tx.next.vips.Get(host)
 		isFree := !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String())
-		if _, isReserved := tx.reservedVIPs[host]; !hasSome && !isReserved && isFree {
+		if _, isReserved := tx.base.reservedVIP(host); !hasSome && !isReserved && isFree {
 			tx.setVIP(host, vip)
 		}
 	}
@@ -181,7 +181,7 @@ func (tx *txn) setVIP(host string, vip VIP) {
 
 // chooseVIP returns the addresses for a new host: those that a rollout has reserved, or free ones.
 func (tx *txn) chooseVIP(host string) (VIP, error) {
-	if vip, isReserved := tx.reservedVIPs[host]; isReserved {
+	if vip, isReserved := tx.base.reservedVIP(host); isReserved {
 		return vip, nil
 	}
 	return tx.nextFreeVIP()

@@ -156,7 +156,6 @@ func (s *Set) stage(r *RolloutSpec) (*txn, error) {
 }
 
 func (tx *txn) applyRollout(r *RolloutSpec) error {
-	tx.reservedVIPs = r.ReservedVIPs
 	for host := range r.ReservedVIPs {
 		if !tx.next.has(byHost, host) {
 			tx.vips().Delete(host) // a result of AsOf also has the addresses that hosts got later
@@ -332,6 +331,16 @@ func (tx *txn) reserveVIPs(p Path, r RolloutSpec, trial *txn) {
 		r.ReservedVIPs, tx.next.nextVIP = trial.allocatedVIPs, trial.next.nextVIP
 		tx.putRollout(p, r)
 	}
+}
+
+// reservedVIP returns the addresses that a host has on the clusters of a rollout.
+func (s *Set) reservedVIP(host string) (vip VIP, isReserved bool) {
+	for _, o := range s.ActiveRollouts() {
+		if vip, isReserved = o.Spec.(*RolloutSpec).ReservedVIPs[host]; isReserved {
+			break
+		}
+	}
+	return vip, isReserved
 }
 
 // pauseRestoredRollouts pauses the rollouts that a backup brings back. Somebody may have aborted

@@ -286,7 +286,6 @@ type txn struct {
 	seen         map[Path]bool
 
 	wantedVIPs          map[Path]VIP   // of new inbounds, which had them in another store
-	reservedVIPs        map[string]VIP // by host, of the rollout that is applied
 	allocatedVIPs       map[string]VIP // by host
 	releasedVIPs        []StoredVIP
 	changedRestrictions []Path // those that were added or removed, and maybe both

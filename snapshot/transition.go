@@ -52,9 +52,6 @@ func transitions(old, next *intent.Set, changes []intent.Change) []*transition {
 // the store. A rollout that is in both changes nothing.
 func stagedChanges(was, is *intent.Set, changes []intent.Change) []intent.Change {
 	var paths []intent.Path
-	for _, c := range changes {
-		paths = append(paths, c.Path)
-	}
 	for _, pair := range [][2]*intent.Set{{was, is}, {is, was}} {
 		for rollout, changed := range pair[0].StagedPaths() {
 			if pair[1].StagedPaths()[rollout] == nil {
@@ -62,5 +59,11 @@ func stagedChanges(was, is *intent.Set, changes []intent.Change) []intent.Change
 			}
 		}
 	}
-	return was.ChangesTo(is, paths)
+	staged := was.ChangesTo(is, paths)
+	for i, c := range staged {
+		if c.Path.Kind() == intent.KindGroup {
+			staged[i].Old = nil // even with the same spec, its hosts may have other addresses
+		}
+	}
+	return append(staged, changes...)
 }
