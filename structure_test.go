@@ -85,7 +85,8 @@ var allowedImports = map[string][]string{
 	"snapshot/kubernetes":     {"intent", "snapshot/resource"},
 	"snapshot/check":          {"intent", "snapshot/resource", "snapshot/kubernetes"},
 	"snapshot/check/analysis": {"intent", "snapshot/check", "snapshot/resource"},
-	"snapshot/generate":       {"intent", "snapshot/resource", "snapshot/kubernetes", "snapshot/check", "snapshot/check/analysis"},
+	"snapshot/ambient":        {"snapshot/kubernetes", "snapshot/resource"},
+	"snapshot/generate":       {"snapshot/ambient", "intent", "snapshot/resource", "snapshot/kubernetes", "snapshot/check", "snapshot/check/analysis"},
 	"snapshot/traffic":        {"intent", "snapshot/generate", "snapshot/resource"},
 	"snapshot/fleettest":      {"intent"}, // tests of three packages need fleets
 

@@ -238,10 +238,14 @@ func describeFailure(o *unstructured.Unstructured, err error) string {
 func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructured {
 	order := func(o *unstructured.Unstructured) resource.TypeID {
 		kind := o.GroupVersionKind()
-		if t, ok := resource.TypeByGroupKind(kind.Group, kind.Kind); ok {
+		switch t, ok := resource.TypeByGroupKind(kind.Group, kind.Kind); {
+		case !ok:
+			return resource.TypeCount
+		case t.ID == resource.AuthorizationPolicy || t.ID == resource.RequestAuthentication:
+			return resource.Secret // a waypoint must have them as long as a service uses it
+		default:
 			return t.ID
 		}
-		return resource.TypeCount
 	}
 	objects = slices.Clone(objects)
 	slices.SortStableFunc(objects, func(a, b *unstructured.Unstructured) int { return cmp.Compare(order(a), order(b)) })

@@ -111,6 +111,7 @@ func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool
 		labels = map[string]string{}
 	}
 	labels[appliedByLabel] = a.record.id()
+	delete(labels, partOfLabel) // bundles have it to keep kubectl from owning an object
 	if isOurs && !isNamespace(o) {
 		labels[partOfLabel] = a.record.id()
 	}
@@ -187,7 +188,7 @@ func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstruct
 	case isOurs && a.dryRun:
 		return Deleted, nil
 	case isOurs:
-		return Deleted, a.api.Delete(ctx, o)
+		return Deleted, a.deleteOwn(ctx, o)
 	case a.dryRun:
 		return Released, nil
 	}
@@ -255,4 +256,24 @@ func diff(before, after *unstructured.Unstructured) ([]byte, error) {
 		}
 	}
 	return json.Marshal(changes)
+}
+
+// deleteOwn deletes an object unless somebody has taken it over since it was read. Other changes don't
+// count: istiod writes the status of an object when a related one is deleted.
+func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructured) error {
+	const maxAttempts = 5
+	for attempt := 1; ; attempt++ {
+		refusal := a.api.Delete(ctx, o)
+		if !apierrors.IsConflict(refusal) || attempt == maxAttempts {
+			return refusal
+		}
+		live, err := a.api.get(ctx, o, "")
+		if live == nil || err != nil {
+			return err
+		}
+		if live.GetUID() != o.GetUID() || live.GetLabels()[partOfLabel] != a.record.id() {
+			return refusal
+		}
+		o = live
+	}
 }

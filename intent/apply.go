@@ -318,7 +318,7 @@ func (s *Set) lastGateways(o, old *Object) []Gateway {
 		return old.LastGateways
 	}
 	var lost []Gateway
-	for _, role := range []GatewayRole{EastWest, Ingress, Egress} {
+	for _, role := range []GatewayRole{EastWest, Ingress, Egress, AmbientEastWest} {
 		if len(reachable(spec.Gateways, role)) > 0 {
 			continue
 		}

@@ -20,6 +20,8 @@ const (
 	EastWest GatewayRole = "eastwest"
 	Ingress  GatewayRole = "ingress"
 	Egress   GatewayRole = "egress"
+
+	AmbientEastWest GatewayRole = "eastwest-ambient" // of class istio-east-west: it takes HBONE
 )
 
 // Delivery tells through which channels a cluster receives its objects.
@@ -45,6 +47,7 @@ type ClusterSpec struct {
 	DNS           *DNSZone      `json:"dns,omitempty"`
 	IPFamilies    []IPFamily    `json:"ipFamilies,omitempty"` // of its pods; default: those of its gateways' addresses
 	Delivery      Delivery      `json:"delivery,omitempty"`   // default both
+	DataPlane     DataPlane     `json:"dataPlane,omitempty"`  // default sidecar
 }
 
 // IPFamily is a version of the Internet Protocol, as Kubernetes names it.
@@ -98,7 +101,7 @@ type Gateway struct {
 // GatewayPorts are the ports at which a gateway's addresses are reached from
 // outside the cluster.
 type GatewayPorts struct {
-	TLS   int `json:"tls,omitempty"`   // default 15443
+	TLS   int `json:"tls,omitempty"`   // default 15443, or 15008 for HBONE
 	HTTP  int `json:"http,omitempty"`  // default 80
 	HTTPS int `json:"https,omitempty"` // default 443
 }
@@ -149,6 +152,9 @@ func (g *Gateway) normalize() {
 	if g.Ports == nil {
 		g.Ports = &GatewayPorts{}
 	}
+	if g.Role == AmbientEastWest && g.Ports.TLS == 0 {
+		g.Ports.TLS = 15008
+	}
 	for _, p := range []struct {
 		port     *int
 		standard int
@@ -180,6 +186,7 @@ func (c *ClusterSpec) validate(v *field.Violations) {
 	if c.Istio != nil {
 		c.Istio.validate(v.In("istio"))
 	}
+	c.DataPlane.validate(v)
 	c.validateGateways(v.In("gateways"))
 	seen := map[string]int{}
 	for i, a := range c.Authorities {
@@ -227,7 +234,7 @@ func (c *ClusterSpec) validateGateways(v *field.Violations) {
 		} else {
 			names[g.Name] = i
 		}
-		if first, ok := roles[g.Role]; ok && g.Role == EastWest {
+		if first, ok := roles[g.Role]; ok && (g.Role == EastWest || g.Role == AmbientEastWest) {
 			at.In("role").Add("gateway %d is the cluster's %s gateway already: give that one all addresses", first, g.Role)
 		} else {
 			roles[g.Role] = i
@@ -238,9 +245,9 @@ func (c *ClusterSpec) validateGateways(v *field.Violations) {
 func (g *Gateway) validate(v *field.Violations) {
 	v.In("name").Check(field.CheckName(g.Name))
 	switch g.Role {
-	case EastWest, Ingress, Egress:
+	case EastWest, AmbientEastWest, Ingress, Egress:
 	default:
-		v.In("role").Add("%q is not one of eastwest, ingress, egress", g.Role)
+		v.In("role").Add("%q is not one of eastwest, eastwest-ambient, ingress, egress", g.Role)
 	}
 	v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	v.In("selector").CheckLabels(g.Selector)

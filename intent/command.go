@@ -227,6 +227,9 @@ var formatAdditions = []formatAddition{
 	{4, "A relay", func(c *Command) bool {
 		return slices.ContainsFunc(c.Ops, func(op Op) bool { return op.Path.Kind() == KindRelayAuthority || op.Path.Kind() == KindRelay })
 	}, nil},
+	{4, "Ambient mode", func(c *Command) bool {
+		return slices.ContainsFunc(c.Ops, func(op Op) bool { return op.Object != nil && op.Object.hasAmbientFields() })
+	}, nil},
 	{4, "A rollout", func(c *Command) bool { return c.Rollout != nil || c.Kind == ControlRollout }, nil},
 	{4, "Server-side apply", func(c *Command) bool {
 		return slices.ContainsFunc(c.Ops, func(op Op) bool { return op.Object != nil && len(op.Object.Metadata.ManagedFields) > 0 })

@@ -14,6 +14,7 @@ type GroupSpec struct {
 	LogicalCloud    string            `json:"logicalCloud,omitempty"`
 	Placements      []Placement       `json:"placements,omitempty" max:"1000"`
 	ServiceAccounts map[string]string `json:"serviceAccounts,omitempty" max:"1000"` // by app
+	DataPlane       DataPlane         `json:"dataPlane,omitempty"`                  // default: that of each cluster
 
 	// SidecarScope generates a Sidecar for the namespace, so that its proxies
 	// receive only the configuration of services that clients there may call.
@@ -26,7 +27,8 @@ type GroupSpec struct {
 // Placement names the clusters on which one app runs: the listed ones and those
 // that match the selector.
 type Placement struct {
-	App string `json:"app"`
+	App       string    `json:"app"`
+	DataPlane DataPlane `json:"dataPlane,omitempty"` // default: that of the group
 
 	// PlacementIntent is the name that the placement has in EMCO's form, as
 	// GENERIC-PLACEMENT-INTENT/APP-INTENT.
@@ -122,6 +124,7 @@ func (g *GroupSpec) validate(v *field.Violations) {
 	if g.Namespace != "" || g.LogicalCloud == "" { // else it is that of the logical cloud
 		v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
 	}
+	g.DataPlane.validate(v)
 	apps, names := map[string]int{}, map[string]int{}
 	for i := range g.Placements {
 		p, at := &g.Placements[i], v.In("placements").At(i)
@@ -140,6 +143,7 @@ func (g *GroupSpec) validate(v *field.Violations) {
 			names[p.IntentName()] = i
 		}
 		validateClusterRefs(at.In("clusters"), p.Clusters)
+		p.DataPlane.validate(at)
 		p.Selector.validate(at.In("selector"))
 		if len(p.Clusters) == 0 && p.Selector == nil {
 			at.Add("has no cluster: give clusters, a selector, or both")

@@ -43,6 +43,7 @@ const (
 	bySubject         indexClass = "subject"       // user or group → role binding
 	byGenerated       indexClass = "generated"     // what an object of a generator claims → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
+	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
 )
 
@@ -121,6 +122,9 @@ func (s *Set) keysOf(o *Object) []string {
 		if other := spec.MirrorTarget(o.Path); other != "" {
 			add(byMirror, string(other))
 		}
+	}
+	if o.hasAmbientFields() {
+		add(byDataPlane, "")
 	}
 	o.addClusterKeys(add)
 	return keys

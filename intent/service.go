@@ -224,3 +224,52 @@ func (s *InboundSpec) checkSameCallers(other *Object, v *field.Violations) {
 		v.In("jwt").Add("of this intent and %s, which both expose port %d of the same pods, one asks callers outside the mesh for a token and one does not: give both a jwt or none, or expose the service by one of them", other.Path, shared)
 	}
 }
+
+// DataPlane says which proxies handle the calls of an app's pods.
+type DataPlane string
+
+// The data planes.
+const (
+	Sidecar DataPlane = "sidecar"
+	Ambient DataPlane = "ambient" // ztunnel, and a waypoint where an intent needs one
+	Mixed   DataPlane = "mixed"   // each pod has either, as during a migration
+)
+
+// HasSidecars reports whether some pods may have a sidecar.
+func (d DataPlane) HasSidecars() bool { return d != Ambient }
+
+// HasZtunnel reports whether ztunnel may handle the calls of some pods.
+func (d DataPlane) HasZtunnel() bool { return d == Ambient || d == Mixed }
+
+func (d DataPlane) validate(v *field.Violations) {
+	if d != "" {
+		v.In("dataPlane").OneOf(string(d), string(Sidecar), string(Ambient), string(Mixed))
+	}
+}
+
+// DataPlane returns the data plane of a group's app on a cluster: that of its placement, or else of
+// the group, or else of the cluster.
+func (s *Set) DataPlane(group Path, app string, cluster *Object) DataPlane {
+	plane := cmp.Or(cluster.Spec.(*ClusterSpec).DataPlane, Sidecar)
+	if g := s.Get(group); g != nil {
+		spec := g.Spec.(*GroupSpec)
+		if i := slices.IndexFunc(spec.Placements, func(p Placement) bool { return p.App == app }); i >= 0 {
+			return cmp.Or(spec.Placements[i].DataPlane, spec.DataPlane, plane)
+		}
+	}
+	return plane
+}
+
+// MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.
+func (s *Set) MayUseAmbient() bool { return s.has(byDataPlane, "") }
+
+// hasAmbientFields reports whether an object names a data plane, or a gateway of ambient mode.
+func (o *Object) hasAmbientFields() bool {
+	switch spec := o.Spec.(type) {
+	case *ClusterSpec:
+		return spec != nil && (spec.DataPlane != "" || spec.Gateway(AmbientEastWest) != nil)
+	case *GroupSpec:
+		return spec != nil && (spec.DataPlane != "" || slices.ContainsFunc(spec.Placements, func(p Placement) bool { return p.DataPlane != "" }))
+	}
+	return false
+}

@@ -77,6 +77,8 @@ type RelayReport struct {
 	Used     int            `json:"used"`               // by all istiods
 	Unused   []UnusedObject `json:"unused"`             // the first of them, at most MaxFailures
 	HeldBack string         `json:"heldBack,omitempty"` // why the relay keeps an older configuration
+
+	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
 }
 
 // Istiod is an istiod as a relay sees it.

@@ -12,7 +12,6 @@ import (
 	"github.com/meshwright/meshwright/dnsupdate"
 	"github.com/meshwright/meshwright/generators"
 	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/bundle"
 	"github.com/meshwright/meshwright/intentapi/rest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -231,8 +230,8 @@ func (r *request) deliveryTo(p intent.Path, snap *snapshot.Snapshot, status clus
 		if o.Type.ID == resource.Namespace && !isAlone {
 			continue // where apps run, their namespace exists already
 		}
-		state, message := installer.objectState(o)
-		if bundle.IsDeliveredBy(intent.DeliverXDS, snap.Delivery, o.Type) {
+		state, message := installer.objectState(o, summary.NeedsBundle(o.Type))
+		if !summary.NeedsBundle(o.Type) {
 			wanted, _ := summary.XDSVersion(o.Type.ID)
 			if sent, reason := typeDelivery(status.Types, o.Type.GroupKind(), wanted); state != stateApplied || sent == stateFailed {
 				state, message = sent, reason

@@ -247,7 +247,8 @@ func (a *API) RolloutStates(ctx context.Context, set *intent.Set, spec *intent.R
 		}
 		report := newClusterReport(set, summary, known.status(cluster))
 		out[cluster.ClusterName()] = rollout.StateOf(set, spec, cluster, rollout.Delivery{
-			Status: report.Status, IsBundleCurrent: report.Installer != nil && report.Installer.State != statePending,
+			Status: report.Status, NeedsInstaller: summary.HasAmbientPods(),
+			IsBundleCurrent: report.Installer != nil && report.Installer.State != statePending,
 			CanName: func(f intent.FailedObject) bool { // whoever reads the rollout may read the groups that it changes
 				return !slices.ContainsFunc(originsOf(a.clusterSnapshot(set, cluster), f), func(origin intent.Path) bool {
 					return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })

@@ -75,7 +75,7 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 	for _, f := range r.generatorFailures(generators.Query{Cluster: p}) {
 		problems = append(problems, describeFailure(f))
 	}
-	warnings := append(out.Relay.releaseWarnings(r.Set.Get(p)), snap.Warnings(r.Set)...)
+	warnings := slices.Concat(out.Relay.releaseWarnings(r.Set.Get(p)), out.dataPlaneWarnings(summary), snap.Warnings(r.Set))
 	out.Problems, out.Warnings = r.visibleProblems(p, problems), r.visibleProblems(p, warnings)
 	out.DNSNames = r.clusterDNSNames(r.Set.Get(p))
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
@@ -166,7 +166,7 @@ func newClusterReport(set *intent.Set, summary *snapshot.Summary, status cluster
 		}
 		return 1
 	})
-	if out.Installer != nil && out.Installer.State != stateApplied { // the bundle counts as one type
+	if out.Installer != nil && out.Installer.State != stateApplied || out.Installer == nil && summary.HasAmbientPods() { // the bundle counts as one type
 		out.Lag.Types++
 		if out.Lag.OldestRevision == 0 {
 			out.Lag.OldestRevision = summary.Revision
@@ -195,7 +195,7 @@ func newInstallerReport(set *intent.Set, summary *snapshot.Summary) *installerRe
 	}
 	out := &installerReport{State: statePending, Revision: stored.Revision, At: stored.At, Failed: stored.Failed, Objects: stored.Failures}
 	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
-		if stored.Version == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary.Delivery, t) }) {
+		if stored.Version == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) }) {
 			out.State, out.hasAll = stateApplied, channel == ""
 			break
 		}
@@ -207,8 +207,8 @@ func newInstallerReport(set *intent.Set, summary *snapshot.Summary) *installerRe
 }
 
 // objectState returns the state of one object of the cluster, and why it has failed.
-func (i *installerReport) objectState(o *resource.Resource) (deliveryState, string) {
-	if i == nil || i.State == statePending || o.Type.IsXDS() && !i.hasAll {
+func (i *installerReport) objectState(o *resource.Resource, needsBundle bool) (deliveryState, string) {
+	if i == nil || i.State == statePending || !needsBundle && !i.hasAll {
 		return statePending, ""
 	}
 	for _, f := range i.Objects {

@@ -35,6 +35,7 @@ type ClusterState struct {
 type Delivery struct {
 	clusters.Status // with the wanted version of each type that the cluster gets over xDS
 
+	NeedsInstaller  bool // its policies don't hold without the bundle
 	IsBundleCurrent bool // the last report of its installer is about the current bundle
 
 	// CanName reports whether the state may name an object. It may belong to another project.
@@ -71,9 +72,9 @@ func StateOf(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d Deli
 	if hasXDS && d.Connectivity != clusters.NeverSeen {
 		acknowledged = c.checkTypes()
 	}
-	isHeardOf := hasInstaller || hasXDS && (d.Connectivity == clusters.Connected || acknowledged >= c.since)
+	isHeardOf := hasInstaller || hasXDS && !d.NeedsInstaller && (d.Connectivity == clusters.Connected || acknowledged >= c.since)
 	if !isHeardOf && step.RollbackRevision == 0 {
-		return ClusterState{State: Away, Message: "neither an istiod nor an installer has reported"}
+		return ClusterState{State: Away, Message: "its istiod or its installer has not reported"}
 	}
 	c.checkRelay(reports[intent.RelayType], acknowledged)
 	switch {

@@ -109,7 +109,7 @@ func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *
 	}
 	b.generatedCount.Add(1)
 	resources, problems := generate.Configs(set, unit, cluster)
-	made = &generated{problems: problems, owner: generate.OwnerOf(set, unit, cluster)}
+	made = &generated{problems: problems, owner: generate.OwnerOf(set, unit, cluster), isAmbient: generate.UsesAmbient(set, unit, cluster)}
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
 		if err != nil {

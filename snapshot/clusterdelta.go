@@ -15,6 +15,7 @@ type clusterDelta struct {
 	types    map[resource.TypeID][]objectChange
 	problems int // how many more problems there are
 	unknown  int // how many more units have unknown objects
+	ambient  int // how many more groups have ambient pods
 }
 
 func newClusterDelta() *clusterDelta {
@@ -24,7 +25,8 @@ func newClusterDelta() *clusterDelta {
 // add adds the difference between what a unit made for the cluster before and what it
 // makes now.
 func (d *clusterDelta) add(unit intent.Path, was, is *generated) {
-	if was == is || was != nil && is != nil && was.owner == is.owner && was.isUnknown == is.isUnknown && slices.EqualFunc(was.objects, is.objects, sameObject) && slices.Equal(was.problems, is.problems) {
+	if was == is || was != nil && is != nil && was.owner == is.owner && was.isUnknown == is.isUnknown && was.isAmbient == is.isAmbient &&
+		slices.EqualFunc(was.objects, is.objects, sameObject) && slices.Equal(was.problems, is.problems) {
 		return
 	}
 	d.units[unit] = is
@@ -43,19 +45,13 @@ func (d *clusterDelta) add(unit intent.Path, was, is *generated) {
 		return pairs[key]
 	}
 	if was != nil {
-		d.problems -= len(was.problems)
-		if was.isUnknown {
-			d.unknown--
-		}
+		d.count(was, -1)
 		for _, o := range was.objects {
 			note(o).old = o
 		}
 	}
 	if is != nil {
-		d.problems += len(is.problems)
-		if is.isUnknown {
-			d.unknown++
-		}
+		d.count(is, 1)
 		for _, o := range is.objects {
 			note(o).new = o
 		}
@@ -64,6 +60,17 @@ func (d *clusterDelta) add(unit intent.Path, was, is *generated) {
 		if r := pairs[key]; !sameObject(r.old, r.new) {
 			d.types[key.id] = append(d.types[key.id], *r)
 		}
+	}
+}
+
+// count adds a unit to the counters, or with the sign -1 subtracts it.
+func (d *clusterDelta) count(g *generated, sign int) {
+	d.problems += sign * len(g.problems)
+	if g.isUnknown {
+		d.unknown += sign
+	}
+	if g.isAmbient {
+		d.ambient += sign
 	}
 }
 
@@ -80,6 +87,7 @@ func (s *Snapshot) apply(d *clusterDelta, pool *resourcePool) *Snapshot {
 	next := *s
 	next.problems += d.problems
 	next.unknown += d.unknown
+	next.ambient += d.ambient
 	for id, changes := range d.types {
 		next.types[id] = pool.apply(s.types[id], changes)
 	}

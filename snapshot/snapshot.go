@@ -28,6 +28,7 @@ type Snapshot struct {
 	units *btree.Map[intent.Path, *generated] // by the intent that they are generated for
 
 	problems int
+	ambient  int // groups with ambient pods
 	unknown  int // units whose objects are missing, see generated.isUnknown
 }
 
@@ -42,6 +43,7 @@ type generated struct {
 	// isUnknown says that a defect in a generator kept the objects from being made, and that
 	// nobody knows which ones the cluster has.
 	isUnknown bool
+	isAmbient bool // see [generate.UsesAmbient]
 }
 
 // Resources returns the cluster's objects of one type, whether they go over xDS or in a

@@ -19,7 +19,8 @@ type Summary struct {
 	Delivery intent.Delivery
 	Problems int // how many problems the cluster has
 
-	types []typeSummary // that have objects, in the order of their ids
+	ambient int           // groups with ambient pods
+	types   []typeSummary // that have objects, in the order of their ids
 }
 
 type typeSummary struct {
@@ -30,7 +31,7 @@ type typeSummary struct {
 
 // Summary returns the versions and sizes of the snapshot.
 func (s *Snapshot) Summary() *Summary {
-	o := &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, Problems: s.problems}
+	o := &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, Problems: s.problems, ambient: s.ambient}
 	for id, set := range s.types {
 		if set.Len() > 0 {
 			o.types = append(o.types, typeSummary{resource.TypeID(id), set.Len(), set.hash})
@@ -47,6 +48,22 @@ func (s *Summary) XDSVersion(id resource.TypeID) (version string, objects int) {
 		of = s.ofType(id)
 	}
 	return of.hash.version(resource.Types[id]), of.objects
+}
+
+// HasAmbientPods reports whether the intents say that the cluster has pods in ambient mode.
+func (s *Summary) HasAmbientPods() bool { return s.ambient > 0 }
+
+// ambientTypes must be in the API server of a cluster with ambient pods. istiod reads the first four for
+// ztunnel from there alone. The others replace each other or HTTPRoutes, in an order that only the installer
+// can keep.
+var ambientTypes = []resource.TypeID{
+	resource.AuthorizationPolicy, resource.PeerAuthentication, resource.ServiceEntry, resource.WorkloadEntry,
+	resource.RequestAuthentication, resource.VirtualService,
+}
+
+// NeedsBundle reports whether xDS does not deliver a type to the cluster, or is not enough for it.
+func (s *Summary) NeedsBundle(t *resource.Type) bool {
+	return !t.IsXDS() || s.Delivery == intent.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
 }
 
 // Version returns the hash of the objects whose type isIncluded accepts. Equal objects have
@@ -79,13 +96,14 @@ func (s *Summary) objectCount() int {
 
 // hasSameContent reports whether two summaries are of snapshots with the same content.
 func (s *Summary) hasSameContent(other *Summary) bool {
-	return s.Delivery == other.Delivery && s.Problems == other.Problems && slices.Equal(s.types, other.types)
+	return s.Delivery == other.Delivery && s.Problems == other.Problems && s.ambient == other.ambient && slices.Equal(s.types, other.types)
 }
 
 // apply returns the summary with a delta applied.
 func (s *Summary) apply(d *clusterDelta) *Summary {
 	next := *s
 	next.Problems += d.problems
+	next.ambient += d.ambient
 	next.types = slices.Clone(s.types)
 	for _, id := range slices.Sorted(maps.Keys(d.types)) {
 		of := next.ofType(id)

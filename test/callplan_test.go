@@ -26,7 +26,7 @@ func TestCallPlan(t *testing.T) {
 	t.Parallel()
 	seed := fleettest.FleetSeeds()[0]
 	t.Logf("fleet-seed=%d", seed)
-	size := fleettest.FleetSize{Clusters: 4, Groups: 10, PerGroup: 6, Namespaces: 3}
+	size := fleettest.FleetSize{Clusters: 4, Groups: 10, PerGroup: 6, Namespaces: 3, SidecarsOnly: true}
 	store := fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store
 	for cluster := range store.Set().List(intent.KindCluster, "") { // their istiods get everything
 		object, spec := *cluster, *cluster.Spec.(*intent.ClusterSpec)

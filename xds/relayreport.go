@@ -2,6 +2,7 @@ package xds
 
 import (
 	"context"
+	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -44,6 +45,15 @@ func newRelayReport(in *relaypb.ReportRequest) *intent.RelayReport {
 	out := &intent.RelayReport{Version: in.RelayVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack}
 	for _, i := range in.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version, Proxies: int(i.Proxies), SyncedProxies: int(i.SyncedProxies)})
+	}
+	hasSidecars := slices.ContainsFunc(in.Istiods, func(i *relaypb.Istiod) bool { return i.Sidecars > 0 })
+	switch hasZtunnel := slices.ContainsFunc(in.Istiods, func(i *relaypb.Istiod) bool { return i.Ztunnels > 0 }); {
+	case hasSidecars && hasZtunnel:
+		out.DataPlane = intent.Mixed
+	case hasSidecars:
+		out.DataPlane = intent.Sidecar
+	case hasZtunnel:
+		out.DataPlane = intent.Ambient
 	}
 	for _, u := range in.Unused {
 		state := intent.Dropped

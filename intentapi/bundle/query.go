@@ -28,44 +28,45 @@ type Query struct {
 // ETag returns the entity tag of a bundle in the requested format.
 func (q *Query) ETag(snap *snapshot.Snapshot) string { return q.Version(snap) + etagSuffixes[q.Format] }
 
-// Includes reports whether objects of a type are requested, for a cluster with a delivery.
-func (q *Query) Includes(delivery intent.Delivery, t *resource.Type) bool {
+// Includes reports whether objects of a type are requested for a cluster.
+func (q *Query) Includes(cluster *snapshot.Summary, t *resource.Type) bool {
 	if !q.includesKind(t.Kind) {
 		return false
 	}
-	return IsDeliveredBy(q.Channel, delivery, t)
+	return IsDeliveredBy(q.Channel, cluster, t)
 }
 
 // Version returns the hash of the requested objects.
 func (q *Query) Version(snap *snapshot.Snapshot) string {
-	return snap.Summary().Version(func(t *resource.Type) bool { return q.Includes(snap.Delivery, t) })
+	summary := snap.Summary()
+	return summary.Version(func(t *resource.Type) bool { return q.Includes(summary, t) })
 }
 
 // Count counts the requested objects.
 func (q *Query) Count(snap *snapshot.Snapshot) int {
-	n := 0
+	n, summary := 0, snap.Summary()
 	for o := range snap.Objects() {
-		if q.Includes(snap.Delivery, o.Type) {
+		if q.Includes(summary, o.Type) {
 			n++
 		}
 	}
 	return n
 }
 
-// WithoutXDS is the channel of what does not go over xDS as well.
+// WithoutXDS is the channel of what xDS does not deliver, or is not enough for.
 const WithoutXDS intent.Delivery = "bundle-only"
 
-// IsDeliveredBy reports whether a channel delivers a type to clusters with a delivery.
+// IsDeliveredBy reports whether a channel delivers a type to a cluster.
 // Without a channel, all of them together do. Kinds that istiod does not take over xDS
 // are always delivered in bundles.
-func IsDeliveredBy(channel, delivery intent.Delivery, t *resource.Type) bool {
+func IsDeliveredBy(channel intent.Delivery, cluster *snapshot.Summary, t *resource.Type) bool {
 	switch channel {
 	case WithoutXDS:
-		return !IsDeliveredBy(intent.DeliverXDS, delivery, t)
+		return cluster.NeedsBundle(t)
 	case intent.DeliverXDS:
-		return t.IsXDS() && delivery != intent.DeliverBundle
+		return t.IsXDS() && cluster.Delivery != intent.DeliverBundle
 	case intent.DeliverBundle:
-		return !t.IsXDS() || delivery != intent.DeliverXDS
+		return cluster.NeedsBundle(t) || cluster.Delivery != intent.DeliverXDS
 	}
 	return true
 }
@@ -90,9 +91,9 @@ func (q *Query) includesKind(kind string) bool {
 // Objects returns the manifests of the requested objects, in the order in which
 // they have to be applied.
 func (q *Query) Objects(snap *snapshot.Snapshot) ([]map[string]any, error) {
-	objects := []map[string]any{}
+	objects, summary := []map[string]any{}, snap.Summary()
 	for o := range snap.Objects() {
-		if q.Includes(snap.Delivery, o.Type) {
+		if q.Includes(summary, o.Type) {
 			object, err := o.Manifest()
 			if err != nil {
 				return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ClusterName(), err)

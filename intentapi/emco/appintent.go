@@ -110,6 +110,7 @@ func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clust
 	case spec.Placements[i].PlacementIntent != "" && spec.Placements[i].PlacementIntent != placement.PlacementIntent:
 		return nil, nil, intent.Errorf(intent.Conflict, "the app intent %s places the app %s already: delete it first", spec.Placements[i].PlacementIntent, placement.App)
 	default:
+		placement.DataPlane = spec.Placements[i].DataPlane // EMCO's form has no field for it
 		spec.Placements[i] = placement
 	}
 	next.Spec = &spec

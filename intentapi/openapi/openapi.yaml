@@ -8057,6 +8057,7 @@ components:
             these families. Set both only if dual stack is on in the cluster's Istio (ISTIO_DUAL_STACK). It is off by
             default, and sidecars then capture only the IPv4 calls of dual-stack pods.
         delivery: { type: string, enum: [xds, bundle, both], default: both }
+        dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether pods have sidecars, are in ambient mode, or may be either, as during a migration. The default is sidecar.' }
     IstioInstall:
       type: object
       additionalProperties: false
@@ -8084,7 +8085,7 @@ components:
       additionalProperties: false
       properties:
         name: { $ref: '#/components/schemas/Name' }
-        role: { type: string, enum: [eastwest, ingress, egress] }
+        role: { type: string, enum: [eastwest, eastwest-ambient, ingress, egress], description: 'An eastwest-ambient gateway has the class istio-east-west, and takes HBONE at its TLS port, 15008 by default. Its name is that of its service account.' }
         namespace: { type: string, default: istio-system }
         selector: { $ref: '#/components/schemas/Labels' }
         addresses: { type: array, items: { type: string }, description: IP addresses, or one host name. }
@@ -8215,10 +8216,12 @@ components:
                 description: 'Where an app runs: on the clusters in the list, and on those that the selector matches. `application` and `appName` are accepted for `app`.'
                 properties:
                   app: { $ref: '#/components/schemas/Name' }
+                  dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the app, on all its clusters. The default is that of the group.' }
                   placementIntent: { type: string, description: 'The name of the placement in EMCO''s form: GENERIC-PLACEMENT-INTENT/APP-INTENT. The default is placements/APP.' }
                   clusters: { $ref: '#/components/schemas/Clusters' }
                   selector: { $ref: '#/components/schemas/Selector' }
             serviceAccounts: { $ref: '#/components/schemas/StringMap' }
+            dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'That of the apps in the namespace. The default is that of each cluster.' }
             sidecarScope:
               type: boolean
               default: false
@@ -9629,6 +9632,7 @@ components:
                   Dropped: istiod ignores the object, or a part of it. Shadowed: it uses an object of the same name
                   from another source, such as the cluster's own API server.
               message: { type: string, description: 'Why, and what to do about it.' }
+        dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
         heldBack: { type: string, description: 'Why the relay keeps an older configuration. It is missing if the relay has the current one.' }
     Event:
       type: object

@@ -114,16 +114,23 @@ func (p *pages) readRelease(ctx context.Context) (string, error) {
 }
 
 // proxyCount counts the proxies that are connected to an istiod.
-type proxyCount struct{ all, synced uint32 }
+type proxyCount struct{ all, synced, sidecars, ztunnels uint32 }
 
 // countProxies also counts the proxies that have acknowledged all that istiod has sent them.
 func (p *pages) countProxies(ctx context.Context) (n proxyCount, err error) {
 	type proxy struct {
+		Type      string `json:"proxy_type"`
 		Resources map[string]struct{ Sent, Acked string }
 	}
 	err = p.read(ctx, "/debug/syncz", func(body io.Reader) error {
 		return eachElement(body, func(x proxy) {
 			n.all++
+			switch x.Type {
+			case "sidecar":
+				n.sidecars++
+			case "ztunnel":
+				n.ztunnels++
+			}
 			for _, t := range x.Resources {
 				if t.Sent != t.Acked {
 					return

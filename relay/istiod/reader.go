@@ -130,7 +130,10 @@ func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*relaypb
 func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *relaypb.ReportRequest {
 	out := &relaypb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), RelayVersion: r.config.RelayVersion}
 	for _, i := range asked {
-		out.Istiods = append(out.Istiods, &relaypb.Istiod{Name: i.address, Version: i.release, Proxies: i.proxies.all, SyncedProxies: i.proxies.synced})
+		out.Istiods = append(out.Istiods, &relaypb.Istiod{
+			Name: i.address, Version: i.release,
+			Proxies: i.proxies.all, SyncedProxies: i.proxies.synced, Sidecars: i.proxies.sidecars, Ztunnels: i.proxies.ztunnels,
+		})
 	}
 	types := slices.SortedFunc(slices.Values(resource.XDSTypes), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
 	for _, t := range types {

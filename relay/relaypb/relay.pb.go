@@ -20,12 +20,13 @@
 package relaypb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
-	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 )
 
 const (
@@ -696,6 +697,8 @@ type Istiod struct {
 	Version       string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
 	Proxies       uint32                 `protobuf:"varint,3,opt,name=proxies,proto3" json:"proxies,omitempty"`
 	SyncedProxies uint32                 `protobuf:"varint,4,opt,name=synced_proxies,json=syncedProxies,proto3" json:"synced_proxies,omitempty"` // have the newest configuration of this istiod
+	Sidecars      uint32                 `protobuf:"varint,5,opt,name=sidecars,proto3" json:"sidecars,omitempty"`                                // among the proxies
+	Ztunnels      uint32                 `protobuf:"varint,6,opt,name=ztunnels,proto3" json:"ztunnels,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -754,6 +757,20 @@ func (x *Istiod) GetProxies() uint32 {
 func (x *Istiod) GetSyncedProxies() uint32 {
 	if x != nil {
 		return x.SyncedProxies
+	}
+	return 0
+}
+
+func (x *Istiod) GetSidecars() uint32 {
+	if x != nil {
+		return x.Sidecars
+	}
+	return 0
+}
+
+func (x *Istiod) GetZtunnels() uint32 {
+	if x != nil {
+		return x.Ztunnels
 	}
 	return 0
 }
@@ -921,12 +938,14 @@ const file_relay_relaypb_relay_proto_rawDesc = "" +
 	"\tresources\x18\x05 \x01(\rR\tresources\x12\x1a\n" +
 	"\baccepted\x18\x06 \x01(\rR\baccepted\x12;\n" +
 	"\x06unused\x18\a \x03(\v2#.meshwright.relay.v1.UnusedResourceR\x06unused\x12\x1b\n" +
-	"\theld_back\x18\b \x01(\tR\bheldBack\"w\n" +
+	"\theld_back\x18\b \x01(\tR\bheldBack\"\xaf\x01\n" +
 	"\x06Istiod\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x18\n" +
 	"\aproxies\x18\x03 \x01(\rR\aproxies\x12%\n" +
-	"\x0esynced_proxies\x18\x04 \x01(\rR\rsyncedProxies\"\xea\x01\n" +
+	"\x0esynced_proxies\x18\x04 \x01(\rR\rsyncedProxies\x12\x1a\n" +
+	"\bsidecars\x18\x05 \x01(\rR\bsidecars\x12\x1a\n" +
+	"\bztunnels\x18\x06 \x01(\rR\bztunnels\"\xea\x01\n" +
 	"\x0eUnusedResource\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x12\n" +
@@ -957,24 +976,27 @@ func file_relay_relaypb_relay_proto_rawDescGZIP() []byte {
 	return file_relay_relaypb_relay_proto_rawDescData
 }
 
-var file_relay_relaypb_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_relay_relaypb_relay_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
-var file_relay_relaypb_relay_proto_goTypes = []any{
-	(UnusedResource_State)(0),     // 0: meshwright.relay.v1.UnusedResource.State
-	(*JoinRequest)(nil),           // 1: meshwright.relay.v1.JoinRequest
-	(*RenewRequest)(nil),          // 2: meshwright.relay.v1.RenewRequest
-	(*Credentials)(nil),           // 3: meshwright.relay.v1.Credentials
-	(*Checkpoint)(nil),            // 4: meshwright.relay.v1.Checkpoint
-	(*TypeVersion)(nil),           // 5: meshwright.relay.v1.TypeVersion
-	(*SignedCheckpoint)(nil),      // 6: meshwright.relay.v1.SignedCheckpoint
-	(*LastKnownGood)(nil),         // 7: meshwright.relay.v1.LastKnownGood
-	(*StoredType)(nil),            // 8: meshwright.relay.v1.StoredType
-	(*ReportRequest)(nil),         // 9: meshwright.relay.v1.ReportRequest
-	(*Istiod)(nil),                // 10: meshwright.relay.v1.Istiod
-	(*UnusedResource)(nil),        // 11: meshwright.relay.v1.UnusedResource
-	(*ReportResponse)(nil),        // 12: meshwright.relay.v1.ReportResponse
-	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
-}
+var (
+	file_relay_relaypb_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+	file_relay_relaypb_relay_proto_msgTypes  = make([]protoimpl.MessageInfo, 12)
+	file_relay_relaypb_relay_proto_goTypes   = []any{
+		UnusedResource_State(0),       // 0: meshwright.relay.v1.UnusedResource.State
+		(*JoinRequest)(nil),           // 1: meshwright.relay.v1.JoinRequest
+		(*RenewRequest)(nil),          // 2: meshwright.relay.v1.RenewRequest
+		(*Credentials)(nil),           // 3: meshwright.relay.v1.Credentials
+		(*Checkpoint)(nil),            // 4: meshwright.relay.v1.Checkpoint
+		(*TypeVersion)(nil),           // 5: meshwright.relay.v1.TypeVersion
+		(*SignedCheckpoint)(nil),      // 6: meshwright.relay.v1.SignedCheckpoint
+		(*LastKnownGood)(nil),         // 7: meshwright.relay.v1.LastKnownGood
+		(*StoredType)(nil),            // 8: meshwright.relay.v1.StoredType
+		(*ReportRequest)(nil),         // 9: meshwright.relay.v1.ReportRequest
+		(*Istiod)(nil),                // 10: meshwright.relay.v1.Istiod
+		(*UnusedResource)(nil),        // 11: meshwright.relay.v1.UnusedResource
+		(*ReportResponse)(nil),        // 12: meshwright.relay.v1.ReportResponse
+		(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
+	}
+)
+
 var file_relay_relaypb_relay_proto_depIdxs = []int32{
 	13, // 0: meshwright.relay.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
 	5,  // 1: meshwright.relay.v1.Checkpoint.types:type_name -> meshwright.relay.v1.TypeVersion

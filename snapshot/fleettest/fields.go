@@ -46,8 +46,24 @@ var clusterFields = []optionalField[*intent.ClusterSpec]{
 		s.IPFamilies = []intent.IPFamily{intent.IPv6, intent.IPv4}
 	}},
 	{"delivery", 30, func(b *FleetBuilder, s *intent.ClusterSpec) {
-		s.Delivery = intent.Delivery(b.one("delivery", "xds", "bundle"))
+		if s.Delivery = intent.Delivery(b.one("delivery", "xds", "bundle")); b.hasAmbient {
+			s.Delivery = intent.DeliverBundle // xDS alone is refused
+		}
 	}},
+	{"dataPlane", 30, func(b *FleetBuilder, s *intent.ClusterSpec) { s.DataPlane = b.dataPlane() }},
+	{"ambient eastwest", 60, func(b *FleetBuilder, s *intent.ClusterSpec) {
+		if b.hasAmbient {
+			b.addGateway(s, intent.AmbientEastWest, 15008)
+		}
+	}},
+}
+
+// dataPlane returns a random data plane.
+func (b *FleetBuilder) dataPlane() intent.DataPlane {
+	if !b.hasAmbient {
+		return intent.Sidecar
+	}
+	return intent.DataPlane(b.one("data plane", "ambient", "mixed", "ambient", "sidecar"))
 }
 
 // addGateway adds a gateway with its own addresses to a cluster.
@@ -74,6 +90,8 @@ func (b *FleetBuilder) addGateway(s *intent.ClusterSpec, role intent.GatewayRole
 }
 
 var groupFields = []optionalField[*intent.GroupSpec]{
+	{"dataPlane", 30, func(b *FleetBuilder, s *intent.GroupSpec) { s.DataPlane = b.dataPlane() }},
+	{"app's dataPlane", 30, func(b *FleetBuilder, s *intent.GroupSpec) { s.Placements[b.roll("app", 3)].DataPlane = b.dataPlane() }},
 	{"logicalCloud", 60, func(_ *FleetBuilder, s *intent.GroupSpec) { s.LogicalCloud = "cloud" }},
 	{"server's account", 50, func(_ *FleetBuilder, s *intent.GroupSpec) { setAccount(&s.ServiceAccounts, "server", "server-sa") }},
 	{"web's account", 50, func(_ *FleetBuilder, s *intent.GroupSpec) { setAccount(&s.ServiceAccounts, "web", "web-sa") }},

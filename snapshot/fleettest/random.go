@@ -42,7 +42,11 @@ func FleetSeeds() []uint64 {
 
 // FleetSize says how many clusters, groups, inbounds for each group, and namespaces a
 // fleet has.
-type FleetSize struct{ Clusters, Groups, PerGroup, Namespaces int }
+type FleetSize struct {
+	Clusters, Groups, PerGroup, Namespaces int
+
+	SidecarsOnly bool // otherwise every second fleet has ambient and mixed clusters and groups
+}
 
 // FleetBuilder builds a random fleet.
 type FleetBuilder struct {
@@ -52,9 +56,10 @@ type FleetBuilder struct {
 	tally  *Tally
 	Writes []intent.Op // the accepted ones, in order
 
-	number int            // of the current cluster
-	in     *intent.Object // the group of the current inbound
-	names  int            // how many unique names are used
+	hasAmbient bool
+	number     int            // of the current cluster
+	in         *intent.Object // the group of the current inbound
+	names      int            // how many unique names are used
 }
 
 // RandomFleet builds a fleet: first the clusters, then the groups, then everything below
@@ -62,6 +67,7 @@ type FleetBuilder struct {
 func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBuilder {
 	t.Helper()
 	b := &FleetBuilder{roll: roll, size: size, Store: NewMemoryStore(), tally: tally}
+	b.hasAmbient = !size.SidecarsOnly && b.bool("ambient")
 	for i := range size.Clusters {
 		b.cluster(i)
 	}

@@ -276,6 +276,7 @@ func UnitsAffectedBy(old, next *intent.Set, changes []intent.Change) (units []in
 		a.add(ClusterUnits(next, cluster)...)
 	}
 	a.addMirroringInbounds(old, next)
+	a.addWaypointGroups(old, next)
 	a.addClaimingResults(old, next)
 	return slices.Sorted(maps.Keys(a.units)), a.touched
 }

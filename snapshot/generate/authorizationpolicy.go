@@ -36,7 +36,7 @@ func addAuthorizationPolicies(p *servicePlan, out *output) {
 		p.allowEverybody(out)
 		return
 	}
-	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 {
+	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.ambient.plane.HasSidecars() {
 		out.problem(p.inbound.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
 	}
 	allowed := false
@@ -172,7 +172,7 @@ func (p *servicePlan) clientIdentities(c *client, out *output) []clientIdentity 
 		if p.spec.TLSMode() != intent.TLSMutual && p.set.ExternalHost(p.inbound) != "" {
 			out.problem(c.path, "calls from outside the mesh come from the address of the ingress gateway and, with management.tlsType %s, have no identity: if cidrs contain that address, all of them are accepted", p.spec.TLSMode())
 		}
-		from = append(from, p.addressIdentity(c))
+		from = append(from, p.addressIdentity(c, out))
 	}
 	return from
 }
@@ -211,7 +211,7 @@ func (c *client) localTrustDomainIdentity() clientIdentity {
 // their server name. Calls through an ingress gateway have the gateway's identity,
 // which is recognized by its namespace. Calls without an identity have no namespace,
 // and are accepted.
-func (p *servicePlan) addressIdentity(c *client) clientIdentity {
+func (p *servicePlan) addressIdentity(c *client, out *output) clientIdentity {
 	source := &security.Source{IpBlocks: sortedUnique(c.spec.CIDRs)}
 	for _, g := range p.clusterSpec.GatewaysOf(intent.Ingress) {
 		source.NotNamespaces = append(source.NotNamespaces, g.Namespace)
@@ -220,6 +220,12 @@ func (p *servicePlan) addressIdentity(c *client) clientIdentity {
 	known := clientIdentity{from: []*security.Rule_From{{Source: source}}}
 	if p.clusterSpec.Gateway(intent.EastWest) == nil && findGateway(p.cluster.LastGateways, intent.EastWest) == nil {
 		return known
+	}
+	if p.ambient.isServed() { // ztunnel drops a rule that asks for the server name
+		if p.ambient.plane == intent.Ambient || !p.hasRemoteClients && len(p.overlapping) == 0 {
+			return known
+		}
+		out.problem(c.path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
 	}
 	names := []string{"*_." + p.host}
 	for _, other := range p.overlapping {

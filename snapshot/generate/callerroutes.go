@@ -74,6 +74,8 @@ func (r *CallerRoutes) OfClient(path intent.Path, port intent.ServicePort) []Cal
 	}
 	c := &p.clients[i]
 	switch {
+	case p.ambient.isServed() || !p.serves && p.spec.HasSidecar() && p.planeOf(c).HasZtunnel() && (len(p.servers) == 0 || !p.planeOf(c).HasSidecars()):
+		return p.ambientCallRoutes(c, port)
 	case p.serves && (!p.spec.IsInMesh() || p.hasKubernetesHost()):
 		caller := callerLocation{host: p.host, namespace: c.namespaces[0], isShared: true}
 		return p.callRoutes(caller, []servingCluster{p.localServer()}, c, port)
@@ -88,12 +90,45 @@ func (r *CallerRoutes) OfClient(path intent.Path, port intent.ServicePort) []Cal
 	return p.callRoutes(entries[at].callerLocation(p), entries[at].servers, c, port)
 }
 
-// GatewayPort returns the port at which calls reach the gateway of another cluster, or 0.
-func (r *CallerRoutes) GatewayPort(cluster intent.Path) int {
-	if g := r.plan.remoteGateway(cluster, intent.EastWest, &output{}); g != nil && r.Service.IsInMesh() {
-		return tlsPort(g)
+// ambientCallRoutes returns the routes of a client if it or the service is in ambient mode. ztunnel
+// chooses the cluster, and the waypoint there the version.
+func (p *servicePlan) ambientCallRoutes(c *client, port intent.ServicePort) []CallRoute {
+	servers := p.ambient.servers
+	if p.serves {
+		servers = []servingCluster{p.localServer()}
 	}
-	return 0
+	isSidecar := !p.planeOf(c).HasZtunnel()
+	if len(servers) == 0 || isSidecar && p.ambient.plane == intent.Ambient && p.needsWaypointFor(c) {
+		return nil
+	}
+	if !isSidecar {
+		c = nil
+	}
+	there := newServicePlan(p.set, p.inbound, p.set.Get(servers[0].path), &output{})
+	routes := there.callRoutes(callerLocation{host: there.kubernetesHost(), isShared: true}, servers, c, port)
+	for i, route := range routes {
+		routes[i].Shares = nil
+		for _, version := range route.Shares {
+			for _, share := range p.callShares(destination{weight: version.Weight}, servers) {
+				if share.Version = version.Version; !isSidecar || p.ambient.plane == intent.Ambient {
+					share.TLSMode = intent.TLSMutual // HBONE
+				}
+				routes[i].Shares = append(routes[i].Shares, share)
+			}
+		}
+	}
+	return routes
+}
+
+// GatewayPorts returns the ports at which calls from this cluster reach the gateways of other clusters.
+func (r *CallerRoutes) GatewayPorts() map[intent.Path][]int {
+	out := map[intent.Path][]int{}
+	for _, s := range slices.Concat(r.plan.servers, r.plan.ambient.servers) {
+		if !s.local {
+			out[s.path] = append(out[s.path], s.port)
+		}
+	}
+	return out
 }
 
 // OfOthers returns the routes of calls that apps make without being declared as clients. They
@@ -323,6 +358,9 @@ func EgressGateway(set *intent.Set, unit, cluster *intent.Object) (gateway *inte
 		return nil, true
 	}
 	e := newExternalService(set, o, cluster)
+	if e.waypoint != "" {
+		return nil, true
+	}
 	canLeave = e.findGateway(&o, &output{})
 	return e.gateway, canLeave
 }

@@ -26,11 +26,7 @@ const defaultConsecutiveErrors = 5
 // for the subset. endpoints.go says what each subset selects.
 func addDestinationRules(p *servicePlan, out *output) {
 	if p.serves {
-		spec := &networking.DestinationRule{Host: p.kubernetesHost(), TrafficPolicy: p.trafficPolicy(clientTLSMode(p.spec.TLSMode()), true)}
-		if lb := p.loadBalancing(); lb != nil {
-			spec.TrafficPolicy.LoadBalancer = loadBalancerSettings(lb)
-		}
-		p.passThroughTLS(spec.TrafficPolicy)
+		spec := &networking.DestinationRule{Host: p.kubernetesHost(), TrafficPolicy: p.podTrafficPolicy()}
 		spec.Subsets = p.serviceSubsets()
 		out.configs = append(out.configs, p.newConfig(resource.DestinationRule, p.namespace, p.inbound.Path, roleService, spec, p.subsetOrigins(spec)...))
 	}
@@ -44,6 +40,16 @@ func addDestinationRules(p *servicePlan, out *output) {
 			out.configs = append(out.configs, p.newConfig(resource.DestinationRule, e.visibleTo, p.inbound.Path, roleKubernetesAlias, p.kubernetesAliasRule(), e.clients...))
 		}
 	}
+}
+
+// podTrafficPolicy returns the traffic policy for a host whose endpoints are the pods on this cluster.
+func (p *servicePlan) podTrafficPolicy() *networking.TrafficPolicy {
+	policy := p.trafficPolicy(clientTLSMode(p.spec.TLSMode()), true)
+	if lb := p.loadBalancing(); lb != nil {
+		policy.LoadBalancer = loadBalancerSettings(lb)
+	}
+	p.passThroughTLS(policy)
+	return policy
 }
 
 // kubernetesAliasRule gives calls to the Kubernetes name the SNI of the global name. A

@@ -337,3 +337,35 @@ func clusterValue(cluster string) string {
 	hash := lowerBase32.EncodeToString(sum[:])[:hashLength]
 	return value[:min(len(value), maxObjectName-len(hash)-1)] + "." + hash
 }
+
+// applyWeights gives each serving cluster its share from the intent, and drops serving clusters without one.
+func (p *servicePlan) applyWeights(servers []servingCluster, weights map[string]int, out *output) []servingCluster {
+	var shared []servingCluster
+	for _, s := range servers {
+		if s.weight = weights[s.path.ClusterName()]; s.weight > 0 {
+			shared = append(shared, s)
+		}
+	}
+	if len(shared) == 0 && len(servers) > 0 {
+		out.problem(p.inbound.Path, "trafficPolicy.locality.weights gives no share to any cluster that can be reached: all get the same")
+		for i := range servers {
+			servers[i].weight = 1
+		}
+		return servers
+	}
+	return shared
+}
+
+// localityName returns a cluster's locality as Istio writes it:
+// region/zone/sub-zone.
+func localityName(record *intent.ClusterSpec, subzone string) string {
+	switch {
+	case record.Region == "":
+		return ""
+	case record.Zone == "":
+		return record.Region
+	case subzone == "":
+		return record.Region + "/" + record.Zone
+	}
+	return record.Region + "/" + record.Zone + "/" + subzone
+}

@@ -37,12 +37,14 @@ var (
 		addDestinationRules,
 		addGateways,
 		addVirtualServices,
+		addAmbientObjects,
 	}
 	inboundGenerators = []func(*servicePlan, *output){
 		addPeerAuthentications,
 		addRequestAuthentications,
 		addAuthorizationPolicies,
 		addIngress,
+		lockPods,
 		addNetworkPolicies,
 	}
 
@@ -255,7 +257,10 @@ const (
 	roleIPv4            objectRole = "ipv4"
 	roleIPv6            objectRole = "ipv6"
 	roleEgress          objectRole = "egress"   // for the egress gateway
+	roleSidecars        objectRole = "sidecars" // for all pods with sidecars
 	roleSelected        objectRole = "selected" // for the pods that a label selects
+	roleWaypoint        objectRole = "waypoint"
+	roleZtunnel         objectRole = "ztunnel"
 
 	roleExternal objectRole = "external" // for clients outside the mesh
 	roleMirror   objectRole = "mirror"   // for copies of their calls

@@ -34,6 +34,10 @@ func addGroupObjects(set *intent.Set, group, cluster *intent.Object, out *output
 	if first := set.SidecarScopeGroup(namespace, cluster.Path); first != nil && first.Path == group.Path {
 		addSidecar(set, group, cluster, out)
 	}
+	addWaypoint(set, group, cluster, out)
+	if err := validateAmbient(set, group, cluster); err != nil { // two writes were validated at the same time
+		out.problem(group.Path, "%s", err)
+	}
 }
 
 // keepAnnotations tell Helm, Argo CD and Flux not to delete a namespace that is no
@@ -151,6 +155,9 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 	}
 	if slices.Contains(servers, s.cluster.Path) {
 		s.add(namespace, kubernetesHost)
+		if servedPlane(s.set, inbound, s.cluster) == intent.Ambient {
+			s.add(namespace, "*") // for the Services of its versions
+		}
 		if host != kubernetesHost {
 			s.add("*", host) // its entry may be in another namespace, see [hostEntry]
 		}

@@ -38,6 +38,10 @@ func addIngress(p *servicePlan, out *output) {
 		shared.inbounds = append(slices.Clone(p.inbounds), x.others...)
 		p = &shared
 	}
+	if p.ingressUsesWaypoint() { // it would apply the rules a second time
+		plain := *p
+		plain.rules, p = nil, &plain
+	}
 	p.addIngressSecrets(x, out)
 	if !p.usesGatewayAPI(x) || !p.addGatewayAPIIngress(x, out) {
 		p.addIstioIngress(x, out)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/intent"
@@ -24,6 +25,7 @@ func checkFleet(t testing.TB, set *intent.Set) {
 		f.checkSNIs(t, cluster)
 		f.checkReferences(t, cluster)
 		f.checkKinds(t, cluster)
+		f.checkAmbient(t, cluster)
 	}
 }
 
@@ -99,7 +101,8 @@ func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 			t.Errorf("%s on %s: Istio refuses it: %v", key, cluster.Path, err)
 		}
 		hasNamespace := (r.Namespace == "") == (r.Type.ID == resource.Namespace)
-		if r.Labels[managedByLabel] != managedBy || r.Annotations[intentsAnnotation] == "" || len(r.Origins) == 0 || !hasNamespace || r.CreatedAt.IsZero() {
+		isOnlyLabels := r.Type.ID == resource.Service && proto.Size(r.Spec) == 0 // of a Service that others manage
+		if (r.Labels[managedByLabel] == managedBy) == isOnlyLabels || r.Annotations[intentsAnnotation] == "" || len(r.Origins) == 0 || !hasNamespace || r.CreatedAt.IsZero() {
 			t.Errorf("%s on %s lacks a label, an annotation, an origin, a namespace or a time: %+v", key, cluster.Path, r)
 		}
 		for _, origin := range r.Origins {

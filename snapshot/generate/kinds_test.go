@@ -103,7 +103,7 @@ func checkSidecar(t testing.TB, namespace string, spec *networking.Sidecar, reso
 			return slices.Contains([]intent.Kind{intent.KindClient, intent.KindOutbound, intent.KindIstioResource}, p.Kind())
 		})
 		for _, host := range hosts {
-			isListed := slices.Contains(spec.Egress[0].Hosts, at+host) || slices.Contains(spec.Egress[0].Hosts, "*/"+host)
+			isListed := slices.ContainsFunc(spec.Egress[0].Hosts, func(h string) bool { return h == at+host || h == "*/"+host || h == r.Namespace+"/*" })
 			if forClients && !isListed && !strings.HasSuffix(host, ".egress.meshwright") {
 				t.Errorf("the Sidecar of namespace %s hides %s of %s %s", namespace, host, r.Type.Kind, r.Name)
 			}

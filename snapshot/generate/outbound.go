@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/ambient"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -28,6 +29,9 @@ type externalService struct {
 	host        string
 	outbounds   []outbound
 	gateway     *intent.Gateway // through which all calls leave, or nil
+
+	waypoint       string // through which the calls of ambient pods leave, or ""
+	strandsAmbient bool   // sidecars need the egress gateway, which ambient pods can't call
 }
 
 type outbound struct {
@@ -40,6 +44,10 @@ type outbound struct {
 func addOutboundObjects(set *intent.Set, unit, cluster *intent.Object, out *output) {
 	o := outbound{unit, unit.Spec.(*intent.OutboundSpec)}
 	e := newExternalService(set, o, cluster)
+	o = e.outbounds[slices.IndexFunc(e.outbounds, func(o outbound) bool { return o.Path == unit.Path })]
+	if e.strandsAmbient {
+		out.problem(o.Path, "calls of ambient pods fail while sidecars of the namespace use the egress gateway: turn off egressGateway until all apps that call the host are ambient")
+	}
 	if o.spec.EgressGateway && !e.findGateway(&o, out) {
 		if e.outbounds[0].Path == o.Path {
 			e.addServiceEntry(out)
@@ -59,6 +67,9 @@ func addOutboundObjects(set *intent.Set, unit, cluster *intent.Object, out *outp
 	} else {
 		e.addTLSOrigination(out)
 	}
+	if e.waypoint != "" {
+		e.addEgressWaypoint(set, out)
+	}
 }
 
 func newExternalService(set *intent.Set, o outbound, cluster *intent.Object) *externalService {
@@ -71,6 +82,7 @@ func newExternalService(set *intent.Set, o outbound, cluster *intent.Object) *ex
 			e.outbounds = append(e.outbounds, outbound{other, other.Spec.(*intent.OutboundSpec)})
 		}
 	}
+	e.planWaypoint(set)
 	return e
 }
 
@@ -138,7 +150,11 @@ func (e *externalService) addServiceEntry(out *output) {
 		}
 		spec.Endpoints = []*networking.WorkloadEntry{toGateway}
 	}
-	out.configs = append(out.configs, e.sharedResource(resource.ServiceEntry, spec))
+	entry := e.sharedResource(resource.ServiceEntry, spec)
+	if e.waypoint != "" {
+		entry.Labels[ambient.UseWaypointLabel] = e.waypoint
+	}
+	out.configs = append(out.configs, entry)
 }
 
 // port returns the port that the app calls, with the port on which the service
@@ -191,13 +207,13 @@ const systemCAs = "system"
 func (e *externalService) addTLSOrigination(out *output) {
 	var labels []string
 	for _, o := range e.outbounds {
-		if o.spec.HasCredentials() && !slices.Contains(labels, o.spec.AppLabel) {
+		if o.spec.HasCredentials() && o.spec.AppLabel != "" && !slices.Contains(labels, o.spec.AppLabel) {
 			labels = append(labels, o.spec.AppLabel)
 		}
 	}
 	if slices.ContainsFunc(e.outbounds, func(o outbound) bool { return o.spec.TLS != nil }) {
 		spec := e.tlsOriginationRule("")
-		if len(labels) > 0 {
+		if e.hasCredentials() {
 			spec.ExportTo = []string{e.namespace}
 		}
 		out.configs = append(out.configs, e.sharedResource(resource.DestinationRule, spec))
@@ -208,8 +224,12 @@ func (e *externalService) addTLSOrigination(out *output) {
 	}
 }
 
+func (e *externalService) hasCredentials() bool {
+	return slices.ContainsFunc(e.outbounds, func(o outbound) bool { return o.spec.HasCredentials() })
+}
+
 // tlsOriginationRule returns the DestinationRule for the pods with a label, or for all pods that
-// no other rule selects if the label is "".
+// no other rule selects if the label is "". A waypoint follows the latter, whatever its labels.
 func (e *externalService) tlsOriginationRule(label string) *networking.DestinationRule {
 	spec := &networking.DestinationRule{Host: e.host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	if label != "" {
@@ -221,7 +241,7 @@ func (e *externalService) tlsOriginationRule(label string) *networking.Destinati
 		if tls == nil {
 			continue
 		}
-		if o.spec.HasCredentials() && o.spec.AppLabel != label {
+		if isForWaypoint := label == "" && e.waypoint != ""; o.spec.HasCredentials() && o.spec.AppLabel != label && !isForWaypoint {
 			// Pods without the credentials open TLS too, and the service will likely
 			// refuse them. They must not send the calls in plain text.
 			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs

@@ -9,6 +9,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -30,7 +31,8 @@ func checkExternalService(t testing.TB, set *intent.Set, resources []resource.Co
 		}
 	}
 	for _, origin := range entry.Origins {
-		o := set.Get(origin).Spec.(*intent.OutboundSpec)
+		o := new(*set.Get(origin).Spec.(*intent.OutboundSpec))
+		o.EgressGateway = o.EgressGateway && entry.Labels[ambient.UseWaypointLabel] == "" // a waypoint stands for it
 		for _, rule := range rules {
 			tls := tlsAtPort(rule, uint32(o.Port))
 			switch {
@@ -38,7 +40,7 @@ func checkExternalService(t testing.TB, set *intent.Set, resources []resource.Co
 				checkEgress(t, resources, spec, tls, o)
 			case o.OriginatesTLS() && (tls == nil || !slices.Equal(tls.SubjectAltNames, []string{tls.Sni}) || tls.CaCertificates == "" && tls.CredentialName == ""):
 				t.Errorf("%s: a rule opens no verified TLS on port %d: %v", origin, o.Port, tls)
-			case o.HasCredentials() && tls.CredentialName != "" && rule.WorkloadSelector == nil:
+			case o.HasCredentials() && tls.CredentialName != "" && rule.WorkloadSelector == nil && !slices.ContainsFunc(rules, selectsAllSidecars):
 				t.Errorf("%s: a rule without a selector names a secret: sidecars would send plain text", origin)
 			}
 		}
@@ -54,6 +56,10 @@ func checkExternalService(t testing.TB, set *intent.Set, resources []resource.Co
 			exports[key] = true
 		}
 	}
+}
+
+func selectsAllSidecars(rule *networking.DestinationRule) bool {
+	return rule.WorkloadSelector.GetMatchLabels()["security.istio.io/tlsMode"] == "istio"
 }
 
 // tlsAtPort returns the TLS settings of a rule for a port, or nil.

@@ -100,6 +100,9 @@ func (f *generatedFleet) isShortName(cluster intent.Path, host string) bool {
 // checkSelector checks that a policy selects the workload of its intent, or a gateway of
 // the cluster.
 func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Config, selector *apitype.WorkloadSelector, report reportFunc) {
+	if len(targetsOf(r)) > 0 {
+		return // see checkAmbient
+	}
 	labels := selector.GetMatchLabels()
 	if f.isGateway(cluster, r.Namespace, labels) {
 		return

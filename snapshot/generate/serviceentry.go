@@ -48,6 +48,9 @@ func (p *servicePlan) hostEntries() []hostEntry {
 	if p.serves && p.hasKubernetesHost() {
 		return nil // the global name is the Kubernetes name, which needs no entry
 	}
+	if p.ambient.isServed() {
+		return nil // see addPodEntry
+	}
 	var out []hostEntry
 	if p.hasRemoteClients && p.eastWestGateway != nil {
 		e := hostEntry{namespace: p.eastWestGateway.Namespace, visibleTo: p.eastWestGateway.Namespace, isForGateway: true, servers: []servingCluster{p.localServer()}}
@@ -104,14 +107,8 @@ func (e *hostEntry) endpointsArePods(p *servicePlan) bool {
 // name where the service does not run.
 func addServiceEntries(p *servicePlan, out *output) {
 	for _, e := range p.hostEntries() {
-		spec := &networking.ServiceEntry{
-			Hosts:           []string{p.host},
-			Ports:           entryPorts(p.ports),
-			Location:        networking.ServiceEntry_MESH_INTERNAL,
-			Resolution:      networking.ServiceEntry_STATIC,
-			ExportTo:        e.exportTo(),
-			SubjectAltNames: p.spiffeIDs,
-		}
+		spec := p.newServiceEntry(p.host)
+		spec.ExportTo = e.exportTo()
 		if e.selectsPods {
 			p.selectPods(spec)
 		} else {
@@ -124,7 +121,6 @@ func addServiceEntries(p *servicePlan, out *output) {
 				spec.Resolution = networking.ServiceEntry_DNS
 			}
 		}
-		spec.Addresses = p.virtualAddresses()
 		if e.isForGateway && len(e.clients) == 0 && len(spec.Addresses) > 1 {
 			// No app calls the global name from there, and istiod repeats the endpoints
 			// for each address.
@@ -138,6 +134,14 @@ func addServiceEntries(p *servicePlan, out *output) {
 		if old := p.kubernetesAliasEntry(); old != nil && !e.isForGateway {
 			out.configs = append(out.configs, p.newConfig(resource.ServiceEntry, e.namespace, p.inbound.Path, roleKubernetesAlias, old, e.clients...))
 		}
+	}
+}
+
+// newServiceEntry returns an entry with the service's addresses and ports, and no endpoints.
+func (p *servicePlan) newServiceEntry(host string) *networking.ServiceEntry {
+	return &networking.ServiceEntry{
+		Hosts: []string{host}, Addresses: p.virtualAddresses(), Ports: entryPorts(p.ports), SubjectAltNames: p.spiffeIDs,
+		Location: networking.ServiceEntry_MESH_INTERNAL, Resolution: networking.ServiceEntry_STATIC,
 	}
 }
 

@@ -26,13 +26,14 @@ type servicePlan struct {
 	clients          []client      // in the order of their inbounds, then in path order
 	rules            []routingRule // in the order in which proxies try them
 	serves           bool          // the service runs on this cluster
-	hasRemoteClients bool          // clients on other clusters reach the service on this one
+	hasRemoteClients bool          // sidecars on other clusters reach the service on this one
 	eastWestGateway  *intent.Gateway
 	callers          []callerNamespace // on this cluster, in namespace order
 	servers          []servingCluster  // where calls from this cluster can go: this cluster first, then in path order
 	spiffeIDs        []string          // SPIFFE identities of the service, if known
 	nameConflict     intent.Path       // another inbound on this cluster whose service has the same Kubernetes name
 	overlapping      []*intent.Object  // other inbounds on this cluster that select the same pods, in path order
+	ambient          ambientPlan
 }
 
 // client is a declared client of the inbound.
@@ -101,6 +102,7 @@ func newServicePlan(set *intent.Set, inbound, cluster *intent.Object, out *outpu
 		p.findIngressGateways(servers, out)
 		return p
 	}
+	p.planAmbient(servers, out)
 	if p.serves {
 		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
 		p.findEastWestGateway(out)
@@ -180,9 +182,7 @@ func trustDomains(set *intent.Set, clusters []intent.Path) []string {
 // findEastWestGateway finds the gateway through which clients on other clusters call, if there
 // are such clients.
 func (p *servicePlan) findEastWestGateway(out *output) {
-	for _, c := range p.clients {
-		p.hasRemoteClients = p.hasRemoteClients || slices.ContainsFunc(c.clusters(), func(on intent.Path) bool { return on != p.cluster.Path })
-	}
+	p.hasRemoteClients = p.ambient.plane.HasSidecars() && p.hasRemoteClient(intent.DataPlane.HasSidecars)
 	if !p.hasRemoteClients {
 		return
 	}
@@ -208,14 +208,16 @@ func (p *servicePlan) findServers(servers []intent.Path, out *output) {
 			p.servers = append([]servingCluster{p.localServer()}, p.servers...)
 		} else if !p.spec.HasSidecar() {
 			out.problem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
-		} else if s, ok := p.remoteServer(path, out); ok {
+		} else if !p.set.DataPlane(p.inbound.Path.Group(), p.spec.App, p.set.Get(path)).HasSidecars() {
+			out.problem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: move the clients to ambient first, and keep app %s on sidecars until then", path.ClusterName(), p.spec.App)
+		} else if s, ok := p.remoteServer(path, intent.EastWest, out); ok {
 			p.servers = append(p.servers, s)
 		}
 	}
 	locality := p.localityPolicy()
 	switch locality.Mode {
 	case "weighted":
-		p.applyWeights(locality.Weights, out)
+		p.servers = p.applyWeights(p.servers, locality.Weights, out)
 	case "local-first":
 		p.checkLocalityOrder(out)
 	}
@@ -293,17 +295,20 @@ func (p *servicePlan) remoteGateway(path intent.Path, r intent.GatewayRole, out 
 }
 
 // roleNouns names the gateway roles in messages.
-var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.Ingress: "ingress", intent.Egress: "egress"}
+var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.AmbientEastWest: "eastwest-ambient", intent.Ingress: "ingress", intent.Egress: "egress"}
 
 // remoteServer returns another cluster, which is reached through its east-west
 // gateway. It is false when there is no address to reach it at.
-func (p *servicePlan) remoteServer(path intent.Path, out *output) (servingCluster, bool) {
-	g := p.remoteGateway(path, intent.EastWest, out)
+func (p *servicePlan) remoteServer(path intent.Path, role intent.GatewayRole, out *output) (servingCluster, bool) {
+	g := p.remoteGateway(path, role, out)
 	if g == nil {
 		return servingCluster{}, false
 	}
 	record := p.set.Get(path).Spec.(*intent.ClusterSpec)
 	s := servingCluster{path: path, port: tlsPort(g), network: record.Network, weight: 1}
+	if p.clusterSpec.DataPlane.HasZtunnel() || p.clusterSpec.Gateway(intent.AmbientEastWest) != nil {
+		s.network = "" // with AMBIENT_ENABLE_MULTI_NETWORK, istiod drops endpoints of networks whose gateways it does not know
+	}
 	if s.addresses = p.dialableAddresses(path, g, out); len(s.addresses) == 0 {
 		return servingCluster{}, false
 	}
@@ -315,38 +320,6 @@ func (p *servicePlan) remoteServer(path intent.Path, out *output) (servingCluste
 	}
 	s.locality = localityName(record, subzone)
 	return s, true
-}
-
-// localityName returns a cluster's locality as Istio writes it:
-// region/zone/sub-zone.
-func localityName(record *intent.ClusterSpec, subzone string) string {
-	switch {
-	case record.Region == "":
-		return ""
-	case record.Zone == "":
-		return record.Region
-	case subzone == "":
-		return record.Region + "/" + record.Zone
-	}
-	return record.Region + "/" + record.Zone + "/" + subzone
-}
-
-// applyWeights gives each serving cluster its share from the intent, and drops serving clusters without one.
-func (p *servicePlan) applyWeights(weights map[string]int, out *output) {
-	var shared []servingCluster
-	for _, s := range p.servers {
-		if s.weight = weights[s.path.ClusterName()]; s.weight > 0 {
-			shared = append(shared, s)
-		}
-	}
-	if len(shared) == 0 && len(p.servers) > 0 {
-		out.problem(p.inbound.Path, "trafficPolicy.locality.weights gives no share to any cluster that can be reached: all get the same")
-		for i := range p.servers {
-			p.servers[i].weight = 1
-		}
-		return
-	}
-	p.servers = shared
 }
 
 // checkLocalityOrder reports why local instances don't come first: Istio orders

@@ -10,6 +10,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // An sni is the server name by which a client's proxy asks an east-west gateway for a
@@ -28,11 +29,11 @@ func (s sni) String() string { return fmt.Sprintf("outbound_.%d_.%s_.%s", s.port
 func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
-		if entry.Location != networking.ServiceEntry_MESH_INTERNAL {
+		if entry.Location != networking.ServiceEntry_MESH_INTERNAL || slices.Equal(entry.ExportTo, exportToNone) {
 			continue
 		}
 		for _, host := range entry.Hosts {
-			rule := f.findRule(cluster.Path, r.Namespace, host)
+			rule := f.findRule(cluster.Path, resource.VisibleNamespaces(r.Namespace, entry.ExportTo)[0], host)
 			for _, ep := range entry.Endpoints {
 				to, known := f.gateways[ep.Address]
 				switch {

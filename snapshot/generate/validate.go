@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/snapshot/check"
+	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -68,6 +70,9 @@ func (w *writeWarnings) validateUnit(set *intent.Set, unit *intent.Object, unitW
 		}
 	}
 	for _, cluster := range UnitClusters(set, unit) {
+		if err := validateAmbient(set, unit, set.Get(cluster)); err != nil {
+			return err
+		}
 		resources, problems := Configs(set, unit, set.Get(cluster))
 		for i := range resources {
 			resource := &resources[i]
@@ -155,4 +160,208 @@ func CurrentWarnings(set *intent.Set, canRead func(intent.Path) bool, paths ...i
 		w.add(Warnings(set, p))
 	}
 	return w.lines()
+}
+
+// Findings returns what Istio's analyzers find in all objects that each cluster gets. They judge
+// the objects that people and external generators wrote, so clusters without such objects have no
+// findings. When most objects have been analyzed, the other clusters are left out, and counted.
+func Findings(set *intent.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int) {
+	found = map[intent.Path][]analysis.Finding{}
+	known := map[string][]analysis.Finding{} // clusters with the same objects share the work
+	analyzed := 0
+	for _, cluster := range clusters {
+		c := clusterChange{old: set, next: set, cluster: cluster, unchanged: ClusterUnits(set, cluster)}
+		if !slices.ContainsFunc(c.unchanged, isWritten) {
+			continue
+		}
+		key := c.key()
+		findings, isKnown := known[key]
+		if !isKnown && analyzed >= most {
+			leftOut++
+			continue
+		}
+		if !isKnown {
+			objects := configsOf(set, c.unchanged, cluster)
+			findings = analysis.Analyze(objects, false)
+			known[key], analyzed = findings, analyzed+len(objects)
+		}
+		found[cluster] = findings
+	}
+	return found, leftOut
+}
+
+// configsOf returns the objects of several units for one cluster.
+func configsOf(set *intent.Set, units []intent.Path, cluster intent.Path) []resource.Config {
+	var out []resource.Config
+	for _, unit := range units {
+		configs, _ := Configs(set, set.Get(unit), set.Get(cluster))
+		out = append(out, configs...)
+	}
+	return out
+}
+
+// maxAnalyzed bounds how many objects a write may have analyzed, so that it does not take long.
+// When as many have been, the other clusters are left out. The first cluster never is.
+const maxAnalyzed = 5000
+
+// addFindings adds what Istio's analyzers find after a change of some units, and did not find
+// before it. They judge the objects that people and external generators wrote, so only clusters
+// with such objects are analyzed. It returns how many were left out because of [maxAnalyzed].
+func (w *writeWarnings) addFindings(old, next *intent.Set, changed []intent.Path) (skipped int) {
+	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
+		return 0
+	}
+	analyzed := 0
+	known := map[string][]resource.Problem{} // clusters with the same objects share the work
+	changes := clusterChanges(old, next, changed)
+	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
+		c := changes[cluster]
+		if next.Get(cluster) == nil || !c.findUnchanged() {
+			continue
+		}
+		key := c.key()
+		problems, isKnown := known[key]
+		if !isKnown && analyzed >= maxAnalyzed {
+			skipped++
+			continue
+		}
+		if !isKnown {
+			var size int
+			problems, size = c.newProblems(w.canRead)
+			known[key], analyzed = problems, analyzed+size
+		}
+		w.add(problems, cluster.ClusterName())
+	}
+	return skipped
+}
+
+// clusterChange is what has to be analyzed to find what a change means for one cluster.
+type clusterChange struct {
+	old, next     *intent.Set
+	cluster       intent.Path
+	before, after []intent.Path // the changed units that the cluster has before and after the change
+	unchanged     []intent.Path // other units of the cluster, see findUnchanged
+}
+
+// clusterChanges returns the changes of all clusters that get objects of some units.
+func clusterChanges(old, next *intent.Set, changed []intent.Path) map[intent.Path]*clusterChange {
+	out := map[intent.Path]*clusterChange{}
+	each := func(set *intent.Set, add func(c *clusterChange, unit intent.Path)) {
+		for _, unit := range changed {
+			o := set.Get(unit)
+			if o == nil {
+				continue
+			}
+			for _, cluster := range UnitClusters(set, o) {
+				if out[cluster] == nil {
+					out[cluster] = &clusterChange{old: old, next: next, cluster: cluster}
+				}
+				add(out[cluster], unit)
+			}
+		}
+	}
+	each(old, func(c *clusterChange, unit intent.Path) { c.before = append(c.before, unit) })
+	each(next, func(c *clusterChange, unit intent.Path) { c.after = append(c.after, unit) })
+	return out
+}
+
+// isWritten reports whether somebody wrote the objects of a unit, so that they may be wrong.
+func isWritten(unit intent.Path) bool {
+	return unit.Kind() == intent.KindIstioResource || unit.Kind() == intent.KindGeneratorResult
+}
+
+// findUnchanged finds the units that are analyzed together with the changed ones. It returns
+// false if the cluster has no written objects.
+//
+// If the change concerns a written object, these are all units of the cluster: the object may
+// refer to any of them. Otherwise it is enough to compare the changed units with the written
+// objects. What these miss of other units is then missing before and after the change, and so is
+// nothing new.
+func (c *clusterChange) findUnchanged() bool {
+	if slices.ContainsFunc(c.after, isWritten) {
+		c.unchanged = ClusterUnits(c.next, c.cluster)
+	} else {
+		for o := range c.next.SelectingCluster(c.cluster) {
+			if isWritten(o.Path) {
+				c.unchanged = append(c.unchanged, o.Path)
+			}
+		}
+		for o := range c.next.GeneratorResults(c.cluster) {
+			c.unchanged = append(c.unchanged, o.Path)
+		}
+		c.unchanged = sortedUnique(c.unchanged)
+	}
+	hasWritten := len(c.unchanged) > 0
+	c.unchanged = slices.DeleteFunc(c.unchanged, func(unit intent.Path) bool {
+		_, isChanged := slices.BinarySearch(c.after, unit)
+		return isChanged
+	})
+	return hasWritten
+}
+
+// key is equal for clusters on which the change has the same effect.
+func (c *clusterChange) key() string {
+	var key strings.Builder
+	add := func(set *intent.Set, units []intent.Path) {
+		for _, unit := range units {
+			of := SharedKey(set.Get(unit), set.Get(c.cluster))
+			if of == "" {
+				of = string(c.cluster)
+			}
+			key.WriteString(string(unit) + "\x00" + of + "\x00")
+		}
+		key.WriteByte(0)
+	}
+	add(c.old, c.before)
+	add(c.next, c.after)
+	add(c.next, c.unchanged)
+	return key.String()
+}
+
+// comparedParts returns the parts of objects that analyzers compare with other objects. Most
+// changes are of policies, which have none.
+func comparedParts(configs []resource.Config) []string {
+	var out []string
+	for i := range configs {
+		if o := &configs[i]; o.Type.IsXDS() && o.Type.Group != resource.Types[resource.AuthorizationPolicy].Group {
+			out = append(out, o.Type.Kind+"\x00"+o.Namespace+"\x00"+o.Name+"\x00"+resource.MustMarshal(o.Spec))
+		}
+	}
+	return out
+}
+
+// newProblems returns what is found only after the change, for a reader, and how many objects
+// were analyzed. All parties to a conflict have the same message. It is returned once, if
+// possible for an intent that the change concerns.
+func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []resource.Problem, analyzed int) {
+	was, is := configsOf(c.old, c.before, c.cluster), configsOf(c.next, c.after, c.cluster)
+	if slices.Equal(comparedParts(was), comparedParts(is)) {
+		return nil, 0
+	}
+	unchanged := slices.Clip(configsOf(c.next, c.unchanged, c.cluster)) // so that each append makes a copy
+	before := func() []resource.Config { return append(unchanged, was...) }
+	after := append(unchanged, is...)
+	canSee := func(origins ...intent.Path) bool {
+		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
+	}
+	told := map[string]int{} // the place of each message in problems
+	for _, f := range analysis.AnalyzeChange(before, after) {
+		if len(f.Origins) == 0 { // something was not analyzed
+			f.Origins = c.after
+		}
+		if len(f.Origins) == 0 || !canSee(f.Origins[0]) {
+			continue
+		}
+		about := f.Origins[0]
+		message := f.Code + ": " + f.For(canSee).Message
+		i, isTold := told[message]
+		switch {
+		case !isTold:
+			told[message] = len(problems)
+			problems = append(problems, resource.Problem{Intent: about, Message: message})
+		case slices.Contains(c.after, UnitOf(about)) && !slices.Contains(c.after, UnitOf(problems[i].Intent)):
+			problems[i].Intent = about
+		}
+	}
+	return problems, len(after)
 }

@@ -41,7 +41,7 @@ func addVirtualServices(p *servicePlan, out *output) {
 			out.configs = append(out.configs, p.newConfig(resource.VirtualService, e.visibleTo, p.inbound.Path, r, spec, origins...))
 		}
 	}
-	if !p.serves || len(p.rules) == 0 {
+	if !p.serves || len(p.rules) == 0 || p.ambient.isServed() {
 		return
 	}
 	hosts := []string{p.kubernetesHost()}

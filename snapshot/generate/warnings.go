@@ -25,11 +25,12 @@ var warners = map[intent.Kind][]func(set *intent.Set, unit *intent.Object) []res
 		missingClientWarnings,
 		accessPointWarnings,
 		overlappingSelectorWarnings,
+		ambientWarnings,
 		routeWarnings,
 		sidecarlessWarnings,
 	},
-	intent.KindOutbound:      {outboundPlacementWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings},
+	intent.KindOutbound:      {outboundPlacementWarnings, egressWaypointWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings, limitationWarnings},
 }
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they
@@ -88,7 +89,7 @@ func clientGatewayWarnings(set *intent.Set, inbound *intent.Object) []resource.P
 		for _, c := range set.ClientClusters(o) {
 			cluster := set.Get(c)
 			elsewhere := slices.ContainsFunc(servers, func(s intent.Path) bool { return s != c })
-			if elsewhere && !slices.Contains(servers, c) && cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) == nil && findGateway(cluster.LastGateways, intent.EastWest) == nil {
+			if elsewhere && clientPlane(set, o, cluster).HasSidecars() && !slices.Contains(servers, c) && cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) == nil && findGateway(cluster.LastGateways, intent.EastWest) == nil {
 				without = append(without, c.ClusterName())
 			}
 		}

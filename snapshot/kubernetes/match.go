@@ -3,6 +3,7 @@ package kubernetes
 import (
 	"cmp"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,9 @@ import (
 // matches translates the matches of a route: one for each method.
 func (t *Translation) matches(blocks []*networking.HTTPMatchRequest) []gatewayv1.HTTPRouteMatch {
 	var out []gatewayv1.HTTPRouteMatch
+	if len(blocks) == 0 && t.usesRegex { // the API server would fill in the prefix "/"
+		blocks = []*networking.HTTPMatchRequest{{}}
+	}
 	for _, m := range blocks {
 		t.allowFields(m, "uri", "headers", "query_params", "method")
 		match := gatewayv1.HTTPRouteMatch{Path: t.path(m.Uri)}
@@ -34,13 +38,23 @@ func (t *Translation) matches(blocks []*networking.HTTPMatchRequest) []gatewayv1
 // path translates an exact path, or the prefix "/". Other prefixes differ: Istio
 // compares characters, the Gateway API path elements. A regular expression can't be
 // translated, because the API ranks it below the prefix "/", so that no call would
-// reach it.
+// reach it. For a waypoint, all three become regular expressions instead.
 func (t *Translation) path(m *networking.StringMatch) *gatewayv1.HTTPPathMatch {
+	if t.usesRegex && m.GetExact() == "" {
+		pattern := cmp.Or(m.GetRegex(), regexp.QuoteMeta(m.GetPrefix())+".*")
+		t.require(len(pattern) <= 1024)
+		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchRegularExpression), Value: &pattern}
+	}
 	if m == nil || m.GetPrefix() == "/" {
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchPathPrefix), Value: new("/")}
 	}
 	t.require(isRoutePath(m.GetExact()))
 	return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchExact), Value: new(m.GetExact())}
+}
+
+// hasPathPattern reports whether a route matches some paths by a prefix or a regular expression.
+func hasPathPattern(r *networking.HTTPRoute) bool {
+	return slices.ContainsFunc(r.Match, func(m *networking.HTTPMatchRequest) bool { return len(m.Uri.GetPrefix()) > 1 || m.Uri.GetRegex() != "" })
 }
 
 var routePathRE = regexp.MustCompile(`^/(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-fA-F]{2})*$`)
@@ -133,7 +147,9 @@ func matchesOrAny(matches []gatewayv1.HTTPRouteMatch) []gatewayv1.HTTPRouteMatch
 func precedence(m gatewayv1.HTTPRouteMatch) []int {
 	rank := []int{0, 0, len(m.Headers), len(m.QueryParams)}
 	if exactPath(m) != "" {
-		rank[0] = 1
+		rank[0] = math.MaxInt
+	} else if m.Path != nil && *m.Path.Type == gatewayv1.PathMatchRegularExpression {
+		rank[0] = len(*m.Path.Value) // Istio tries longer ones first
 	}
 	if m.Method != nil {
 		rank[1] = 1

@@ -19,7 +19,7 @@ import (
 	"github.com/meshwright/meshwright/intent"
 )
 
-// Translation translates the routes of an ingress gateway from Istio's API to the
+// Translation translates the routes of an ingress gateway or a waypoint from Istio's API to the
 // standard channel of the Gateway API, as Istio reads it. If something can't be
 // translated, or would mean something else in some case, the translation is lossy and
 // must not be used: calls would be routed differently than inside the mesh.
@@ -32,6 +32,10 @@ type Translation struct {
 
 	GatewayPort   int  // the port that clients call
 	TerminatesTLS bool // the gateway terminates TLS at that port
+
+	IsForWaypoint bool
+	Versions      map[string]string // for a waypoint: the Service that stands for each subset
+	usesRegex     bool              // all paths that are not exact become regular expressions
 
 	Lossy    bool
 	Mirrored []string // the services that get copies of calls
@@ -49,10 +53,10 @@ func (t *Translation) allowFields(m proto.Message, fields ...protoreflect.Name) 
 func (t *Translation) require(ok bool) { t.Lossy = t.Lossy || !ok }
 
 // requireIstio makes the translation lossy if the Istio release is older than 1.minor, or
-// unknown.
+// unknown. An unknown one with waypoints is taken to be recent.
 func (t *Translation) requireIstio(minor int) {
 	release, isStated := t.Istio.MinorRelease()
-	t.require(isStated && release >= minor)
+	t.require(isStated && release >= minor || !isStated && t.IsForWaypoint)
 }
 
 // These limits hold in every release of the API. Later releases allow more.
@@ -66,11 +70,12 @@ const (
 func (t *Translation) HTTPRules(routes []*networking.HTTPRoute) []gatewayv1.HTTPRouteRule {
 	var rules []gatewayv1.HTTPRouteRule
 	var matches [][]gatewayv1.HTTPRouteMatch
+	t.usesRegex = t.IsForWaypoint && slices.ContainsFunc(routes, hasPathPattern)
 	for _, r := range routes {
 		t.allowFields(r, "name", "match", "route", "redirect", "rewrite", "timeout", "headers", "mirror", "mirror_percentage")
 		rule := gatewayv1.HTTPRouteRule{Matches: t.matches(r.Match), Filters: t.httpFilters(r)}
 		if r.Redirect == nil {
-			rule.BackendRefs = []gatewayv1.HTTPBackendRef{{BackendRef: t.backend(r.Route)}}
+			rule.BackendRefs = t.httpBackends(r.Route)
 		}
 		if r.Timeout != nil {
 			t.requireIstio(24)
@@ -127,6 +132,18 @@ func (t *Translation) grpcMatch(m gatewayv1.HTTPRouteMatch) gatewayv1.GRPCRouteM
 	return out
 }
 
+// httpBackends translates the destinations of a route. Only a waypoint can have several.
+func (t *Translation) httpBackends(to []*networking.HTTPRouteDestination) (out []gatewayv1.HTTPBackendRef) {
+	if !t.IsForWaypoint {
+		return []gatewayv1.HTTPBackendRef{{BackendRef: t.backend(to)}}
+	}
+	t.require(len(to) <= maxConditions)
+	for _, d := range to {
+		out = append(out, gatewayv1.HTTPBackendRef{BackendRef: gatewayv1.BackendRef{BackendObjectReference: t.reference(d.Destination), Weight: new(cmp.Or(d.Weight, 100))}})
+	}
+	return out
+}
+
 // backend translates the destination of a route, which must be the whole service: the
 // API has no subsets.
 func (t *Translation) backend(to []*networking.HTTPRouteDestination) gatewayv1.BackendRef {
@@ -151,8 +168,10 @@ func (t *Translation) Backends(to []*networking.RouteDestination) []gatewayv1.Ba
 // reference translates a destination to a Kubernetes service, which must be in the
 // inbound's namespace.
 func (t *Translation) reference(to *networking.Destination) gatewayv1.BackendObjectReference {
-	t.allowFields(to, "host", "port")
 	name, ok := strings.CutSuffix(to.Host, t.Domain)
+	if to.Subset != "" {
+		name, ok = t.Versions[to.Subset]
+	}
 	t.require(ok)
 	return gatewayv1.BackendObjectReference{
 		Name: gatewayv1.ObjectName(name), Namespace: new(gatewayv1.Namespace(t.Namespace)),

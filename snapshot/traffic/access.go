@@ -97,7 +97,12 @@ func (c *serviceCalls) policiesAt(cluster intent.Path) []policy {
 		if !slices.Contains(generate.UnitClusters(c.set, unit), cluster) {
 			continue
 		}
-		configs, _ := generate.Configs(c.set, unit, c.set.Get(cluster))
+		var configs []resource.Config
+		if unit.Kind() == intent.KindInbound {
+			configs = generate.SidecarPolicies(c.set, unit, c.set.Get(cluster))
+		} else {
+			configs, _ = generate.Configs(c.set, unit, c.set.Get(cluster))
+		}
 		for _, config := range configs {
 			p, ok := config.Spec.(*security.AuthorizationPolicy)
 			if !ok || config.Namespace != namespace {

@@ -102,6 +102,7 @@ func findEntrances(set *intent.Set, units []intent.Path) (entrances, error) {
 // addEntrances adds what the calls of a client on one cluster to one port use.
 func (c *serviceCalls) addEntrances(out entrances, client, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
+	gatewayPorts := r.GatewayPorts()
 	namespace, account := r.Identity(client)
 	id := identity{trustDomain: trustDomain(c.set, cluster), namespace: namespace, account: account}
 	for _, route := range r.OfClient(client, port) {
@@ -111,10 +112,11 @@ func (c *serviceCalls) addEntrances(out entrances, client, cluster intent.Path, 
 					if server == cluster {
 						continue
 					}
-					chain := entrance{server: server, host: r.Host, port: port.Port, gatewayPort: r.GatewayPort(server)}
-					out.add(chain, cluster, priority == 0) // a gateway has it along with any subset
-					chain.subset = share.Subset
-					out.add(chain, cluster, priority == 0)
+					for _, at := range gatewayPorts[server] {
+						out.add(entrance{server: server, host: r.Host, port: port.Port, gatewayPort: at}, cluster, priority == 0)
+					}
+					out.add(entrance{server: server, host: r.Host, port: port.Port}, cluster, priority == 0) // a gateway has it along with any subset
+					out.add(entrance{server: server, host: r.Host, port: port.Port, subset: share.Subset}, cluster, priority == 0)
 					if len(c.accessAt(r, server, port, id, client).Allow) > 0 {
 						out.add(entrance{server: server, host: r.Host, port: port.Port, caller: id}, cluster, priority == 0)
 					}

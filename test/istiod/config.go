@@ -18,6 +18,8 @@ type Config struct {
 	Kubeconfig string
 	// Objects are manifests of Istio objects in that API server.
 	Objects []string
+	// Registries is Kubernetes for an istiod that reads Services and Pods. By default it reads none.
+	Registries string
 	// TLS is nil for a plaintext source.
 	TLS *TLS
 
@@ -135,7 +137,7 @@ func (c Config) sources() []any {
 func (c Config) flags(mesh, networks string) []string {
 	return []string{
 		"discovery",
-		"--registries=",
+		"--registries=" + c.Registries,
 		"--clusterID=" + c.ClusterID,
 		"--namespace=" + c.Namespace,
 		"--meshConfig=" + mesh,

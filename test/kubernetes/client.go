@@ -75,6 +75,9 @@ func (c *Cluster) send(t testing.TB, method, path, body string) (status int, ans
 	}
 	req.Header.Set("Authorization", "Bearer "+token)
 	req.Header.Set("Content-Type", "application/yaml")
+	if method == http.MethodPatch {
+		req.Header.Set("Content-Type", "application/apply-patch+yaml")
+	}
 	resp, err := c.client.Do(req)
 	if err != nil {
 		return 0, nil, err

@@ -27,8 +27,16 @@ type goldenCase struct {
 // write is a request that stores an object, or deletes it if there is no body.
 type write struct{ path, body string }
 
-// goldenCases reads the cases.
-func goldenCases(t *testing.T) (cases []goldenCase) {
+// goldenCases reads the cases that an empty cluster takes. Those of ambient mode label the apps' Services.
+func goldenCases(t *testing.T) []goldenCase {
+	return slices.DeleteFunc(allGoldenCases(t), goldenCase.isAmbient)
+}
+
+func (c goldenCase) isAmbient() bool {
+	return strings.HasPrefix(c.name, "plane-") && c.name != "plane-sidecar"
+}
+
+func allGoldenCases(t *testing.T) (cases []goldenCase) {
 	t.Helper()
 	files, err := filepath.Glob("../../snapshot/generate/testdata/*/in.yaml")
 	if err != nil || len(files) == 0 {

@@ -50,6 +50,10 @@ func (c *Config) IsAllowed(call Call) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	return allows(chain, call)
+}
+
+func allows(chain *listenerv3.FilterChain, call Call) (bool, error) {
 	g := &evaluator{call: call}
 	for _, f := range chain.GetFilters() {
 		hcm, err := decode[hcmv3.HttpConnectionManager](f.GetTypedConfig())

@@ -78,6 +78,10 @@ func (g *evaluator) principal(p *rbacv3.Principal) (bool, error) {
 	case *rbacv3.Principal_Authenticated_:
 		ok, err := matches(id.Authenticated.GetPrincipalName(), "spiffe://"+g.call.From)
 		return ok && g.call.From != "", err
+	case *rbacv3.Principal_FilterState:
+		if id.FilterState.GetKey() == "io.istio.peer_principal" { // of the HBONE tunnel
+			return matches(id.FilterState.GetStringMatch(), "spiffe://"+g.call.From)
+		}
 	case *rbacv3.Principal_DirectRemoteIp:
 		return within(id.DirectRemoteIp, g.ip())
 	case *rbacv3.Principal_RemoteIp:

@@ -84,6 +84,7 @@ function facts(status, cluster) {
     ['Labels', Object.entries(metadata.labels ?? {}).map((pair) => h('code.tag', pair.join('=')))],
     [status.connectivity === 'Disconnected' ? 'Away since' : 'Connected', status.since && ago(status.since)],
     ['From', connection?.address && `${connection.address}${connection.member ? ` to ${connection.member}` : ''}`],
+    ['Data plane', status.relay?.dataPlane ?? spec.dataPlane],
     ['Istio', status.relay?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
   ];
   return h('dl.facts', pairs.filter(([, value]) => value?.length || value instanceof Node).map(([name, value]) => h('div', h('dt', name), h('dd', value))));

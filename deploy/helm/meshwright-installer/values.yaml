@@ -26,6 +26,9 @@ credentials:
 # also write Istio's kinds, which it needs if the cluster's record says `delivery: bundle`.
 channel: bundle-only
 
+# The cluster has pods in ambient mode, so the installer may write the Istio kinds that these need.
+ambient: false
+
 # The `spec` of the cluster's record. It registers or updates the cluster. Without it, the
 # cluster has to be registered.
 clusterConfiguration: {}

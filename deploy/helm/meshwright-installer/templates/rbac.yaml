@@ -45,6 +45,13 @@ rules:
   - apiGroups: [extensions.istio.io]
     resources: [wasmplugins, trafficextensions]
     verbs: *all
+  {{- else if .Values.ambient }}
+  - apiGroups: [networking.istio.io]
+    resources: [serviceentries, workloadentries, virtualservices]
+    verbs: *all
+  - apiGroups: [security.istio.io]
+    resources: [peerauthentications, requestauthentications, authorizationpolicies]
+    verbs: *all
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,0 +1,14 @@
+// Package ambient knows what Istio's ambient mode can do, and how to say it: which policies ztunnel
+// enforces, how the others look at a waypoint, and the Gateways that it needs. It is pure. Package
+// generate decides where these objects go.
+//
+// These facts are from the source of Istio 1.31 and of its ztunnel, and test/kubernetes checks those of
+// istiod:
+//
+//   - istiod configures ztunnel from the Kubernetes API server alone, never from a config source.
+//   - ztunnel drops an ALLOW rule that it can't evaluate, and ignores such parts of a DENY rule.
+//   - Sidecars never call a waypoint, and ingress gateways only if the Service has a label.
+//   - A waypoint sees the port of the service, and the pods see the identity of the waypoint.
+//   - An east-west gateway takes calls for Kubernetes Services only, not for ServiceEntries.
+//   - ztunnel ignores exportTo. Of the services at one address it takes that of the caller's namespace.
+package ambient

@@ -1,0 +1,83 @@
+package ambient
+
+import (
+	"net/netip"
+
+	"google.golang.org/protobuf/proto"
+	apitype "istio.io/api/type/v1beta1"
+	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
+
+	"github.com/meshwright/meshwright/snapshot/kubernetes"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Istio's labels and annotations: https://istio.io/latest/docs/reference/config/labels/
+const (
+	UseWaypointLabel        = "istio.io/use-waypoint"
+	IngressUseWaypointLabel = "istio.io/ingress-use-waypoint"
+	GlobalLabel             = "istio.io/global" // the east-west gateway takes calls for the Service
+	NetworkLabel            = "topology.istio.io/network"
+
+	ServiceAccountAnnotation      = "gateway.istio.io/service-account"
+	TrafficDistributionAnnotation = "networking.istio.io/traffic-distribution"
+
+	// NoWaypoint, as the value of UseWaypointLabel, overrides the waypoint of the namespace.
+	NoWaypoint = "none"
+)
+
+// The releases 1.x from which on Istio has what the generated objects rely on.
+const (
+	FirstRelease             = 24
+	FirstMultiClusterRelease = 30
+)
+
+const hbonePort = 15008
+
+// Waypoint returns the spec of a Gateway for which istiod deploys a waypoint. Its service account has
+// the Gateway's name, and only services of its own namespace can use it.
+func Waypoint() proto.Message {
+	return kubernetes.NewSpec(&gatewayv1.Gateway{Spec: gatewayv1.GatewaySpec{
+		GatewayClassName: "istio-waypoint",
+		Listeners:        []gatewayv1.Listener{{Name: "mesh", Port: hbonePort, Protocol: "HBONE"}},
+	}})
+}
+
+// RemoteGateway returns the spec of a Gateway that tells istiod where the east-west gateway of another
+// network is. istiod deploys nothing for it.
+func RemoteGateway(addresses []string, port int) proto.Message {
+	spec := gatewayv1.GatewaySpec{
+		GatewayClassName: "istio-remote",
+		Listeners:        []gatewayv1.Listener{{Name: "mesh", Port: gatewayv1.PortNumber(port), Protocol: "HBONE"}},
+	}
+	for _, a := range addresses[:min(len(addresses), 16)] { // the limit of the API
+		kind := gatewayv1.IPAddressType
+		if _, err := netip.ParseAddr(a); err != nil {
+			kind = gatewayv1.HostnameAddressType
+		}
+		spec.Addresses = append(spec.Addresses, gatewayv1.GatewaySpecAddress{Type: &kind, Value: a})
+	}
+	return kubernetes.NewSpec(&gatewayv1.Gateway{Spec: spec})
+}
+
+// RemoteAddress returns the address of the i-th endpoint that is behind the gateway of another network.
+// Nobody dials it, but istiod tells endpoints apart by their addresses.
+func RemoteAddress(i int) string {
+	i++
+	return netip.AddrFrom4([4]byte{240, byte(i >> 16), byte(i >> 8), byte(i)}).String()
+}
+
+// Target returns the reference by which a policy applies to a Service or a ServiceEntry at its waypoint.
+func Target(id resource.TypeID, name string) *apitype.PolicyTargetReference {
+	return &apitype.PolicyTargetReference{Group: resource.Types[id].Group, Kind: resource.Types[id].Kind, Name: name}
+}
+
+// Route returns the spec of an HTTPRoute for the calls to one port of some targets.
+func Route(targets []*apitype.PolicyTargetReference, port int, rules []gatewayv1.HTTPRouteRule) proto.Message {
+	spec := gatewayv1.HTTPRouteSpec{Rules: rules}
+	for _, t := range targets {
+		spec.ParentRefs = append(spec.ParentRefs, gatewayv1.ParentReference{
+			Group: new(gatewayv1.Group(t.Group)), Kind: new(gatewayv1.Kind(t.Kind)), Name: gatewayv1.ObjectName(t.Name), Port: new(gatewayv1.PortNumber(port)),
+		})
+	}
+	return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: spec})
+}

@@ -1,0 +1,50 @@
+package ambient
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	extensions "istio.io/api/extensions/v1alpha1"
+	networking "istio.io/api/networking/v1alpha3"
+	security "istio.io/api/security/v1beta1"
+	apitype "istio.io/api/type/v1beta1"
+)
+
+// targeted is a spec that can apply to a waypoint.
+type targeted interface {
+	GetTargetRefs() []*apitype.PolicyTargetReference
+}
+
+// Limitation says why an Istio object does not do to ambient pods what it does to sidecars, and what
+// to do instead. It returns "" if it does the same.
+func Limitation(spec proto.Message) string {
+	const remedy = ": attach it to a service with a waypoint, by targetRefs"
+	if t, ok := spec.(targeted); ok && len(t.GetTargetRefs()) > 0 {
+		return ""
+	}
+	switch spec := spec.(type) {
+	case *networking.EnvoyFilter:
+		return "an EnvoyFilter has no effect on ambient pods: write a TrafficExtension for a waypoint, or keep the app on sidecars"
+	case *networking.Sidecar:
+		return "a Sidecar has no effect on ambient pods: limit their calls with inbound intents or a NetworkPolicy"
+	case *networking.VirtualService:
+		if len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh") {
+			return "a VirtualService and its subsets have no effect on ambient pods unless the host has a waypoint: write routing rules, which bring one"
+		}
+	case *networking.DestinationRule:
+		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of an inbound intent, or the tls of an outbound intent"
+	case *security.AuthorizationPolicy:
+		if !IsL4(spec) {
+			return "ztunnel can't see HTTP, so on ambient pods such an ALLOW rule allows nothing, such a DENY rule denies more, and CUSTOM and AUDIT do nothing" + remedy
+		}
+	case *security.PeerAuthentication:
+		if spec.GetMtls().GetMode() == security.PeerAuthentication_MutualTLS_DISABLE {
+			return "ztunnel ignores the mode DISABLE: use PERMISSIVE to accept plain text"
+		}
+	case *security.RequestAuthentication:
+		return "ztunnel checks no tokens" + remedy
+	case *extensions.WasmPlugin, *extensions.TrafficExtension:
+		return "ztunnel runs no extensions" + remedy
+	}
+	return ""
+}

@@ -1,0 +1,129 @@
+package generate
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	networking "istio.io/api/networking/v1alpha3"
+	security "istio.io/api/security/v1beta1"
+	apitype "istio.io/api/type/v1beta1"
+
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/ambient"
+	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+func targetsOf(r *resource.Config) []*apitype.PolicyTargetReference {
+	if spec, ok := r.Spec.(interface {
+		GetTargetRefs() []*apitype.PolicyTargetReference
+	}); ok {
+		return spec.GetTargetRefs()
+	}
+	return nil
+}
+
+// labelOf returns a label of a generated object, or "".
+func (f *generatedFleet) labelOf(cluster intent.Path, kind, namespace, name, label string) string {
+	for _, r := range f.objects[cluster] {
+		if r.Type.Kind == kind && r.Namespace == namespace && r.Name == name {
+			return r.Labels[label]
+		}
+	}
+	return ""
+}
+
+// checkAmbient checks that every policy is where something enforces it, that exactly the waypoints
+// exist that are used, and that other clusters take the calls of ztunnel.
+func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
+	t.Helper()
+	used, existing := map[string]bool{}, map[string]bool{}
+	for r := range specsOf[any](f, cluster.Path) {
+		if name := r.Labels[ambient.UseWaypointLabel]; name != "" && name != ambient.NoWaypoint {
+			used[r.Namespace+"/"+name] = true
+		}
+		if r.Type.ID == resource.KubernetesGateway && r.Origins[0].Kind() == intent.KindGroup {
+			existing[r.Namespace+"/"+r.Name] = true
+		}
+		for _, target := range targetsOf(r) {
+			if !strings.HasPrefix(f.labelOf(cluster.Path, target.Kind, r.Namespace, target.Name, ambient.UseWaypointLabel), namePrefix) {
+				t.Errorf("%s on %s: its target %s has no waypoint", nameOf(r), cluster.Path, target)
+			}
+		}
+	}
+	if !maps.Equal(used, existing) {
+		t.Errorf("%s uses the waypoints %v, and has %v", cluster.Path, used, existing)
+	}
+	for in := range f.set.List(intent.KindInbound, "") {
+		if slices.Contains(f.set.ServerClusters(in), cluster.Path) && servedPlane(f.set, in, cluster) == intent.Ambient {
+			checkZtunnelPolicies(t, f.set, in, cluster)
+		}
+	}
+	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
+		for _, ep := range entry.Endpoints {
+			words, server := strings.Split(entry.Hosts[0], "."), intent.ParseClusterName(strings.Replace(ep.Network, ".", "/", 1))
+			if slices.Equal(entry.ExportTo, exportToNone) && f.labelOf(server, "Service", words[1], words[0], ambient.GlobalLabel) != "true" {
+				t.Errorf("%s on %s: the gateway of %s does not take its calls", nameOf(r), cluster.Path, server)
+			}
+		}
+	}
+}
+
+func checkZtunnelPolicies(t testing.TB, set *intent.Set, inbound, cluster *intent.Object) {
+	t.Helper()
+	configs, _ := Configs(set, inbound, cluster)
+	isClosed := set.Namespace(inbound.Path) == rootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
+	for _, c := range configs {
+		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil {
+			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW
+			if !ambient.IsL4(p) {
+				t.Errorf("%s on %s: ztunnel can't enforce %s", nameOf(&c), cluster.Path, p)
+			}
+		}
+	}
+	if set.RestrictsCallers(inbound) && !isClosed {
+		t.Errorf("%s on %s: ztunnel lets everybody in", inbound.Path, cluster.Path)
+	}
+}
+
+// TestGoldenCasesInAmbientMode checks the rules that always hold, Istio's validation among them, for the
+// intents of every golden case with each data plane.
+func TestGoldenCasesInAmbientMode(t *testing.T) {
+	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails without any
+	for _, in := range cases {
+		for _, plane := range []intent.DataPlane{intent.Ambient, intent.Mixed} {
+			t.Run(filepath.Base(filepath.Dir(in))+"/"+string(plane), func(t *testing.T) {
+				set := fleettest.ReadFleet(t, in)
+				var ops []intent.Op
+				for o := range set.List(intent.KindCluster, "") {
+					spec := *o.Spec.(*intent.ClusterSpec)
+					spec.DataPlane = plane
+					spec.Gateways = append(slices.Clone(spec.Gateways), intent.Gateway{Name: "hbone", Role: intent.AmbientEastWest, Namespace: "istio-system", Addresses: []string{"gateway.example.com"}})
+					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
+				}
+				set, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: ops})
+				if err != nil {
+					t.Fatal(err)
+				}
+				checkFleet(t, set)
+			})
+		}
+	}
+}
+
+func TestAmbientRefused(t *testing.T) {
+	old := fleettest.Fleet(t, 2).Set()
+	for want, spec := range map[string]*intent.ClusterSpec{
+		"from the API server only": {DataPlane: intent.Ambient, Delivery: intent.DeliverXDS},
+		"need Istio 1.24":          {DataPlane: intent.Mixed, Istio: &intent.IstioInstall{Version: "1.23"}},
+	} {
+		next, result, _ := old.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), spec)}})
+		if _, err := ValidateChanges(old, next, result.Changes, nil); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+# One intent of each sort that ztunnel enforces alone: no cluster has a waypoint.
+anchor: /v2/cluster-providers/edge/clusters/a
+spec:
+  dataPlane: ambient
+  region: eu
+  zone: a
+  dns: {provider: external-dns, zone: example.com}
+  gateways:
+    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.1]}
+    - {name: ingress, role: ingress, addresses: [203.0.113.1]}
+    - {name: egress, role: egress}
+---
+anchor: /v2/cluster-providers/edge/clusters/b
+spec:
+  dataPlane: ambient
+  region: eu
+  zone: b
+  gateways:
+    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.2]}
+---
+anchor: /v2/cluster-providers/edge/clusters/c
+spec:
+  dataPlane: ambient
+  region: eu
+  zone: c
+  gateways:
+    - {name: hbone, role: eastwest-ambient, addresses: [198.51.100.3]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  serviceAccounts: {server: server, spread: spread, near: near, far: far}
+  placements:
+    - {app: server, clusters: [{clusterProvider: edge, cluster: a}]}
+    - {app: near, clusters: [{clusterProvider: edge, cluster: a}]}
+    - {app: far, clusters: [{clusterProvider: edge, cluster: b}]}
+    - {app: spread, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+---
+# Client and server in the same cluster.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local
+spec: {app: server, appLabel: app=local, serviceName: local, port: 80, targetPort: 8080, protocol: HTTP}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local/clients/near
+spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+---
+# Different clusters, the old name, and security details.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote
+spec: {app: server, appLabel: app=remote, serviceName: remote, port: 80, targetPort: 8080, protocol: HTTP}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
+spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far/access-points/read
+spec: {action: ALLOW, url: ['*'], access: ['*'], ports: [80]}
+---
+# A TCP server on several clusters.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread
+spec: {app: spread, appLabel: app=spread, serviceName: spread, port: 80, targetPort: 8080, protocol: TCP}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+---
+# External clients, and DNS.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public
+spec: {app: server, appLabel: app=public, serviceName: public, port: 80, targetPort: 8080, protocol: HTTP, externalSupport: true, externalName: shop.example.com}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public/clients/near
+spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+---
+# Mutual TLS is optional.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+spec: {app: server, appLabel: app=plain, serviceName: plain, port: 80, targetPort: 8080, protocol: HTTP, management: {tlsType: NONE}, authorization: open}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/near
+spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+---
+# Headless.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless
+spec: {app: server, appLabel: app=headless, serviceName: headless, port: 80, targetPort: 8080, protocol: HTTP, headless: true}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
+spec: {app: far, appLabel: app=far, namespaces: [], cidrs: []}
+---
+# No mesh.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+spec: {app: server, appLabel: app=legacy, serviceName: legacy, port: 80, targetPort: 8080, protocol: HTTP, serviceMesh: none}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy/clients/near
+spec: {app: near, appLabel: app=near, namespaces: [], cidrs: []}
+---
+# Outbound.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+spec: {app: near, appLabel: app=near, externalServiceName: pay.example.net, port: 443, protocol: TLS}
+---
+# Any other Istio object.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/filter
+spec: {clusters: {clusters: [{clusterProvider: edge, cluster: a}]}, resource: {apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: filter}, spec: {priority: 1}}}

@@ -1,0 +1,40 @@
+# Each data plane calls each other one across clusters, and within cluster a.
+anchor: /v2/cluster-providers/edge/clusters/a
+spec: {dataPlane: ambient, gateways: [{name: gateway, role: eastwest-ambient, addresses: [192.0.2.1]}]}
+---
+anchor: /v2/cluster-providers/edge/clusters/b
+spec: {dataPlane: ambient, gateways: [{name: gateway, role: eastwest-ambient, addresses: [192.0.2.2]}]}
+---
+anchor: /v2/cluster-providers/edge/clusters/c
+spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.3]}]}
+---
+anchor: /v2/cluster-providers/edge/clusters/d
+spec: {dataPlane: sidecar, gateways: [{name: gateway, role: eastwest, addresses: [192.0.2.4]}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  placements:
+    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: c}]}
+    - {app: web, clusters: [{clusterProvider: edge, cluster: b}, {clusterProvider: edge, cluster: d}]}
+    - {app: old, dataPlane: sidecar, clusters: [{clusterProvider: edge, cluster: a}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+spec: {app: cart, appLabel: app=cart, serviceName: cart, port: 80, protocol: HTTP}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/retry
+spec: {retries: {attempts: 3}}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web/access-points/read
+spec: {action: ALLOW, url: ['*'], access: [GET]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/old
+spec: {app: old, appLabel: app=old, serviceAccount: old, namespaces: [], cidrs: []}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/old/access-points/read
+spec: {action: ALLOW, url: ['*'], access: [GET]}

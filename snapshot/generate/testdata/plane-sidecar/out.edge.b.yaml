@@ -1,0 +1,376 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.6
+  exportTo:
+  - .
+  hosts:
+  - headless.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.6
+  endpoints:
+  - address: 192.0.2.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: eu/a
+    ports:
+      http-80: 15443
+  exportTo:
+  - .
+  hosts:
+  - headless.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://cluster.local/ns/shop/sa/server
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: headless.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_._.headless.shop.global
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: headless.shop.global
+  trafficPolicy:
+    loadBalancer:
+      simple: RANDOM
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/headless/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-headless-alias-lkpxcltggvktihk6
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - headless.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: headless.shop.global
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-alias-6tkodh335daefejc
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.2
+  exportTo:
+  - .
+  hosts:
+  - remote.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.2
+  endpoints:
+  - address: 192.0.2.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: eu/a
+    ports:
+      http-80: 15443
+  exportTo:
+  - .
+  hosts:
+  - remote.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://cluster.local/ns/shop/sa/server
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-alias-6tkodh335daefejc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: remote.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_._.remote.shop.global
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: remote.shop.global
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/remote/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-remote-alias-6tkodh335daefejc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - remote.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: remote.shop.global
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.3
+  exportTo:
+  - .
+  hosts:
+  - spread.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: unused
+    number: 1
+    protocol: TCP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.3
+  endpoints:
+  - address: 192.0.2.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: eu/a
+    ports:
+      tcp-80: 15443
+  - address: 192.0.2.3
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: eu/c
+    ports:
+      tcp-80: 15443
+  exportTo:
+  - .
+  hosts:
+  - spread.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: tcp-80
+    number: 80
+    protocol: TCP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://cluster.local/ns/shop/sa/spread
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: spread.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_._.spread.shop.global
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-wqwsnqynfyhzaztx
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: spread.shop.global
+  trafficPolicy:
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+      simple: RANDOM
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      maxEjectionPercent: 100
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/spread/clients/far
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-spread-alias-cddlej4t2odzaviu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - spread.shop.svc.cluster.local
+  tcp:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: spread.shop.global
+        port:
+          number: 80

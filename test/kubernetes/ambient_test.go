@@ -1,0 +1,250 @@
+package kubernetes
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/clusters"
+	readback "github.com/meshwright/meshwright/relay/istiod"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/test/meshwright"
+	"github.com/meshwright/meshwright/test/proxy"
+	"github.com/meshwright/meshwright/test/wait"
+)
+
+// declaredCalls has what testdata/ambient.yaml declares, whatever the data plane. The pods far and
+// stranger are on the other cluster.
+var declaredCalls = []struct{ from, to, request, user, want string }{
+	{"near", "catalog.shop.global:80", "POST /items/1", "", "catalog-v1 catalog-v2"},
+	{"near", "catalog.shop.global:80", "GET /items/newest", "", "catalog-v2"},
+	{"near", "catalog.shop.global:80", "GET /admin/users", "", "refused"},
+	{"near", "catalog.shop.svc.cluster.local:80", "GET /items/new/1", "", "catalog-v2"},
+	{"near", "catalog.shop.svc.cluster.local:80", "GET /admin", "", "refused"},
+	{"near", "catalog-v1:8080", "GET /admin", "", "refused"},
+	{"other", "catalog.shop.svc.cluster.local:80", "GET /items/1", "", "refused"},
+	{"other", "catalog-v1:8080", "GET /items/1", "", "refused"},
+	{"far", "catalog.shop.global:80", "GET /items/1", "", "catalog-v1 catalog-v2"},
+	{"far", "catalog.shop.global:80", "POST /items/1", "", "refused"},
+	{"far", "catalog.shop.global:80", "GET /prices", "", "refused"},
+	{"far", "catalog.shop.svc.cluster.local:80", "GET /items/new", "", "catalog-v2"},
+	{"stranger", "catalog.shop.global:80", "GET /items/1", "", "refused"},
+	{"ingress", "catalog.example.com:80", "GET /items/new", "", "catalog-v2"},
+
+	{"near", "db.shop.global:5432", "", "", "db"},
+	{"near", "db.shop.svc.cluster.local:5432", "", "", "db"},
+	{"other", "db.shop.svc.cluster.local:5432", "", "", "refused"},
+	{"far", "db.shop.global:5432", "", "", "db"},
+	{"stranger", "db.shop.global:5432", "", "", "refused"},
+
+	{"other", "orders.shop.global:80", "GET /", "ann", "orders"},
+	{"other", "orders.shop.global:80", "DELETE /", "ann", "refused"},
+	{"other", "orders.shop.global:80", "GET /", "bob", "refused"},
+	{"other", "orders.shop.global:80", "GET /", "", "refused"},
+	{"other", "orders:8080", "GET /", "", "refused"},
+	{"ingress", "orders.example.com:80", "GET /", "bob", "orders"},
+	{"ingress", "orders.example.com:80", "GET /", "", "refused"},
+
+	{"near", "pay.example.net:80", "GET /", "", "pay.example.net:443"},
+}
+
+// migration is a group with its servers on cluster a, and clients on a and b.
+type migration struct {
+	*testing.T
+	node   *meshwright.Node
+	a, b   *site
+	checks int
+}
+
+func (m *migration) putGroup(plane string) {
+	const on = "clusters: [{clusterProvider: edge, cluster: "
+	m.node.Put(m, "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod", "{metadata: {name: prod}, spec: {namespace: shop, dataPlane: "+plane+
+		", serviceAccounts: {server: server, near: near, far: far}, placements: [{app: server, "+on+"a}]}, {app: near, "+on+"a}]}, {app: any, "+on+"a}]}, {app: far, "+on+"b}]}]}}")
+}
+
+func startMigration(t *testing.T) *migration {
+	m := &migration{T: t, node: meshwright.Start(t)}
+	m.node.Put(t, istiodCluster, `{metadata: {name: a}, spec: {network: a, authorities: [127.0.0.2], gateways: [{name: eastwest, role: eastwest, addresses: [192.0.2.1]},
+  {name: hbone, role: eastwest-ambient, addresses: [198.51.100.1]}, {name: ingress, role: ingress, addresses: [203.0.113.1]}]}}`)
+	m.node.Put(t, path.Dir(istiodCluster)+"/b", "{metadata: {name: b}, spec: {network: b, authorities: [127.0.0.3]}}")
+	m.putGroup("sidecar")
+	m.node.Run(t, "", "apply", "-f", "testdata/ambient.yaml")
+	m.a, m.b = startSite(t, m.node, "a", 2, "AMBIENT_ENABLE_MULTI_NETWORK=true"), startSite(t, m.node, "b", 3)
+	for _, name := range []string{"catalog-v1", "catalog-v2", "db", "orders"} {
+		app, version, _ := strings.Cut(name, "-")
+		m.a.addPod(t, "sidecar", "shop", name, "server", map[string]string{"app": app, "version": version})
+		m.a.addService(t, "shop", app, map[string]string{"app": app}, map[bool]string{true: "{name: tcp, port: 5432}", false: "{name: http, port: 80, targetPort: 8080}"}[app == "db"])
+	}
+	for name, s := range map[string]*site{"near": m.a, "other": m.a, "far": m.b, "stranger": m.b} {
+		s.addPod(t, "sidecar", "shop", name, name, map[string]string{"app": name})
+	}
+	for _, name := range []string{"eastwest", "ingress"} {
+		m.a.addPod(t, "router", "istio-system", name, name, map[string]string{"istio": name})
+	}
+	m.a.apply(t, "/apis/gateway.networking.k8s.io/v1/namespaces/istio-system/gateways/hbone", `{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {labels: {topology.istio.io/network: a}},
+  spec: {gatewayClassName: istio-east-west, listeners: [{name: mesh, port: 15008, protocol: HBONE, tls: {mode: Terminate, options: {gateway.istio.io/tls-terminate-mode: ISTIO_MUTUAL}}}]}}`)
+	m.a.runControllers(t)
+	return m
+}
+
+func (m *migration) siteOf(pod string) *site {
+	if m.a.pods[pod] != nil {
+		return m.a
+	}
+	return m.b
+}
+
+func (m *migration) newTracer(ctx context.Context) *tracer {
+	return &tracer{t: m.T, ctx: ctx, server: m.a, envoys: map[*pod]*proxy.Config{}, ztunnels: map[*site]*proxy.Ztunnel{}}
+}
+
+// compare returns how the calls differ from what is declared.
+func (m *migration) compare() (err error) {
+	ctx, cancel := context.WithCancel(m.Context())
+	defer cancel()
+	r := m.newTracer(ctx)
+	for _, c := range declaredCalls {
+		var call proxy.Call
+		host, port, _ := strings.Cut(c.to, ":")
+		call.Port, _ = strconv.Atoi(port)
+		if call.Method, call.Path, _ = strings.Cut(c.request, " "); c.user != "" {
+			call.Claims = map[string]any{"iss": "id.example.com", "sub": c.user}
+		}
+		if got := r.trace(m.siteOf(c.from), m.siteOf(c.from).pods[c.from], host, call); got != c.want {
+			err = errors.Join(err, fmt.Errorf("%v: got %s", c, got))
+		}
+	}
+	return err
+}
+
+// check requires the declared calls while nothing else happens. The proxies are read one after the other, so
+// a reading may mix two configurations, or be older than the last step: two in a row have to be right.
+func (m *migration) check(step string) {
+	m.Helper()
+	m.checks++
+	wait.Until(m, "the declared calls after "+step, func() error { return cmp.Or(m.compare(), m.compare()) })
+}
+
+// setPlane changes the intent, and checks when only xDS has delivered, and after each write of the installers.
+func (m *migration) setPlane(plane string) {
+	m.Helper()
+	m.putGroup(plane)
+	m.check(plane + " on the stream")
+	wait.Until(m, "the streams to be done", func() error {
+		for _, s := range []*site{m.a, m.b} {
+			var status clusters.Status
+			m.node.Get(m, path.Dir(istiodCluster)+"/"+s.name+"/status", &status)
+			if slices.ContainsFunc(status.Types, func(t clusters.TypeStatus) bool { return t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted }) {
+				return fmt.Errorf("%s is behind", s.name)
+			}
+		}
+		return nil
+	})
+	m.check(plane + " on the stream, without what it kept")
+	for _, s := range []*site{m.a, m.b} {
+		s.install(m.T, m.node, func(what string) { m.check(plane + ", " + what + " on " + s.name) })
+	}
+}
+
+func (m *migration) restart(name string, isAmbient bool) {
+	m.Helper()
+	m.siteOf(name).restart(m.T, name, isAmbient)
+	m.siteOf(name).runControllers(m.T)
+	m.check("the restart of " + name)
+}
+
+// TestAmbientMigration moves a group from sidecars to ambient mode and back, as docs/ambient.md says. After
+// every step the real istiods must let in exactly the declared calls, and route them alike.
+func TestAmbientMigration(t *testing.T) {
+	t.Parallel()
+	m := startMigration(t)
+	m.check("the start")
+	if policies := m.newTracer(t.Context()).ztunnel(m.a).Policies; len(policies) > 0 {
+		t.Errorf("istiod now gives ztunnel the policies of a config source, so the installer need not: %v", policies)
+	}
+	clientsFirst := []string{"far", "stranger", "near", "other", "catalog-v1", "catalog-v2", "db", "orders"}
+	m.setPlane("mixed")
+	for _, name := range clientsFirst {
+		m.restart(name, true)
+	}
+	m.setPlane("ambient")
+	m.checkAmbient()
+	m.setPlane("mixed")
+	for _, name := range slices.Backward(clientsFirst) {
+		m.restart(name, false)
+	}
+	m.setPlane("sidecar")
+	if left := m.a.Kubectl(t, "", "get", "services", "catalog", "db", "-n", "shop", "--show-labels"); strings.Contains(left, "istio.io") {
+		t.Errorf("the apps' Services keep labels:\n%s", left)
+	}
+	t.Logf("%d calls after each of %d steps", len(declaredCalls), m.checks)
+}
+
+// checkAmbient checks what only holds in ambient mode.
+func (m *migration) checkAmbient() {
+	r := m.newTracer(m.Context())
+	if w := r.ztunnel(m.a).Resolve("shop", "db.shop.global").Waypoint; w != nil {
+		m.Errorf("the database needs no waypoint, and has %v", w)
+	}
+	for _, c := range []struct {
+		from, host string
+		port       int
+	}{{"near", "catalog-v1", 8080}, {"other", "pay.example.net", 80}} {
+		if got := r.trace(m.a, m.a.pods[c.from], c.host, proxy.Call{Port: c.port, Method: "GET", Path: "/items/1"}); got != "refused" {
+			m.Errorf("%v: got %s, want refused", c, got)
+		}
+	}
+	if ok, err := r.ztunnel(m.a).IsAllowed("db", proxy.Call{Port: 5432}); ok || err != nil {
+		m.Errorf("plain text is not refused: %v", err)
+	}
+	name, _, _ := strings.Cut(r.ztunnel(m.a).Resolve("shop", "pay.example.net").GetWaypoint().GetHostname().GetHostname(), ".")
+	for name, cluster := range r.envoy(m.a, m.a.pods[name]).Clusters {
+		if strings.Contains(name, "catalog") && cluster.LbPolicy.String() != "RANDOM" || strings.Contains(name, "pay") && !strings.Contains(cluster.String(), "kubernetes://pay") {
+			m.Errorf("the waypoint lacks the traffic policy of %v", cluster)
+		}
+	}
+	reader, err := readback.New(readback.Config{URLs: []string{m.a.istiod.MonitoringURL()}, Timeout: time.Minute})
+	if err != nil {
+		m.Fatal(err)
+	}
+	if report, err := reader.Compare(m.Context(), snapshot.NewMirror().Next(nil, istiodCluster, 0, nil)); err != nil || report.Istiods[0].Ztunnels == 0 {
+		m.Errorf("a relay would not see the ztunnel: %v %v", report, err)
+	}
+}
+
+// TestAmbientBundles has an API server judge the golden cases of ambient mode, and checks that the apps' own
+// Services survive them.
+func TestAmbientBundles(t *testing.T) {
+	t.Parallel()
+	node, s := meshwright.Start(t), &site{Cluster: Start(t)}
+	own := []string{"local", "remote", "spread", "public", "plain", "headless", "cart"}
+	for _, name := range []string{"istio-system", "shop"} {
+		s.Kubectl(t, "", "create", "namespace", name)
+	}
+	for _, name := range own {
+		s.addService(t, "shop", name, map[string]string{"app": name}, "{port: 80}")
+	}
+	for _, golden := range allGoldenCases(t) {
+		if !golden.isAmbient() {
+			continue
+		}
+		golden.store(t, node)
+		for _, cluster := range []string{"edge/a", "edge/b"} {
+			node.Run(t, "", "install", cluster, "--once", "--channel=all", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default")
+		}
+		prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
+		prune.Stdin = strings.NewReader(readYAML(t, node, istiodCluster+"/bundle?kinds=Service"))
+		if out, err := prune.CombinedOutput(); err == nil || !strings.Contains(string(out), "part-of") {
+			t.Errorf("kubectl takes over Services that it would prune: %s", out)
+		}
+		golden.remove(t, node)
+	}
+	s.Kubectl(t, "", append([]string{"get", "services", "-n", "shop"}, own...)...)
+}
