@@ -189,18 +189,18 @@ func (s *Selector) validate(v *field.Violations) {
 // ClustersOfApp returns the clusters on which a group's app runs, in path
 // order.
 func (s *Set) ClustersOfApp(group Path, app string) []Path {
-	return s.SelectClusters(s.placement(group, app))
+	return s.SelectClusters(s.Placement(group, app))
 }
 
 // IsAppOnCluster reports whether a group's app is placed on a cluster. It does
 // not look at the other clusters, of which there may be thousands.
 func (s *Set) IsAppOnCluster(group Path, app string, cluster *Object) bool {
-	return s.placement(group, app).Includes(cluster)
+	return s.Placement(group, app).Includes(cluster)
 }
 
-// placement returns the clusters that a group chooses for an app. It is empty
+// Placement returns the clusters that a group chooses for an app. It is empty
 // if the app has no placement.
-func (s *Set) placement(group Path, app string) ClusterChoice {
+func (s *Set) Placement(group Path, app string) ClusterChoice {
 	if g := s.Get(group); g != nil {
 		for _, p := range g.Spec.(*GroupSpec).Placements {
 			if p.App == app {
@@ -219,6 +219,9 @@ type ClusterChoice struct {
 
 // Includes reports whether the choice names a cluster or selects it by label.
 func (c ClusterChoice) Includes(cluster *Object) bool {
+	if len(c.Clusters) == 0 {
+		return c.Selector.Matches(cluster.Metadata.Labels)
+	}
 	ref := ClusterRef{ClusterProvider: cluster.Path.Segment(2), Cluster: cluster.Path.Segment(4)}
 	return slices.Contains(c.Clusters, ref) || c.matches(cluster.Metadata.Labels, ref.ClusterProvider)
 }
@@ -262,7 +265,7 @@ func (s *Set) clustersByLabel(sel *Selector) []Path {
 	first := sortedKeys(sel.MatchLabels)[0]
 	var out []Path
 	for p := range s.lookup(byLabel, first+"="+sel.MatchLabels[first]) {
-		if sel.Matches(s.Get(p).Metadata.Labels) {
+		if len(sel.MatchLabels) == 1 || sel.Matches(s.Get(p).Metadata.Labels) {
 			out = append(out, p)
 		}
 	}

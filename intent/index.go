@@ -35,6 +35,7 @@ const (
 	byRoutedCluster   indexClass = "routedcluster" // cluster → routing rule that names it
 	byMirror          indexClass = "mirror"        // inbound → routing rule that mirrors calls to it
 	byRouteHost       indexClass = "routehost"     // host that a VirtualService routes → Istio resource
+	byNamedHost       indexClass = "namedhost"     // see namedHosts → Istio resource
 	byExternal        indexClass = "external"      // external name → inbound
 	byExternalPort    indexClass = "externalport"  // exposed plain TCP port → inbound
 	byNamespace       indexClass = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
@@ -54,7 +55,12 @@ func indexKey(c indexClass, value string, p Path) string {
 // lookup yields the paths that the index has for a class and value, in path
 // order.
 func (s *Set) lookup(c indexClass, value string) iter.Seq[Path] {
-	prefix := indexKey(c, value, "")
+	return s.lookupPrefix(c, value+"\x00")
+}
+
+// lookupPrefix yields the paths of all values of a class that have a prefix.
+func (s *Set) lookupPrefix(c indexClass, prefix string) iter.Seq[Path] {
+	prefix = string(c) + "\x00" + prefix
 	return func(yield func(Path) bool) {
 		s.index.Ascend(prefix, func(key string, p Path) bool {
 			return strings.HasPrefix(key, prefix) && yield(p)
@@ -147,6 +153,9 @@ func (s *Set) addInboundKeys(o *Object, spec *InboundSpec, add func(indexClass, 
 
 func (s *Set) addResourceKeys(o *Object, spec *IstioResourceSpec, add func(indexClass, string)) {
 	add(byIstioResource, s.istioResourceKey(o))
+	for _, h := range s.namedHosts(o) {
+		add(byNamedHost, h)
+	}
 	for _, h := range spec.Resource.entryHosts() {
 		if field.CheckHost(strings.TrimPrefix(h, "*.")) == "" {
 			add(byEntryHost, h)

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"bytes"
 	"encoding/json"
 	"iter"
 	"reflect"
@@ -289,4 +290,85 @@ func (s *Set) callers(in *Object) (namespaces map[string]bool, clusters []Path) 
 	}
 	slices.Sort(clusters)
 	return namespaces, clusters
+}
+
+// anyHost stands for hosts that can't be listed.
+const anyHost = "*"
+
+// hostFields are the fields of ServiceEntries, DestinationRules and VirtualServices that lead to hosts.
+type hostFields struct {
+	Host                           string
+	Hosts                          []string
+	HTTP, TCP, TLS, Route, Mirrors []hostFields
+	Destination, Mirror            *hostFields
+}
+
+func (f *hostFields) all() []string {
+	if f == nil {
+		return nil
+	}
+	out := slices.Concat([]string{f.Host}, f.Hosts, f.Destination.all(), f.Mirror.all())
+	for _, part := range slices.Concat(f.HTTP, f.TCP, f.TLS, f.Route, f.Mirrors) {
+		out = append(out, part.all()...)
+	}
+	return out
+}
+
+// namedHosts lists the hosts that an intent is for or routes to, in the form of routedHost.
+func (s *Set) namedHosts(o *Object) []string {
+	var hosts []string
+	namespace := s.Namespace(o.Path)
+	switch spec := o.Spec.(type) {
+	case *InboundSpec:
+		hosts = []string{s.Host(o), s.ExternalHost(o), spec.ServiceName}
+	case *OutboundSpec:
+		hosts = []string{spec.ExternalServiceName}
+	case *IstioResourceSpec:
+		var fields hostFields
+		switch r := &spec.Resource; {
+		case r.Kind == "Gateway":
+			return []string{anyHost} // routes refer to it by name
+		case !slices.Contains([]string{"ServiceEntry", "DestinationRule", "VirtualService"}, r.Kind):
+			return nil
+		case json.Unmarshal(r.Spec, &fields) != nil || bytes.Contains(r.Spec, []byte(GeneratedPrefix)):
+			return []string{anyHost}
+		}
+		hosts, namespace = fields.all(), s.ResourceNamespace(o)
+	}
+	hosts = slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
+	for i, host := range hosts {
+		if strings.ContainsAny(host, "*\x00") {
+			return []string{anyHost}
+		}
+		hosts[i] = routedHost(strings.ToLower(host), namespace)
+	}
+	slices.Sort(hosts)
+	return slices.Compact(hosts)
+}
+
+// RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host which an intent names,
+// some more than once. It is false if there are more than most, or if hosts don't tell what it concerns.
+func (s *Set) RelatedByHost(o *Object, most int) (related []Path, ok bool) {
+	hosts := s.namedHosts(o)
+	if len(hosts) == 0 || hosts[0] == anyHost {
+		return nil, false
+	}
+	lookups := []iter.Seq[Path]{s.lookup(byNamedHost, anyHost), s.lookupPrefix(byOutboundHost, "*"), s.lookupPrefix(byExternal, "*")}
+	for _, host := range hosts {
+		lookups = append(lookups, s.lookup(byNamedHost, host))
+		for _, class := range []indexClass{byHost, byExternal, byOutboundHost} {
+			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost cuts off the domain of a cluster
+		}
+		if words := strings.Split(host, "."); len(words) > 1 {
+			lookups = append(lookups, s.lookup(byService, words[1]+"/"+words[0]))
+		}
+	}
+	for _, paths := range lookups {
+		for p := range paths {
+			if related = append(related, p); len(related) > most {
+				return nil, false
+			}
+		}
+	}
+	return related, true
 }

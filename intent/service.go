@@ -273,3 +273,6 @@ func (o *Object) hasAmbientFields() bool {
 	}
 	return false
 }
+
+// IsSingle reports whether the choice has one cluster at most, whatever clusters there are.
+func (c ClusterChoice) IsSingle() bool { return len(c.Clusters) <= 1 && !c.selectsByLabel() }

@@ -18,7 +18,8 @@ import (
 type builder struct {
 	set            *intent.Set
 	pool           *resourcePool
-	shared         *sharedCache
+	shared         *sharedCache // Istio resources, which outlive a Set
+	sharedInSet    sharedCache  // all other units
 	log            *slog.Logger
 	generatedCount atomic.Int64 // how many units were generated, counted once per cluster
 }
@@ -31,8 +32,10 @@ type sharedCache struct {
 
 // sharedKey holds everything that shared objects depend on.
 type sharedKey struct {
-	unit            *intent.Object
-	namespace, name string
+	unit      *intent.Object
+	variant   generate.Variant
+	namespace string
+	set       *intent.Set // nil for an Istio resource, which depends on nothing else
 }
 
 func (c *sharedCache) get(of sharedKey) *generated {
@@ -60,15 +63,20 @@ func (c *sharedCache) clear() {
 // unitBuild generates one unit for one cluster after another.
 type unitBuild struct {
 	*builder
-	set      *intent.Set    // that the clusters get
-	unit     *intent.Object // nil: there is no such intent
-	clusters []intent.Path  // that the unit concerns, in path order
+	set       *intent.Set    // that the clusters get
+	unit      *intent.Object // nil: there is no such intent
+	clusters  []intent.Path  // that the unit concerns, in path order
+	variantOf func(cluster *intent.Object) generate.Variant
+
+	// Most clusters have the variant of the one before.
+	lastVariant generate.Variant
+	lastShared  *generated
 }
 
 func (b *builder) unitBuild(set *intent.Set, path intent.Path) *unitBuild {
 	out := &unitBuild{builder: b, set: set, unit: set.Get(path)}
 	if out.unit != nil {
-		out.clusters = generate.UnitClusters(set, out.unit)
+		out.clusters, out.variantOf = generate.UnitClusters(set, out.unit), generate.VariantsOf(set, out.unit)
 	}
 	return out
 }
@@ -79,7 +87,15 @@ func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool boo
 	if _, concerned := slices.BinarySearch(u.clusters, cluster); !concerned {
 		return nil, true
 	}
-	return u.generate(u.set, u.unit, u.set.Get(cluster), last, usePool)
+	record := u.set.Get(cluster)
+	variant := u.variantOf(record)
+	if u.lastShared != nil && variant == u.lastVariant {
+		return u.lastShared, true
+	}
+	if made, reliable = u.generate(u.set, u.unit, record, last, usePool); reliable {
+		u.lastVariant, u.lastShared = variant, made
+	}
+	return made, reliable
 }
 
 // generate makes a unit's objects for one cluster. If a generator panics, the unit keeps
@@ -90,38 +106,42 @@ func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *
 		if r := recover(); r != nil {
 			b.log.Error("generator panicked", "intent", string(unit.Path), "cluster", cluster.Path.ClusterName(), "panic", fmt.Sprint(r))
 			made = &generated{problems: []resource.Problem{{Intent: unit.Path, Message: "an internal error kept this intent from being generated: see the server's log"}}}
-			if last != nil {
-				made.objects, made.isUnknown = last.objects, last.isUnknown
-			}
-			reliable = false
+			made.objects, made.isUnknown = last.orNothing().objects, last.orNothing().isUnknown
+			made, reliable = made.seal(unit.Path), false
 		}
 	}()
-	of := sharedKey{unit, set.Namespace(unit.Path), generate.SharedKey(unit, cluster)}
-	if of.name != "" {
-		if made := b.shared.get(of); made != nil {
-			return made, true
-		}
-		defer func() {
-			if reliable {
-				b.shared.put(of, made)
-			}
-		}()
+	variant := generate.VariantsOf(set, unit)(cluster)
+	if !variant.IsShared() {
+		return b.encode(set, unit, cluster, usePool), true
 	}
+	cache, key := &b.sharedInSet, sharedKey{unit: unit, variant: variant, set: set}
+	if unit.Kind() == intent.KindIstioResource {
+		cache, key.set, key.namespace = b.shared, nil, set.ResourceNamespace(unit)
+	}
+	if made = cache.get(key); made == nil {
+		made = b.encode(set, unit, cluster, true)
+		cache.put(key, made)
+	}
+	return made, true
+}
+
+// encode runs the generators of a unit, and encodes what they make.
+func (b *builder) encode(set *intent.Set, unit, cluster *intent.Object, usePool bool) *generated {
 	b.generatedCount.Add(1)
 	resources, problems := generate.Configs(set, unit, cluster)
-	made = &generated{problems: problems, owner: generate.OwnerOf(set, unit, cluster), isAmbient: generate.UsesAmbient(set, unit, cluster)}
+	made := &generated{problems: problems, owner: generate.OwnerOf(set, unit, cluster), isAmbient: generate.UsesAmbient(set, unit, cluster)}
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
 		if err != nil {
 			made.problems = append(made.problems, resource.Problem{Intent: unit.Path, Message: err.Error()})
 			continue
 		}
-		if usePool || of.name != "" {
-			o = b.pool.objects.getOrAdd(o)
+		if usePool {
+			o = b.pool.intern(o)
 		}
 		made.objects = append(made.objects, o)
 	}
-	return made, true
+	return made.seal(unit.Path)
 }
 
 // A unitLister lists units that have objects on a cluster.
@@ -136,20 +156,12 @@ func (b *builder) build(cluster intent.Path, list unitLister, usePool bool, work
 		return nil
 	}
 	units := list(set, cluster)
-	made := make([]*generated, len(units))
+	all := make(clusterDelta, len(units))
 	forEach(len(units), workers, func(i int) {
-		var reliable bool
-		if made[i], reliable = b.generate(set, set.Get(units[i]), record, nil, usePool); !reliable {
-			made[i].isUnknown = true
-		}
+		all[i].unit = units[i]
+		all[i].new, _ = b.generate(set, set.Get(units[i]), record, &generated{isUnknown: true}, usePool)
 	})
-	all := newClusterDelta()
-	for i, unit := range units {
-		all.add(unit, nil, made[i])
-	}
-	snap := b.pool.emptySnapshot(record).apply(all, b.pool)
-	snap.Revision = set.Revision()
-	return snap
+	return newSnapshot(record, set.Revision(), b.pool.nextView(b.pool.empty, all))
 }
 
 func maxWorkers() int { return runtime.GOMAXPROCS(0) }

@@ -141,15 +141,13 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.
 	}
 	b := builder{set: next, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
 	units, _ := generate.UnitsAffectedBy(old, next, stagedChanges(old, next, changes))
-	d := newClusterDelta()
+	var d clusterDelta
 	for _, unit := range units {
 		was, _ := snap.units.Get(unit)
 		is, _ := b.unitBuild(next, unit).forCluster(snap.Cluster, nil, false)
 		d.add(unit, was, is)
 	}
-	rebuilt := snap.apply(d, c.pool)
-	rebuilt.Revision, rebuilt.Delivery = next.Revision(), record.Spec.(*intent.ClusterSpec).Delivery
-	return rebuilt
+	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))
 }
 
 func (c *Cache) buildUnits(set *intent.Set, cluster intent.Path, units unitLister) *Snapshot {

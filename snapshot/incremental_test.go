@@ -76,7 +76,7 @@ func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, som
 	fresh.buildAll(m.Set())
 	for cluster := range m.Set().List(intent.KindCluster, "") {
 		want, got := fresh.Snapshot(cluster.Path), some.Snapshot(cluster.Path)
-		if diff := cmp.Diff(want.Summary(), some.Summary(cluster.Path), cmp.AllowUnexported(Summary{}, typeSummary{}), cmpopts.IgnoreFields(Summary{}, "Revision"), cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(want.Summary(), some.Summary(cluster.Path), cmp.AllowUnexported(Summary{}, viewSummary{}, typeSummary{}), cmpopts.IgnoreFields(Summary{}, "Revision"), cmpopts.EquateEmpty()); diff != "" {
 			rt.Fatalf("summary of %s (-built at once +kept current):\n%s", cluster.Path, diff)
 		}
 		if (got != nil) != (watches[cluster.Path] != nil) {

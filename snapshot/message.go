@@ -1,6 +1,9 @@
 package snapshot
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
 	"maps"
 	"slices"
 	"unsafe"
@@ -28,7 +31,7 @@ func (s sharedBytes) value() []byte {
 }
 
 // messageKey tells a set's messages apart: the type URL that was asked for,
-// and for a delta the version it starts from.
+// and for a delta the version it starts from, or the hash of its changes.
 type messageKey struct {
 	typeURL string
 	delta   bool
@@ -95,10 +98,15 @@ func (s *ResourceSet) EncodeDelta(old *ResourceSet, typeURL string) []byte {
 // an object as this client knows it. The result is never nil: a client that reconnects and
 // is up to date still has to learn that.
 func (s *ResourceSet) EncodeDeltaFrom(have map[string]string, typeURL string, versionOf func(*resource.Resource) string) []byte {
+	if len(have) == 0 {
+		return s.EncodeDelta(nil, typeURL)
+	}
 	var changed []*resource.Resource
-	for o := range s.All() {
-		if version, ok := have[o.FullName()]; !ok || version != versionOf(o) {
+	missed := sha256.New() // clients that were away together have missed the same
+	for name, o := range s.objects.Scan {
+		if version, ok := have[name]; !ok || version != versionOf(o) {
 			changed = append(changed, o)
+			missed.Write(o.Hash[:])
 		}
 	}
 	var removed []string
@@ -108,7 +116,9 @@ func (s *ResourceSet) EncodeDeltaFrom(have map[string]string, typeURL string, ve
 		}
 	}
 	slices.Sort(removed)
-	return s.encodeChanges(changed, removed, typeURL)
+	missed.Write(fmt.Appendf(nil, "%q %d", removed, len(changed)))
+	key := messageKey{typeURL: typeURL, delta: true, from: hex.EncodeToString(missed.Sum(nil))}
+	return s.message(key, func() []byte { return s.encodeChanges(changed, removed, typeURL) })
 }
 
 // changesSince lists what leads from an older set to this one.

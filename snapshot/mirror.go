@@ -1,8 +1,6 @@
 package snapshot
 
 import (
-	"github.com/tidwall/btree"
-
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -40,16 +38,15 @@ type TypeUpdate struct {
 // It does not publish it.
 func (m *Mirror) Next(old *Snapshot, cluster intent.Path, revision intent.Revision, updates map[resource.TypeID]TypeUpdate) *Snapshot {
 	pool := m.cache.pool
-	if old == nil {
-		old = &Snapshot{Delivery: intent.DeliverXDS, types: pool.empty, empty: pool.empty, units: &btree.Map[intent.Path, *generated]{}}
+	next := *pool.empty // a mirror does not know the units, and so its views are not in the pool
+	if old != nil {
+		next.types = old.types
 	}
-	next := *old
-	next.Cluster, next.Revision = cluster, revision
 	for id, update := range updates {
-		set := old.types[id]
+		set := next.types[id]
 		var changes []objectChange
 		for _, o := range update.Changed {
-			changes = append(changes, objectChange{old: set.Get(o.FullName()), new: pool.objects.getOrAdd(o)})
+			changes = append(changes, objectChange{old: set.Get(o.FullName()), new: pool.intern(o)})
 		}
 		for _, name := range update.Removed {
 			if o := set.Get(name); o != nil {
@@ -58,7 +55,8 @@ func (m *Mirror) Next(old *Snapshot, cluster intent.Path, revision intent.Revisi
 		}
 		next.types[id] = pool.apply(set, changes)
 	}
-	return &next
+	next.summary = &viewSummary{types: next.typeSummaries()}
+	return &Snapshot{Cluster: cluster, Revision: revision, Delivery: intent.DeliverXDS, view: &next}
 }
 
 // Publish replaces the snapshot of a cluster, and wakes its watches.

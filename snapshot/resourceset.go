@@ -6,9 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"iter"
-	"maps"
 	"math/bits"
-	"runtime"
 	"slices"
 	"sync"
 	"weak"
@@ -23,11 +21,12 @@ import (
 type ResourceSet struct {
 	Type *resource.Type
 
-	hash    setHash
-	version string
-	objects *btree.Map[string, *resource.Resource] // by namespace/name
-	delta   setDelta                               // from the set that it was derived from
-	pool    *resourcePool                          // that the set belongs to
+	hash          setHash
+	version       string
+	istioRevision func() string
+	objects       *btree.Map[string, *resource.Resource] // by namespace/name
+	delta         setDelta                               // from the set that it was derived from
+	pool          *resourcePool                          // that the set belongs to
 
 	mu      sync.Mutex // guards encoded
 	encoded map[messageKey]sharedBytes
@@ -62,27 +61,41 @@ func (s *setDelta) names() []string {
 // a store can hold.
 type setHash [8]uint64
 
-func hashOf(o *resource.Resource) setHash {
+// hashOf returns the hash of a set with one member.
+func hashOf(member []byte) setHash {
 	var s setHash
-	wide := sha512.Sum512(o.Hash[:])
+	wide := sha512.Sum512(member)
 	for i := range s {
 		s[i] = binary.LittleEndian.Uint64(wide[i*8:])
 	}
 	return s
 }
 
-func (s setHash) add(o *resource.Resource) setHash {
+func (s setHash) add(other setHash) setHash {
 	var carry uint64
-	for i, x := range hashOf(o) {
+	for i, x := range other {
 		s[i], carry = bits.Add64(s[i], x, carry)
 	}
 	return s
 }
 
-func (s setHash) subtract(o *resource.Resource) setHash {
+func (s setHash) subtract(other setHash) setHash {
 	var borrow uint64
-	for i, x := range hashOf(o) {
+	for i, x := range other {
 		s[i], borrow = bits.Sub64(s[i], x, borrow)
+	}
+	return s
+}
+
+// after returns the hash of a set of objects after some have changed.
+func (s setHash) after(changes []objectChange) setHash {
+	for _, c := range changes {
+		if c.old != nil {
+			s = s.subtract(hashOf(c.old.Hash[:]))
+		}
+		if c.new != nil {
+			s = s.add(hashOf(c.new.Hash[:]))
+		}
 	}
 	return s
 }
@@ -99,6 +112,9 @@ func (s setHash) version(t *resource.Type) string {
 // Version is the hash of the set's objects: equal sets have equal versions, on
 // every node and after every restart.
 func (s *ResourceSet) Version() string { return s.version }
+
+// IstioRevision returns the revision of istiod that the objects are for, or "" if none says it.
+func (s *ResourceSet) IstioRevision() string { return s.istioRevision() }
 
 // Len counts the objects.
 func (s *ResourceSet) Len() int { return s.objects.Len() }
@@ -133,117 +149,3 @@ func (s *ResourceSet) All() iter.Seq[*resource.Resource] {
 // objectChange is one object's change in a set: old is nil for a new object,
 // new for a removed one.
 type objectChange struct{ old, new *resource.Resource }
-
-// resourcePool makes resource sets. Equal sets are the same pointer, and so are equal
-// objects. The pool holds them weakly: it forgets what no cluster has any more.
-type resourcePool struct {
-	empty [resource.TypeCount]*ResourceSet // every new cluster starts with them
-
-	mu    sync.Mutex // guards known
-	known map[setKey]weak.Pointer[ResourceSet]
-
-	objects objectPool
-}
-
-// objectPool finds equal objects by their hashes.
-type objectPool struct {
-	mu    sync.Mutex // guards the rest
-	known map[[sha256.Size]byte]weak.Pointer[resource.Resource]
-	sweep int // at this size, dead pointers are removed
-}
-
-// getOrAdd returns the equal object of the pool, or adds the given one.
-func (p *objectPool) getOrAdd(o *resource.Resource) *resource.Resource {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if known := p.known[o.Hash].Value(); known != nil {
-		return known
-	}
-	if len(p.known) >= p.sweep {
-		maps.DeleteFunc(p.known, func(_ [sha256.Size]byte, pointer weak.Pointer[resource.Resource]) bool { return pointer.Value() == nil })
-		p.sweep = max(1024, 2*len(p.known))
-	}
-	p.known[o.Hash] = weak.Make(o)
-	return o
-}
-
-type setKey struct {
-	id   resource.TypeID
-	hash setHash
-}
-
-func newResourcePool() *resourcePool {
-	p := &resourcePool{known: map[setKey]weak.Pointer[ResourceSet]{}, objects: objectPool{known: map[[sha256.Size]byte]weak.Pointer[resource.Resource]{}}}
-	for id, t := range resource.Types {
-		p.empty[id] = p.getOrCreate(t, setHash{}, func() *ResourceSet { return &ResourceSet{objects: &btree.Map[string, *resource.Resource]{}} })
-	}
-	return p
-}
-
-func (p *resourcePool) emptySet(t *resource.Type) *ResourceSet { return p.empty[t.ID] }
-
-// apply returns the set with changes applied, in any order: one change may remove an
-// object, and another add one of the same name.
-func (p *resourcePool) apply(from *ResourceSet, changes []objectChange) *ResourceSet {
-	return p.derive(from, changes, nil)
-}
-
-// applyRetained is apply for the result of RetainFrom.
-func (p *resourcePool) applyRetained(next *ResourceSet, changes []objectChange) *ResourceSet {
-	return p.derive(next, changes, next)
-}
-
-func (p *resourcePool) derive(from *ResourceSet, changes []objectChange, target *ResourceSet) *ResourceSet {
-	sum := from.hash
-	for _, r := range changes {
-		if r.old != nil {
-			sum = sum.subtract(r.old)
-		}
-		if r.new != nil {
-			sum = sum.add(r.new)
-		}
-	}
-	return p.getOrCreate(from.Type, sum, func() *ResourceSet {
-		next := &ResourceSet{objects: from.objects.Copy(), delta: setDelta{from: from.version, target: target}}
-		for _, r := range changes {
-			if r.new == nil {
-				next.objects.Delete(r.old.FullName())
-			}
-		}
-		for _, r := range changes {
-			if r.new != nil {
-				next.objects.Set(r.new.FullName(), r.new)
-				next.delta.changed = append(next.delta.changed, r.new)
-			}
-		}
-		for _, r := range changes {
-			if r.new == nil && next.Get(r.old.FullName()) == nil {
-				next.delta.removed = append(next.delta.removed, r.old.FullName())
-			}
-		}
-		return next
-	})
-}
-
-// getOrCreate returns the set with a hash, and builds it if the pool has none.
-func (p *resourcePool) getOrCreate(t *resource.Type, sum setHash, build func() *ResourceSet) *ResourceSet {
-	key := setKey{t.ID, sum}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if known := p.known[key].Value(); known != nil {
-		return known
-	}
-	set := build()
-	set.Type, set.hash, set.version, set.pool = t, sum, sum.version(t), p
-	set.encoded = map[messageKey]sharedBytes{}
-	pointer := weak.Make(set)
-	p.known[key] = pointer
-	runtime.AddCleanup(set, func(key setKey) {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		if p.known[key] == pointer { // a later set with the same sum stays
-			delete(p.known, key)
-		}
-	}, key)
-	return set
-}

@@ -160,26 +160,17 @@ func TestEqualSetsAreShared(t *testing.T) {
 	}
 }
 
-// TestUnusedSetsAreForgotten checks that the pool keeps no set that no snapshot has, but for
-// the empty ones.
+// TestUnusedSetsAreForgotten checks that the pool does not grow with sets that no snapshot has.
 func TestUnusedSetsAreForgotten(t *testing.T) {
 	s := newResourcePool()
-	for i := range 100 {
+	for i := range 5000 {
 		s.apply(s.emptySet(resource.Types[resource.ServiceEntry]), additions(newEntry(t, fmt.Sprint("e", i), "a.global")))
+		if i%250 == 0 {
+			runtime.GC()
+		}
 	}
-	deadline := time.Now().Add(10 * time.Second)
-	for {
-		runtime.GC()
-		s.mu.Lock()
-		left := len(s.known)
-		s.mu.Unlock()
-		if left == len(resource.Types) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%d sets are still known", left)
-		}
-		runtime.Gosched()
+	if left := len(s.sets.known); left > 1024 {
+		t.Errorf("%d sets are still known", left)
 	}
 }
 

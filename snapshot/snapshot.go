@@ -1,11 +1,12 @@
 package snapshot
 
 import (
+	"cmp"
+	"fmt"
 	"iter"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/btree"
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/meshwright/meshwright/intent"
@@ -23,13 +24,7 @@ type Snapshot struct {
 	// invalid unless a request whose trace is sampled caused the change.
 	BuildSpan trace.SpanContext
 
-	types [resource.TypeCount]*ResourceSet
-	empty [resource.TypeCount]*ResourceSet    // for types that the cluster does not get over xDS
-	units *btree.Map[intent.Path, *generated] // by the intent that they are generated for
-
-	problems int
-	ambient  int // groups with ambient pods
-	unknown  int // units whose objects are missing, see generated.isUnknown
+	*view
 }
 
 // generated holds the objects that one intent makes for one cluster. Such an intent
@@ -44,6 +39,28 @@ type generated struct {
 	// nobody knows which ones the cluster has.
 	isUnknown bool
 	isAmbient bool // see [generate.UsesAmbient]
+
+	hash setHash // of the unit's path and all of the above
+}
+
+// seal sets the hash. The unit does not change afterwards.
+func (g *generated) seal(unit intent.Path) *generated {
+	content := fmt.Appendf(nil, "%s %s %t %t %q", unit, g.owner, g.isUnknown, g.isAmbient, g.problems)
+	for _, o := range g.objects {
+		content = append(content, o.Hash[:]...)
+	}
+	g.hash = hashOf(content)
+	return g
+}
+
+// nothing is what a unit makes for a cluster that it does not concern.
+var nothing generated
+
+func (g *generated) orNothing() *generated { return cmp.Or(g, &nothing) }
+
+// newSnapshot returns the snapshot of a cluster with a view.
+func newSnapshot(cluster *intent.Object, revision intent.Revision, v *view) *Snapshot {
+	return &Snapshot{Cluster: cluster.Path, Revision: revision, Delivery: cluster.Spec.(*intent.ClusterSpec).Delivery, view: v}
 }
 
 // Resources returns the cluster's objects of one type, whether they go over xDS or in a
@@ -55,7 +72,7 @@ func (s *Snapshot) Resources(id resource.TypeID) *ResourceSet { return s.types[i
 // that the cluster takes bundles only.
 func (s *Snapshot) XDSResources(id resource.TypeID) *ResourceSet {
 	if s.Delivery == intent.DeliverBundle || !resource.Types[id].IsXDS() {
-		return s.empty[id]
+		return s.types[id].pool.empty.types[id]
 	}
 	return s.types[id]
 }
@@ -75,7 +92,7 @@ func (s *Snapshot) Objects() iter.Seq[*resource.Resource] {
 
 // IsComplete reports whether the snapshot has the objects of all intents. If it has not,
 // because of a defect in a generator, clusters must keep what they have.
-func (s *Snapshot) IsComplete() bool { return s.unknown == 0 }
+func (s *Snapshot) IsComplete() bool { return s.summary.unknown == 0 }
 
 // Len counts the objects.
 func (s *Snapshot) Len() int {

@@ -3,7 +3,6 @@ package snapshot
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/intent"
@@ -17,8 +16,16 @@ type Summary struct {
 	Cluster  intent.Path
 	Revision intent.Revision // of the store, when the snapshot last changed
 	Delivery intent.Delivery
+
+	*viewSummary
+}
+
+// viewSummary is the part of a Summary that clusters with the same view share.
+type viewSummary struct {
 	Problems int // how many problems the cluster has
 
+	hash    setHash       // of all units; it identifies the view
+	unknown int           // units whose objects are missing, see generated.isUnknown
 	ambient int           // groups with ambient pods
 	types   []typeSummary // that have objects, in the order of their ids
 }
@@ -31,13 +38,7 @@ type typeSummary struct {
 
 // Summary returns the versions and sizes of the snapshot.
 func (s *Snapshot) Summary() *Summary {
-	o := &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, Problems: s.problems, ambient: s.ambient}
-	for id, set := range s.types {
-		if set.Len() > 0 {
-			o.types = append(o.types, typeSummary{resource.TypeID(id), set.Len(), set.hash})
-		}
-	}
-	return o
+	return &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, viewSummary: s.summary}
 }
 
 // XDSVersion returns the version and the number of objects of one type that the cluster's
@@ -78,7 +79,7 @@ func (s *Summary) Version(isIncluded func(*resource.Type) bool) string {
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
-func (s *Summary) ofType(id resource.TypeID) typeSummary {
+func (s *viewSummary) ofType(id resource.TypeID) typeSummary {
 	if i := slices.IndexFunc(s.types, func(t typeSummary) bool { return t.id == id }); i >= 0 {
 		return s.types[i]
 	}
@@ -99,29 +100,43 @@ func (s *Summary) hasSameContent(other *Summary) bool {
 	return s.Delivery == other.Delivery && s.Problems == other.Problems && s.ambient == other.ambient && slices.Equal(s.types, other.types)
 }
 
-// apply returns the summary with a delta applied.
-func (s *Summary) apply(d *clusterDelta) *Summary {
-	next := *s
-	next.Problems += d.problems
-	next.ambient += d.ambient
-	next.types = slices.Clone(s.types)
-	for _, id := range slices.Sorted(maps.Keys(d.types)) {
-		of := next.ofType(id)
-		for _, r := range d.types[id] {
-			if r.old != nil {
-				of.hash = of.hash.subtract(r.old)
-				of.objects--
-			}
-			if r.new != nil {
-				of.hash = of.hash.add(r.new)
-				of.objects++
-			}
+// counted returns the hash and the counters after a delta, without any types.
+func (s *viewSummary) counted(d clusterDelta) *viewSummary {
+	next := &viewSummary{hash: d.hashAfter(s.hash), Problems: s.Problems, unknown: s.unknown, ambient: s.ambient}
+	count := func(g *generated, sign int) {
+		next.Problems += sign * len(g.problems)
+		if g.isUnknown {
+			next.unknown += sign
 		}
-		next.types = slices.DeleteFunc(next.types, func(t typeSummary) bool { return t.id == id })
-		if of.objects > 0 {
-			next.types = append(next.types, of)
+		if g.isAmbient {
+			next.ambient += sign
 		}
 	}
-	slices.SortFunc(next.types, func(a, b typeSummary) int { return int(a.id - b.id) })
-	return &next
+	for _, c := range d {
+		count(c.old.orNothing(), -1)
+		count(c.new.orNothing(), 1)
+	}
+	return next
+}
+
+// nextSummary returns a summary with a delta applied.
+func (p *resourcePool) nextSummary(from *viewSummary, d clusterDelta) *viewSummary {
+	return p.summaries.getOrCreate(d.hashAfter(from.hash), func() *viewSummary {
+		next := from.counted(d)
+		for id, changes := range d.objectChanges() {
+			of := from.ofType(resource.TypeID(id))
+			of.hash = of.hash.after(changes)
+			for _, c := range changes {
+				if c.old == nil {
+					of.objects++
+				} else if c.new == nil {
+					of.objects--
+				}
+			}
+			if of.objects > 0 {
+				next.types = append(next.types, of)
+			}
+		}
+		return next
+	})
 }

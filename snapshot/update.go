@@ -40,18 +40,17 @@ func (u *stateUpdate) applyTransition(t *transition) {
 	units, touched := generate.UnitsAffectedBy(t.old, t.next, t.changes)
 	made := make([][]rebuild, len(units))
 	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i]) })
-	deltas := map[intent.Path]*clusterDelta{}
+	deltas := map[intent.Path]clusterDelta{}
 	for cluster := range touched {
 		if t.includes(cluster) {
-			deltas[cluster] = newClusterDelta()
+			deltas[cluster] = nil
 		}
 	}
 	for i, unit := range units {
 		for _, m := range made[i] {
-			if deltas[m.cluster] == nil {
-				deltas[m.cluster] = newClusterDelta()
-			}
-			if deltas[m.cluster].add(unit, m.old, m.new); !m.reliable {
+			d := deltas[m.cluster]
+			d.add(unit, m.old, m.new)
+			if deltas[m.cluster] = d; !m.reliable {
 				u.setSummary(m.cluster, nil)
 			}
 		}
@@ -72,9 +71,13 @@ type rebuild struct {
 // cluster without a snapshot, it also generates what the unit made before.
 func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path) []rebuild {
 	was, is := u.old.unitBuild(t.old, path), u.next.unitBuild(t.next, path)
-	var out []rebuild
-	for _, cluster := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(was.clusters, is.clusters)))) {
-		if !t.includes(cluster) || u.summaries[cluster] == nil || u.next.set.Get(cluster) == nil {
+	clusters := is.clusters
+	if !slices.Equal(was.clusters, is.clusters) {
+		clusters = slices.Compact(slices.Sorted(slices.Values(slices.Concat(was.clusters, is.clusters))))
+	}
+	out := make([]rebuild, 0, len(clusters))
+	for _, cluster := range clusters {
+		if !t.includes(cluster) || u.summaries[cluster] == nil {
 			continue
 		}
 		r := rebuild{cluster: cluster, reliable: true}
@@ -91,7 +94,7 @@ func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path) []rebuild {
 }
 
 // applyDelta applies a delta to the snapshot or the summary of a cluster.
-func (u *stateUpdate) applyDelta(cluster intent.Path, d *clusterDelta) {
+func (u *stateUpdate) applyDelta(cluster intent.Path, d clusterDelta) {
 	record := u.next.set.ForCluster(cluster).Get(cluster)
 	if record == nil {
 		u.removeCluster(cluster)
@@ -103,19 +106,18 @@ func (u *stateUpdate) applyDelta(cluster intent.Path, d *clusterDelta) {
 		return
 	}
 	delivery := record.Spec.(*intent.ClusterSpec).Delivery
-	if snap == nil {
-		next := was.apply(d)
-		next.Delivery = delivery
-		if !next.hasSameContent(was) {
-			next.Revision = u.next.set.Revision()
-			u.setSummary(cluster, next)
-		}
+	if len(d) == 0 && delivery == was.Delivery {
 		return
 	}
-	next := snap.apply(d, u.next.pool)
-	next.Delivery = delivery
-	if next.types != snap.types || next.units != snap.units || next.Delivery != snap.Delivery {
-		next.Revision, next.BuildSpan = u.next.set.Revision(), u.trace.context()
+	if snap == nil {
+		next := &Summary{Cluster: cluster, Revision: was.Revision, Delivery: delivery, viewSummary: u.next.pool.nextSummary(was.viewSummary, d)}
+		if !next.hasSameContent(was) {
+			next.Revision = u.next.set.Revision()
+		}
+		u.setSummary(cluster, next)
+	} else {
+		next := newSnapshot(record, u.next.set.Revision(), u.next.pool.nextView(snap.view, d))
+		next.BuildSpan = u.trace.context()
 		u.snapshots[cluster] = next
 		u.setSummary(cluster, next.Summary())
 	}
@@ -144,7 +146,7 @@ func (u *stateUpdate) rebuildAll() {
 }
 
 // regenerate generates all units of a cluster again and returns what differs.
-func (u *stateUpdate) regenerate(snap *Snapshot) *clusterDelta {
+func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	set := u.next.set.ForCluster(snap.Cluster)
 	is := generate.ClusterUnits(set, snap.Cluster)
 	units := slices.Compact(slices.Sorted(slices.Values(slices.Concat(is, snap.units.Keys()))))
@@ -155,7 +157,7 @@ func (u *stateUpdate) regenerate(snap *Snapshot) *clusterDelta {
 			made[i], _ = u.next.generate(set, set.Get(units[i]), set.Get(snap.Cluster), last, true)
 		}
 	})
-	d := newClusterDelta()
+	var d clusterDelta
 	for i, unit := range units {
 		was, _ := snap.units.Get(unit)
 		d.add(unit, was, made[i])
@@ -166,12 +168,13 @@ func (u *stateUpdate) regenerate(snap *Snapshot) *clusterDelta {
 // buildClusters builds the snapshots of clusters from scratch. It keeps those of
 // watched clusters, and the summaries of the others.
 func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.Path) bool) {
+	clusters, alike := u.withoutKnownViews(clusters)
+	if len(alike) > 0 {
+		defer u.buildClusters(alike, watched)
+	}
 	workers := 1 // for each cluster
 	if len(clusters) == 1 && watched(clusters[0]) {
 		workers = maxWorkers()
-	}
-	if len(clusters) == 1 && u.buildEmpty(clusters[0], watched) {
-		return
 	}
 	snaps, kept := make([]*Snapshot, len(clusters)), make([]bool, len(clusters))
 	forEach(len(clusters), maxWorkers(), func(i int) {
@@ -194,17 +197,24 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 	}
 }
 
-// buildEmpty builds the summary of a cluster that nobody watches and no intent concerns, as
-// of one that was just registered. It reports whether the cluster is such a one.
-func (u *stateUpdate) buildEmpty(cluster intent.Path, watched func(intent.Path) bool) bool {
-	set := u.next.set.ForCluster(cluster)
-	record := set.Get(cluster)
-	if record == nil || u.summaries[cluster] != nil || watched(cluster) || len(generate.ClusterUnits(set, cluster)) > 0 {
-		return false
+// withoutKnownViews gives clusters their snapshots if their summaries name a view that another cluster has.
+// Of the others it returns one for each view, and the rest, which can take the views of those.
+func (u *stateUpdate) withoutKnownViews(clusters []intent.Path) (first, alike []intent.Path) {
+	seen := map[setHash]bool{}
+	for _, cluster := range clusters {
+		s := u.summaries[cluster]
+		if s == nil {
+			first = append(first, cluster)
+		} else if v := u.next.pool.views.get(s.hash); v != nil {
+			u.snapshots[cluster] = &Snapshot{Cluster: cluster, Revision: s.Revision, Delivery: s.Delivery, view: v}
+			u.setSummary(cluster, s)
+		} else if seen[s.hash] {
+			alike = append(alike, cluster)
+		} else {
+			first, seen[s.hash] = append(first, cluster), true
+		}
 	}
-	delete(u.unbuilt, cluster)
-	u.setSummary(cluster, &Summary{Cluster: cluster, Revision: u.next.set.Revision(), Delivery: record.Spec.(*intent.ClusterSpec).Delivery})
-	return true
+	return first, alike
 }
 
 // setSummary stores the summary of a cluster; nil marks the cluster as not built.

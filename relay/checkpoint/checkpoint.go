@@ -1,6 +1,7 @@
 package checkpoint
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -40,12 +41,7 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revis
 			continue
 		}
 		c.Types = append(c.Types, &relaypb.TypeVersion{Type: t.GroupKind(), Version: set.Version()})
-		for o := range set.All() {
-			if c.IstioRevision != "" {
-				break
-			}
-			c.IstioRevision = o.Revision // the same for all that have one
-		}
+		c.IstioRevision = cmp.Or(c.IstioRevision, set.IstioRevision()) // the same for all that have one
 	}
 	return c
 }

@@ -163,17 +163,6 @@ func (p *servicePlan) ofInbound() *servicePlan {
 	return &own
 }
 
-// SharedKey returns a key that is equal for all clusters on which a unit has the same
-// objects, or "" if each cluster has its own. An Istio resource for several clusters
-// differs only by revision and by the domain of short names, and its problems by release.
-func SharedKey(unit, cluster *intent.Object) string {
-	spec, ok := unit.Spec.(*intent.IstioResourceSpec)
-	if !ok || spec.Clusters.Selector == nil && len(spec.Clusters.Clusters) == 1 {
-		return ""
-	}
-	return fmt.Sprintf("revision=%s domain=%s release=%d", revisionOf(cluster), cluster.Spec.(*intent.ClusterSpec).ClusterDomain, check.ReleaseOf(cluster))
-}
-
 // newConfig returns an object of the plan's service. Its name comes from the intent that
 // it belongs to. Its origins are the inbounds that the plan is made of and the given ones.
 func (p *servicePlan) newConfig(id resource.TypeID, namespace string, of intent.Path, r objectRole, spec proto.Message, origins ...intent.Path) resource.Config {
@@ -338,4 +327,67 @@ func RetainedName(o *resource.Resource) string {
 	}
 	sum := sha256.Sum256([]byte(o.FullName() + "\x00" + o.Version))
 	return RetainedPrefix + lowerBase32.EncodeToString(sum[:])[:hashLength]
+}
+
+// A Variant holds all that the objects and problems of a unit depend on in a cluster. Clusters with
+// equal variants get the same, which so has to be generated, validated and encoded only once.
+type Variant struct {
+	cluster intent.Path // set if the cluster shares nothing; the rest is zero then
+
+	istio                      intent.IstioInstall
+	clusterDomain, trustDomain string
+	dataPlane                  intent.DataPlane
+	delivery                   intent.Delivery
+	ipFamilies                 ipFamilies
+	hasAmbientGateway          bool
+	clients                    string // a byte for each client, 1 if it runs on the cluster
+}
+
+// IsShared reports whether other clusters may have the same variant.
+func (v Variant) IsShared() bool { return v.cluster == "" }
+
+// VariantsOf returns a function that gives the variant of a unit for a cluster. Istio resources are shared,
+// and so is what clusters need to call a service that runs elsewhere.
+func VariantsOf(set *intent.Set, unit *intent.Object) func(cluster *intent.Object) Variant {
+	var servers intent.ClusterChoice
+	var clients []intent.ClusterChoice
+	isShared := false
+	switch spec := unit.Spec.(type) {
+	case *intent.IstioResourceSpec:
+		isShared = !spec.Clusters.IsSingle()
+	case *intent.OutboundSpec:
+		isShared = !spec.EgressGateway && len(slices.Collect(set.OutboundsWithSameHost(unit))) == 1
+	case *intent.InboundSpec:
+		for o := range set.List(intent.KindClient, unit.Path) {
+			clients = append(clients, set.Placement(intent.ClientGroup(o), o.Spec.(*intent.ClientSpec).App))
+			isShared = isShared || !clients[len(clients)-1].IsSingle()
+		}
+		servers, isShared = set.Placement(unit.Path.Group(), spec.App), isShared && isIndependent(set, unit)
+	}
+	return func(cluster *intent.Object) Variant {
+		if !isShared || servers.Includes(cluster) {
+			return Variant{cluster: cluster.Path}
+		}
+		spec, runs := cluster.Spec.(*intent.ClusterSpec), make([]byte, len(clients))
+		for i, placement := range clients {
+			if placement.Includes(cluster) {
+				runs[i] = 1
+			}
+		}
+		return Variant{
+			istio: *cmp.Or(spec.Istio, &intent.IstioInstall{}), clusterDomain: spec.ClusterDomain, trustDomain: spec.TrustDomain,
+			dataPlane: spec.DataPlane, delivery: spec.Delivery, ipFamilies: clusterIPFamilies(cluster),
+			hasAmbientGateway: spec.Gateway(intent.AmbientEastWest) != nil, clients: string(runs),
+		}
+	}
+}
+
+// isIndependent reports whether what the callers of a service get does not depend on where other inbounds are.
+func isIndependent(set *intent.Set, inbound *intent.Object) bool {
+	for rule := range set.RoutingRules(inbound.Path) {
+		if rule.Spec.(*intent.RoutingRuleSpec).MirrorTarget(rule.Path) != "" {
+			return false
+		}
+	}
+	return inbound.Spec.(*intent.InboundSpec).IsInMesh() && len(slices.Collect(set.InboundsWithSameService(inbound))) == 0
 }

@@ -27,6 +27,7 @@ func checkFleet(t testing.TB, set *intent.Set) {
 		f.checkKinds(t, cluster)
 		f.checkAmbient(t, cluster)
 	}
+	checkVariants(t, set)
 }
 
 // generatedFleet holds the objects of all clusters of a fleet.

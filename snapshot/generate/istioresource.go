@@ -2,6 +2,7 @@ package generate
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -236,4 +237,76 @@ func ValidateGeneratorResult(result, cluster *intent.Object) error {
 		}
 	}
 	return nil
+}
+
+// maxRelated is how many related units are worth finding one by one. With more, it is cheaper to list those
+// of each cluster.
+const maxRelated = 200
+
+// relatedUnits lists the other units that analyzers may compare with changed ones, which are in path order.
+// It is false if that may be any.
+func relatedUnits(old, next *intent.Set, changed []intent.Path) (related []intent.Path, areKnown bool) {
+	found := map[intent.Path]bool{}
+	for _, set := range []*intent.Set{old, next} {
+		for _, path := range changed {
+			unit := set.Get(path)
+			if unit == nil {
+				continue
+			}
+			others, ok := set.RelatedByHost(unit, maxRelated)
+			for _, other := range others {
+				if _, isChanged := slices.BinarySearch(changed, other); !isChanged && next.Get(other) != nil {
+					found[other] = true
+				}
+			}
+			if !ok || len(found) > maxRelated {
+				return nil, false
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(found)), true
+}
+
+// changeKeys gives equal numbers to clusters in which analyzers would see the same objects.
+type changeKeys struct {
+	variants map[analyzedUnit]func(*intent.Object) Variant
+	numbers  map[changeKey]int
+}
+
+// analyzedUnit is a unit in one of the lists of a clusterChange.
+type analyzedUnit struct {
+	list int
+	path intent.Path
+}
+
+// changeKey is the number of some units, and one more unit.
+type changeKey struct {
+	earlier int
+	unit    analyzedUnit
+	variant Variant
+}
+
+func newChangeKeys() *changeKeys {
+	return &changeKeys{map[analyzedUnit]func(*intent.Object) Variant{}, map[changeKey]int{}}
+}
+
+func (k *changeKeys) of(c *clusterChange) (number int) {
+	set, cluster := c.old, c.old.Get(c.cluster)
+	for list, units := range [][]intent.Path{c.before, c.after, c.unchanged} {
+		if list == 1 {
+			set, cluster = c.next, c.next.Get(c.cluster)
+		}
+		for _, path := range units {
+			unit := analyzedUnit{list, path}
+			if k.variants[unit] == nil {
+				k.variants[unit] = VariantsOf(set, set.Get(path))
+			}
+			key := changeKey{number, unit, k.variants[unit](cluster)}
+			if number = k.numbers[key]; number == 0 {
+				number = len(k.numbers) + 1
+				k.numbers[key] = number
+			}
+		}
+	}
+	return number
 }

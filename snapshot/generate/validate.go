@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/snapshot/check"
@@ -69,7 +68,15 @@ func (w *writeWarnings) validateUnit(set *intent.Set, unit *intent.Object, unitW
 			return err
 		}
 	}
+	variantOf, known := VariantsOf(set, unit), map[Variant][]resource.Problem{}
 	for _, cluster := range UnitClusters(set, unit) {
+		variant := variantOf(set.Get(cluster))
+		if problems, isKnown := known[variant]; isKnown {
+			if len(problems) > 0 {
+				w.add(problems, cluster.ClusterName())
+			}
+			continue
+		}
 		if err := validateAmbient(set, unit, set.Get(cluster)); err != nil {
 			return err
 		}
@@ -88,8 +95,8 @@ func (w *writeWarnings) validateUnit(set *intent.Set, unit *intent.Object, unitW
 				return err
 			}
 		}
-		problems = slices.DeleteFunc(problems, func(p resource.Problem) bool { return slices.Contains(unitWarnings, p) })
-		w.add(problems, cluster.ClusterName())
+		known[variant] = slices.DeleteFunc(problems, func(p resource.Problem) bool { return slices.Contains(unitWarnings, p) })
+		w.add(known[variant], cluster.ClusterName())
 	}
 	return nil
 }
@@ -167,14 +174,14 @@ func CurrentWarnings(set *intent.Set, canRead func(intent.Path) bool, paths ...i
 // findings. When most objects have been analyzed, the other clusters are left out, and counted.
 func Findings(set *intent.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int) {
 	found = map[intent.Path][]analysis.Finding{}
-	known := map[string][]analysis.Finding{} // clusters with the same objects share the work
+	keys, known := newChangeKeys(), map[int][]analysis.Finding{} // clusters with the same objects share the work
 	analyzed := 0
 	for _, cluster := range clusters {
 		c := clusterChange{old: set, next: set, cluster: cluster, unchanged: ClusterUnits(set, cluster)}
 		if !slices.ContainsFunc(c.unchanged, isWritten) {
 			continue
 		}
-		key := c.key()
+		key := keys.of(&c)
 		findings, isKnown := known[key]
 		if !isKnown && analyzed >= most {
 			leftOut++
@@ -212,14 +219,18 @@ func (w *writeWarnings) addFindings(old, next *intent.Set, changed []intent.Path
 		return 0
 	}
 	analyzed := 0
-	known := map[string][]resource.Problem{} // clusters with the same objects share the work
-	changes := clusterChanges(old, next, changed)
+	keys, known := newChangeKeys(), map[int][]resource.Problem{} // clusters with the same objects share the work
+	related, areKnown := relatedUnits(old, next, changed)
+	if areKnown && next.Len(intent.KindGeneratorResult) == 0 && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
+		return 0
+	}
+	changes := clusterChanges(old, next, changed, related)
 	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
 		c := changes[cluster]
-		if next.Get(cluster) == nil || !c.findUnchanged() {
+		if next.Get(cluster) == nil || !c.findUnchanged(areKnown) {
 			continue
 		}
-		key := c.key()
+		key := keys.of(c)
 		problems, isKnown := known[key]
 		if !isKnown && analyzed >= maxAnalyzed {
 			skipped++
@@ -244,7 +255,7 @@ type clusterChange struct {
 }
 
 // clusterChanges returns the changes of all clusters that get objects of some units.
-func clusterChanges(old, next *intent.Set, changed []intent.Path) map[intent.Path]*clusterChange {
+func clusterChanges(old, next *intent.Set, changed, related []intent.Path) map[intent.Path]*clusterChange {
 	out := map[intent.Path]*clusterChange{}
 	each := func(set *intent.Set, add func(c *clusterChange, unit intent.Path)) {
 		for _, unit := range changed {
@@ -262,6 +273,13 @@ func clusterChanges(old, next *intent.Set, changed []intent.Path) map[intent.Pat
 	}
 	each(old, func(c *clusterChange, unit intent.Path) { c.before = append(c.before, unit) })
 	each(next, func(c *clusterChange, unit intent.Path) { c.after = append(c.after, unit) })
+	for _, unit := range related {
+		for _, cluster := range UnitClusters(next, next.Get(unit)) {
+			if c := out[cluster]; c != nil {
+				c.unchanged = append(c.unchanged, unit)
+			}
+		}
+	}
 	return out
 }
 
@@ -273,49 +291,33 @@ func isWritten(unit intent.Path) bool {
 // findUnchanged finds the units that are analyzed together with the changed ones. It returns
 // false if the cluster has no written objects.
 //
-// If the change concerns a written object, these are all units of the cluster: the object may
-// refer to any of them. Otherwise it is enough to compare the changed units with the written
+// They are the related units, if these are known. If not, and the change concerns a written object, they are
+// all units of the cluster: the object may refer to any of them. Otherwise it is enough to take the written
 // objects. What these miss of other units is then missing before and after the change, and so is
 // nothing new.
-func (c *clusterChange) findUnchanged() bool {
-	if slices.ContainsFunc(c.after, isWritten) {
+func (c *clusterChange) findUnchanged(hasRelated bool) bool {
+	changesWritten := slices.ContainsFunc(c.after, isWritten)
+	switch {
+	case hasRelated:
+	case changesWritten:
 		c.unchanged = ClusterUnits(c.next, c.cluster)
-	} else {
+	default:
 		for o := range c.next.SelectingCluster(c.cluster) {
 			if isWritten(o.Path) {
 				c.unchanged = append(c.unchanged, o.Path)
 			}
 		}
-		for o := range c.next.GeneratorResults(c.cluster) {
-			c.unchanged = append(c.unchanged, o.Path)
-		}
-		c.unchanged = sortedUnique(c.unchanged)
 	}
-	hasWritten := len(c.unchanged) > 0
+	for o := range c.next.GeneratorResults(c.cluster) {
+		c.unchanged = append(c.unchanged, o.Path)
+	}
+	c.unchanged = sortedUnique(c.unchanged)
+	hasWritten := changesWritten || slices.ContainsFunc(c.unchanged, isWritten)
 	c.unchanged = slices.DeleteFunc(c.unchanged, func(unit intent.Path) bool {
 		_, isChanged := slices.BinarySearch(c.after, unit)
 		return isChanged
 	})
 	return hasWritten
-}
-
-// key is equal for clusters on which the change has the same effect.
-func (c *clusterChange) key() string {
-	var key strings.Builder
-	add := func(set *intent.Set, units []intent.Path) {
-		for _, unit := range units {
-			of := SharedKey(set.Get(unit), set.Get(c.cluster))
-			if of == "" {
-				of = string(c.cluster)
-			}
-			key.WriteString(string(unit) + "\x00" + of + "\x00")
-		}
-		key.WriteByte(0)
-	}
-	add(c.old, c.before)
-	add(c.next, c.after)
-	add(c.next, c.unchanged)
-	return key.String()
 }
 
 // comparedParts returns the parts of objects that analyzers compare with other objects. Most

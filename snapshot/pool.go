@@ -1,0 +1,134 @@
+package snapshot
+
+import (
+	"crypto/sha256"
+	"maps"
+	"sync"
+	"weak"
+
+	"github.com/tidwall/btree"
+
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// resourcePool makes equal objects, resource sets, views and summaries the same pointer. It forgets
+// what no cluster has any more.
+type resourcePool struct {
+	empty *view // every new cluster starts with it
+
+	objects   weakMap[[sha256.Size]byte, resource.Resource]
+	sets      weakMap[setKey, ResourceSet]
+	views     weakMap[setHash, view]
+	summaries weakMap[setHash, viewSummary]
+
+	copying sync.Mutex // guards the copying of a view's tree, which writes to the original
+}
+
+type setKey struct {
+	id   resource.TypeID
+	hash setHash
+}
+
+func newResourcePool() *resourcePool {
+	p := &resourcePool{}
+	p.empty = p.views.getOrCreate(setHash{}, func() *view {
+		return &view{units: &btree.Map[intent.Path, *generated]{}, summary: &viewSummary{}}
+	})
+	for id, t := range resource.Types {
+		p.empty.types[id] = p.getOrCreate(t, setHash{}, func() *ResourceSet { return &ResourceSet{objects: &btree.Map[string, *resource.Resource]{}} })
+	}
+	return p
+}
+
+// intern returns the equal object of the pool, or adds the given one.
+func (p *resourcePool) intern(o *resource.Resource) *resource.Resource {
+	return p.objects.getOrCreate(o.Hash, func() *resource.Resource { return o })
+}
+
+func (p *resourcePool) emptySet(t *resource.Type) *ResourceSet { return p.empty.types[t.ID] }
+
+// apply returns the set with changes applied, in any order: one change may remove an
+// object, and another add one of the same name.
+func (p *resourcePool) apply(from *ResourceSet, changes []objectChange) *ResourceSet {
+	return p.derive(from, changes, nil)
+}
+
+// applyRetained is apply for the result of RetainFrom.
+func (p *resourcePool) applyRetained(next *ResourceSet, changes []objectChange) *ResourceSet {
+	return p.derive(next, changes, next)
+}
+
+func (p *resourcePool) derive(from *ResourceSet, changes []objectChange, target *ResourceSet) *ResourceSet {
+	return p.getOrCreate(from.Type, from.hash.after(changes), func() *ResourceSet {
+		next := &ResourceSet{objects: from.objects.Copy(), delta: setDelta{from: from.version, target: target}}
+		for _, r := range changes {
+			if r.new == nil {
+				next.objects.Delete(r.old.FullName())
+			}
+		}
+		for _, r := range changes {
+			if r.new != nil {
+				next.objects.Set(r.new.FullName(), r.new)
+				next.delta.changed = append(next.delta.changed, r.new)
+			}
+		}
+		for _, r := range changes {
+			if r.new == nil && next.Get(r.old.FullName()) == nil {
+				next.delta.removed = append(next.delta.removed, r.old.FullName())
+			}
+		}
+		return next
+	})
+}
+
+// getOrCreate returns the set with a hash, and builds it if the pool has none.
+func (p *resourcePool) getOrCreate(t *resource.Type, sum setHash, build func() *ResourceSet) *ResourceSet {
+	return p.sets.getOrCreate(setKey{t.ID, sum}, func() *ResourceSet {
+		set := build()
+		set.Type, set.hash, set.version, set.pool = t, sum, sum.version(t), p
+		set.encoded = map[messageKey]sharedBytes{}
+		set.istioRevision = sync.OnceValue(func() string {
+			for o := range set.All() {
+				if o.Revision != "" {
+					return o.Revision
+				}
+			}
+			return ""
+		})
+		return set
+	})
+}
+
+// weakMap is a map that does not keep its values alive. Its zero value is empty.
+type weakMap[K comparable, V any] struct {
+	mu    sync.Mutex // guards the rest
+	known map[K]weak.Pointer[V]
+	sweep int // at this size, dead pointers are removed
+}
+
+// get returns the value of a key, or nil.
+func (m *weakMap[K, V]) get(key K) *V {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.known[key].Value()
+}
+
+// getOrCreate returns the value of a key. Only one call of create runs at a time.
+func (m *weakMap[K, V]) getOrCreate(key K, create func() *V) *V {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if known := m.known[key].Value(); known != nil {
+		return known
+	}
+	if m.known == nil {
+		m.known = map[K]weak.Pointer[V]{}
+	}
+	if len(m.known) >= m.sweep {
+		maps.DeleteFunc(m.known, func(_ K, pointer weak.Pointer[V]) bool { return pointer.Value() == nil })
+		m.sweep = max(1024, 2*len(m.known))
+	}
+	value := create()
+	m.known[key] = weak.Make(value)
+	return value
+}

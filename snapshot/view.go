@@ -1,0 +1,102 @@
+package snapshot
+
+import (
+	"github.com/tidwall/btree"
+
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A view is the content of a snapshot. Clusters that get the same share one, so a change is applied
+// once for each view, and costs each further cluster only a lookup. It is immutable.
+type view struct {
+	types   [resource.TypeCount]*ResourceSet
+	units   *btree.Map[intent.Path, *generated] // by the intent that they are generated for
+	summary *viewSummary
+}
+
+// unitChange holds what a unit made for a cluster before, and what it makes now. Nil is nothing.
+type unitChange struct {
+	unit     intent.Path
+	old, new *generated
+}
+
+// clusterDelta has the changes for one cluster.
+type clusterDelta []unitChange
+
+// add adds a unit, unless it makes what it made before.
+func (d *clusterDelta) add(unit intent.Path, was, is *generated) {
+	if was.orNothing().hash != is.orNothing().hash {
+		*d = append(*d, unitChange{unit, was, is})
+	}
+}
+
+// hashAfter returns the hash that a view has after the changes.
+func (d clusterDelta) hashAfter(hash setHash) setHash {
+	for _, c := range d {
+		hash = hash.subtract(c.old.orNothing().hash).add(c.new.orNothing().hash)
+	}
+	return hash
+}
+
+// objectChanges returns the objects that differ, by type.
+func (d clusterDelta) objectChanges() (types [resource.TypeCount][]objectChange) {
+	type name struct {
+		id              resource.TypeID
+		namespace, name string
+	}
+	nameOf := func(o *resource.Resource) name { return name{o.Type.ID, o.Namespace, o.Name} }
+	for _, c := range d {
+		gone := map[name]*resource.Resource{}
+		for _, o := range c.old.orNothing().objects {
+			gone[nameOf(o)] = o
+		}
+		for _, o := range c.new.orNothing().objects {
+			if old := gone[nameOf(o)]; !sameObject(old, o) {
+				types[o.Type.ID] = append(types[o.Type.ID], objectChange{old, o})
+			}
+			delete(gone, nameOf(o))
+		}
+		for _, o := range c.old.orNothing().objects {
+			if gone[nameOf(o)] != nil {
+				types[o.Type.ID] = append(types[o.Type.ID], objectChange{old: o})
+			}
+		}
+	}
+	return types
+}
+
+// nextView returns a view with a delta applied.
+func (p *resourcePool) nextView(from *view, d clusterDelta) *view {
+	hash := d.hashAfter(from.summary.hash)
+	if known := p.views.get(hash); known != nil {
+		return known
+	}
+	p.copying.Lock()
+	next := &view{types: from.types, units: from.units.Copy()}
+	p.copying.Unlock()
+	for id, changes := range d.objectChanges() {
+		if len(changes) > 0 {
+			next.types[id] = p.apply(from.types[id], changes)
+		}
+	}
+	for _, c := range d {
+		if c.new == nil {
+			next.units.Delete(c.unit)
+		} else {
+			next.units.Set(c.unit, c.new)
+		}
+	}
+	next.summary = from.summary.counted(d)
+	next.summary.types = next.typeSummaries()
+	return p.views.getOrCreate(hash, func() *view { return next })
+}
+
+func (v *view) typeSummaries() (types []typeSummary) {
+	for id, set := range v.types {
+		if set.Len() > 0 {
+			types = append(types, typeSummary{resource.TypeID(id), set.Len(), set.hash})
+		}
+	}
+	return types
+}

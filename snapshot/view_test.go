@@ -1,0 +1,41 @@
+package snapshot
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/fleettest"
+)
+
+// TestViewsAreShared checks that clusters which call the same service have one view, that a change is
+// generated once for all of them, and that one which connects later costs no generation.
+func TestViewsAreShared(t *testing.T) {
+	const shops = 50
+	m, group := fleettest.Fleet(t, 2), fleettest.GroupSpec("shop", 0, 1)
+	group.Placements[1].Selector = &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), group))
+	for i := 1; i <= shops; i++ {
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "tier", "shop"))
+	}
+	cache := newCache(m)
+	cache.Watch(fleettest.ClusterPath(0))
+	cache.Watch(fleettest.ClusterPath(1))
+	build := func() float64 {
+		before := counters(t, cache.metrics)["meshwright_snapshot_intents_built_total"]
+		cache.buildAll(m.Set())
+		return counters(t, cache.metrics)["meshwright_snapshot_intents_built_total"] - before
+	}
+	build()
+	inbound := fleettest.InboundSpec(0)
+	inbound.Port++
+	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))
+	if n := build(); n != 3 {
+		t.Errorf("the change was generated %v times, want once for the server, and before and after it for the shops", n)
+	}
+	for i := 2; i <= shops; i++ {
+		cache.Watch(fleettest.ClusterPath(i))
+		if n := build(); n != 0 || cache.Snapshot(fleettest.ClusterPath(i)).view != cache.Snapshot(fleettest.ClusterPath(1)).view {
+			t.Fatalf("cluster %d did not take the view of the first: %v units were generated", i, n)
+		}
+	}
+}
