@@ -22,7 +22,6 @@ require (
 	github.com/klauspost/compress v1.18.6
 	github.com/miekg/dns v1.1.73
 	github.com/mitchellh/go-wordwrap v1.0.1
-	github.com/mostynb/go-grpc-compression v1.2.3
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822
 	github.com/opencontainers/go-digest v1.0.0
 	github.com/opencontainers/image-spec v1.1.1

@@ -27,6 +27,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 	for _, start := range []func(context.Context) error{
 		n.startTracing,
 		n.openStore,
+		n.listenPprof,
 		n.newSnapshots,
 		n.newTracker,
 		n.newDNSUpdater,
@@ -85,6 +86,7 @@ func (n *Node) openStore(context.Context) error {
 func (n *Node) newSnapshots(context.Context) error {
 	sc := snapshot.DefaultConfig()
 	sc.Source, sc.Logger, sc.Registerer = n.store, n.componentLogger("snapshot"), n.registry
+	sc.DebounceAfter, sc.DebounceMax = n.config.DebounceAfter, n.config.DebounceMax
 	n.snapshots = snapshot.New(sc)
 	return nil
 }
@@ -140,6 +142,7 @@ func (n *Node) listenXDS(context.Context) error {
 	sc.XDSAddrs, sc.TLSAddr = splitList(c.XDSAddr), c.XDSTLSAddr
 	sc.CertFile, sc.KeyFile, sc.ClientCAFile = c.XDSCert, c.XDSKey, c.XDSClientCA
 	sc.Authenticator, sc.RequireCredentials = n.authenticator, c.requiresXDSCredentials()
+	sc.MaxStreams, sc.MaxConnections = c.MaxStreams, c.MaxStreams+sc.MaxConnections-sc.MaxStreams
 	n.serveRelays(&sc)
 	if n.xds, err = xds.New(sc); err != nil {
 		return err

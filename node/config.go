@@ -10,6 +10,8 @@ import (
 
 	"github.com/meshwright/meshwright/access"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/xds"
 )
 
 // Config says how a node runs. Each field is a flag of `meshwright server`. Lists
@@ -80,6 +82,12 @@ type Config struct {
 	// 0 sets no limit.
 	RateLimit int
 
+	// MaxStreams is the number of xDS streams that the node serves at most.
+	MaxStreams int
+	// A change is pushed when no other has followed for DebounceAfter, or when it has waited
+	// for DebounceMax.
+	DebounceAfter, DebounceMax time.Duration
+
 	// DefaultCluster is the provider/cluster of connections whose host name belongs to
 	// no cluster.
 	DefaultCluster string
@@ -141,6 +149,8 @@ type Config struct {
 	// OTLPEndpoint is the URL of an OTLP/gRPC collector that gets traces. Without it
 	// there are none.
 	OTLPEndpoint string
+	// PprofAddr is the host:port of Go's profiles, on loopback. Without it there are none.
+	PprofAddr string
 
 	// LogOutput takes the log, one JSON object a line. It is no flag, and nil means
 	// standard output.
@@ -158,6 +168,10 @@ func DefaultConfig() Config {
 		RaftAddr:   "127.0.0.1:9019",
 		LogLevel:   "info",
 		RateLimit:  intentapi.DefaultConfig().RateLimit,
+
+		MaxStreams:    xds.DefaultConfig().MaxStreams,
+		DebounceAfter: snapshot.DefaultConfig().DebounceAfter,
+		DebounceMax:   snapshot.DefaultConfig().DebounceMax,
 
 		EMCOController: "dtc",
 		EMCOPriority:   1,

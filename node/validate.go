@@ -34,6 +34,18 @@ func (c Config) Validate() error {
 	if c.BackupKeep < 1 {
 		v.add("backup-keep", "must be at least 1, is %d", c.BackupKeep)
 	}
+	if c.MaxStreams < 1 {
+		v.add("max-streams", "must be at least 1, is %d", c.MaxStreams)
+	}
+	if c.DebounceAfter < 0 || c.DebounceAfter > c.DebounceMax {
+		v.add("debounce-after", "must be between 0 and --debounce-max (%s), is %s", c.DebounceMax, c.DebounceAfter)
+	}
+	if c.DebounceMax > 10*time.Second {
+		v.add("debounce-max", "must be at most 10s, because an istiod that starts waits for it, is %s", c.DebounceMax)
+	}
+	if host, _, err := net.SplitHostPort(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
+		v.add("pprof-addr", "must be a loopback address with a port, because it asks for no credential, is %q", c.PprofAddr)
+	}
 	for _, l := range c.listeners() {
 		if reason := l.exposureProblem(c.Insecure); reason != "" {
 			v.add(l.flag, "%s", reason)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/google/renameio/v2"
 	"github.com/klauspost/compress/zstd"
@@ -29,19 +30,19 @@ import (
 type lastKnownGood struct {
 	path         string
 	revisionPath string
-	encoder      *zstd.Encoder
 }
+
+// fileEncoder is for the files of all clusters, because it takes megabytes.
+var fileEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
+	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
+})
 
 func openLastKnownGood(dataDir string, cluster intent.Path) (*lastKnownGood, error) {
 	dir := filepath.Join(dataDir, filepath.FromSlash(cluster.ClusterName()))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the directory of a cluster: %w", err)
 	}
-	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
-	if err != nil {
-		return nil, fmt.Errorf("prepare the compression: %w", err)
-	}
-	f := &lastKnownGood{path: filepath.Join(dir, "last-known-good"), revisionPath: filepath.Join(dir, "revision"), encoder: encoder}
+	f := &lastKnownGood{path: filepath.Join(dir, "last-known-good"), revisionPath: filepath.Join(dir, "revision")}
 	removeUnfinished(f.path)
 	removeUnfinished(f.revisionPath)
 	return f, nil
@@ -152,12 +153,16 @@ func (f *lastKnownGood) write(v *version) error {
 	if err != nil {
 		return fmt.Errorf("encode the configuration: %w", err)
 	}
+	encoder, err := fileEncoder()
+	if err != nil {
+		return fmt.Errorf("prepare the compression: %w", err)
+	}
 	// The revision is written last: after a crash it may be too low, but never too high.
 	for _, next := range []struct {
 		path string
 		data []byte
 	}{
-		{f.path, f.encoder.EncodeAll(plain, nil)},
+		{f.path, encoder.EncodeAll(plain, nil)},
 		{f.revisionPath, fmt.Appendf(nil, "%d %s\n", v.checkpoint.Revision, v.checkpoint.StoreId)},
 	} {
 		if err := replaceFile(next.path, next.data); err != nil {

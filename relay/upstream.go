@@ -12,12 +12,13 @@ import (
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
-	"github.com/mostynb/go-grpc-compression/zstd"
 	"google.golang.org/grpc"
 	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/stats"
+
+	"github.com/meshwright/meshwright/xds"
 )
 
 const (
@@ -57,7 +58,7 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upst
 		grpc.WithTransportCredentials(credentials.NewTLS(tlsConfig)),
 		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: connectTimeout, Backoff: grpcbackoff.DefaultConfig}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
-		grpc.WithDefaultCallOptions(grpc.UseCompressor(zstd.Name), grpc.MaxCallRecvMsgSize(maxMessageSize)),
+		grpc.WithDefaultCallOptions(grpc.UseCompressor(xds.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
 		grpc.WithStatsHandler(traffic),
 		grpc.WithDisableServiceConfig(),
 	}}, nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -89,6 +90,7 @@ type Config struct {
 	MaxConnections       int // on each listener
 	MaxStreams           int // of all clusters together
 	MaxStreamsPerCluster int
+	MaxStartingStreams   int // that get their first responses at the same time; others wait for their turn
 	MaxRequestBytes      int
 
 	// RemovalDelay is how long a client keeps resources that its older routes refer to,
@@ -112,6 +114,7 @@ func DefaultConfig() Config {
 		MaxConnections:       25_000,
 		MaxStreams:           20_000,
 		MaxStreamsPerCluster: 64,
+		MaxStartingStreams:   32 * runtime.GOMAXPROCS(0),
 		MaxRequestBytes:      4 << 20,
 		RemovalDelay:         time.Second,
 		SubscribeTimeout:     time.Second,
@@ -152,6 +155,7 @@ func (c Config) Validate() error {
 		{"MaxConnections", c.MaxConnections},
 		{"MaxStreams", c.MaxStreams},
 		{"MaxStreamsPerCluster", c.MaxStreamsPerCluster},
+		{"MaxStartingStreams", c.MaxStartingStreams},
 		{"MaxRequestBytes", c.MaxRequestBytes},
 	} {
 		if n.value < 1 {
@@ -161,7 +165,7 @@ func (c Config) Validate() error {
 	for _, d := range []struct {
 		field string
 		value time.Duration
-	}{{"AdmissionTimeout", c.AdmissionTimeout}, {"DrainTime", c.RemovalDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
+	}{{"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
 		if d.value < 0 {
 			return fmt.Errorf("xds config: %s must not be negative, is %s", d.field, d.value)
 		}

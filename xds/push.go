@@ -139,20 +139,21 @@ func (s *stream) sendResponse(sub *subscription, response encoded, span *pushSpa
 	if sub.sent != nil { // the first response brings what was there before, too
 		span.start(s.session)
 	}
+	s.endTurn()
 	if err := s.send(response); err != nil {
 		span.end()
 		return err
 	}
-	s.server.countResponse(s.protocol, sub.typeName(), response, span)
+	s.server.countResponse(s.protocol, sub.typeName(), len(response), span)
 	return nil
 }
 
 // countResponse adds a response that was sent to the metrics and to the span of its push.
-func (s *Server) countResponse(p *protocol, typeName string, response encoded, span *pushSpan) {
+func (s *Server) countResponse(p *protocol, typeName string, size int, span *pushSpan) {
 	span.types++
-	span.bytes += len(response)
+	span.bytes += size
 	s.metrics.pushes.WithLabelValues(typeName, p.name).Inc()
-	s.metrics.sentBytes.WithLabelValues(p.name).Add(float64(len(response)))
+	s.metrics.sentBytes.WithLabelValues(p.name).Add(float64(size))
 }
 
 // publication is the time at which the first stream saw a revision's snapshots.

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
 	"github.com/meshwright/meshwright/intent"
@@ -41,7 +42,7 @@ var relayProtocol = &protocol{name: "relay", receive: delta.receive}
 type relayStream struct {
 	*session
 	server *Server
-	send   func(encoded) error
+	send   sendFunc
 
 	types      []*relayType
 	subscribed bool // to checkpoints, and so to all types that the relay wants
@@ -87,7 +88,7 @@ func isRelay(ctx context.Context) (bool, error) {
 }
 
 // serveRelay serves a relay.
-func (s *Server) serveRelay(session *session, send func(encoded) error, requests <-chan request, watch *snapshot.Watch) error {
+func (s *Server) serveRelay(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error {
 	st := &relayStream{session: session, server: s, send: send}
 	patience := time.NewTimer(s.config.AdmissionTimeout)
 	defer patience.Stop()
@@ -247,7 +248,7 @@ func (s *relayStream) sendUpdate(update *sentCheckpoint) error {
 		default:
 			response = next.EncodeDeltaFrom(t.initial, t.typeURL, (*resource.Resource).Fingerprint)
 		}
-		if err := s.sendResponse(response, typeNames[t.id], &span); err != nil {
+		if err := s.sendResponse(response, len(response), typeNames[t.id], &span); err != nil {
 			return err
 		}
 	}
@@ -258,16 +259,18 @@ func (s *relayStream) sendUpdate(update *sentCheckpoint) error {
 	if err != nil {
 		return fmt.Errorf("encode a checkpoint: %w", err)
 	}
-	return s.sendResponse(mustEncode(&discovery.DeltaDiscoveryResponse{
+	response := &discovery.DeltaDiscoveryResponse{
 		TypeUrl: checkpoint.TypeURL, Nonce: s.sent.nonce, SystemVersionInfo: revision.String(),
 		Resources: []*discovery.Resource{{Name: s.cluster.ClusterName(), Version: revision.String(), Resource: body}},
-	}), "checkpoint", &span)
+	}
+	return s.sendResponse(response, proto.Size(response), "checkpoint", &span)
 }
 
-func (s *relayStream) sendResponse(response encoded, typeName string, span *pushSpan) error {
+func (s *relayStream) sendResponse(response any, size int, typeName string, span *pushSpan) error {
+	s.endTurn()
 	if err := s.send(response); err != nil {
 		return err
 	}
-	s.server.countResponse(s.protocol, typeName, response, span)
+	s.server.countResponse(s.protocol, typeName, size, span)
 	return nil
 }

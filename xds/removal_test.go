@@ -164,8 +164,9 @@ func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStr
 	t.Cleanup(connection.Close)
 	s := &manualStream{t: t, h: h, subs: map[string]*subscription{}}
 	s.stream = &stream{
-		server: h.server, session: &session{protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
-		send: func(b encoded) error {
+		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
+		send: func(message any) error {
+			b := message.(encoded)
 			r := unmarshalled(t, b)
 			s.sent = append(s.sent, fmt.Sprint(r.TypeUrl, names(t, r)))
 			return nil

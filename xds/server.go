@@ -37,6 +37,8 @@ type Server struct {
 	certificateFiles   *access.CertificateReloader
 	stopping           chan struct{} // closed when Run begins to shut down
 	lastPublication    atomic.Pointer[publication]
+	starts             *startQueue
+	compressed         compressedResponses
 
 	mu             sync.Mutex // guards the rest
 	stopped        bool
@@ -55,7 +57,7 @@ func New(config Config) (*Server, error) {
 	return &Server{
 		config: config, metrics: newMetrics(config.Registerer), logLimiter: logging.NewLimiter(10*time.Minute, 1_000),
 		stopping: make(chan struct{}), streams: map[*session]struct{}{}, clusterStreams: map[intent.Path]int{},
-		sentStates: map[nodeKey]*sentState{},
+		sentStates: map[nodeKey]*sentState{}, starts: newStartQueue(config.MaxStartingStreams),
 	}, nil
 }
 

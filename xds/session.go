@@ -21,7 +21,8 @@ type session struct {
 	client     client
 	connection *clusters.Connection
 	logger     *slog.Logger
-	nodeKnown  bool // the client has said who it is
+	nodeKnown  bool   // the client has said who it is
+	endTurn    func() // lets the next stream of the startQueue begin
 
 	endSignal chan struct{} // closed by Server.endStream
 	endReason error         // set before endSignal is closed
@@ -30,7 +31,7 @@ type session struct {
 
 // serveFunc serves an admitted stream. It returns the reason when the server ends the
 // stream, and nil when requests is closed.
-type serveFunc func(session *session, send func(encoded) error, requests <-chan request, watch *snapshot.Watch) error
+type serveFunc func(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error
 
 // serveStream admits a stream and serves it until it ends. gRPC sends the
 // returned error to the client.
@@ -41,6 +42,10 @@ func (s *Server) serveStream(transport grpc.ServerStream, p *protocol, serve ser
 		return err
 	}
 	defer s.closeSession(session)
+	if session.endTurn, err = s.starts.wait(ctx, session.cluster); err != nil {
+		return err
+	}
+	defer session.endTurn()
 	watch := s.config.Snapshots.Watch(session.cluster)
 	defer watch.Stop()
 
@@ -60,8 +65,7 @@ func (s *Server) serveStream(transport grpc.ServerStream, p *protocol, serve ser
 			}
 		}
 	}()
-	send := func(b encoded) error { return transport.SendMsg(b) }
-	if err = serve(session, send, requests, watch); err == nil && !errors.Is(received, io.EOF) {
+	if err = serve(session, s.compressed.sender(transport), requests, watch); err == nil && !errors.Is(received, io.EOF) {
 		err = received
 	}
 	session.logEnd(err)

@@ -13,7 +13,7 @@ import (
 type stream struct {
 	*session
 	server *Server
-	send   func(encoded) error
+	send   sendFunc
 
 	sentRevision   intent.Revision // of the newest snapshot that was sent
 	subscriptions  []*subscription // in the order in which they are sent
@@ -28,7 +28,7 @@ type stream struct {
 
 // serveClient serves an istiod, or another client that gets its resources in the order in
 // which it needs them.
-func (s *Server) serveClient(session *session, send func(encoded) error, requests <-chan request, watch *snapshot.Watch) error {
+func (s *Server) serveClient(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error {
 	st := &stream{session: session, server: s, send: send}
 	defer func() { s.releaseSentState(st.sentState) }()
 	return st.run(requests, watch)

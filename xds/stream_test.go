@@ -64,8 +64,9 @@ func FuzzRequests(f *testing.F) {
 		defer connection.Close()
 		sent := 0
 		s := &stream{
-			server: h.server, session: &session{protocol: p, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
-			send: func(b encoded) error {
+			server: h.server, session: &session{endTurn: func() {}, protocol: p, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
+			send: func(message any) error {
+				b := message.(encoded)
 				sent++
 				if p == delta {
 					return proto.Unmarshal(b, &discovery.DeltaDiscoveryResponse{})
@@ -120,8 +121,9 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 	defer connection.Close()
 	sent := []string{}
 	s := &stream{
-		server: server, session: &session{protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: config.Logger},
-		send: func(b encoded) error {
+		server: server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: config.Logger},
+		send: func(message any) error {
+			b := message.(encoded)
 			sent = append(sent, unmarshalled(t, b).VersionInfo)
 			return nil
 		},
@@ -153,8 +155,8 @@ func TestSubscriptionsAreLimited(t *testing.T) {
 	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
 	defer connection.Close()
 	s := &stream{
-		server: h.server, session: &session{protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
-		send: func(encoded) error { return nil },
+		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
+		send: func(any) error { return nil },
 	}
 	var err error
 	n := 0

@@ -72,6 +72,9 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The node reads it again when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
 	text(&c.XDSClientCA, "xds-client-ca", "PEM `file` of an authority that issues certificates to clusters. Relays get theirs from the server itself.")
+	flags.IntVar(&c.MaxStreams, "max-streams", c.MaxStreams, "The `number` of xDS streams that the node serves at most. Further ones are told to try another node.")
+	flags.DurationVar(&c.DebounceAfter, "debounce-after", c.DebounceAfter, "Push a change when no other has followed for this time.")
+	flags.DurationVar(&c.DebounceMax, "debounce-max", c.DebounceMax, "Push a change after this time, even if others keep following.")
 	text(&c.DefaultCluster, "default-cluster", "The `cluster` (PROVIDER/CLUSTER) of istiods that connect to a host name which belongs to no cluster.")
 
 	text(&c.OIDCIssuer, "oidc-issuer", "The `URLs` of the OIDC issuers whose tokens are accepted, separated by commas.")
@@ -115,6 +118,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.FluentdCA, "fluentd-ca", "PEM `file` of the authority that issues Fluentd's certificate. By default any authority that this machine trusts may.")
 	text(&c.FluentdSharedKeyFile, "fluentd-shared-key-file", "The `file` of the shared key that Fluentd asks for.")
 	text(&c.OTLPEndpoint, "otlp-endpoint", "The `URL` of an OTLP/gRPC collector that gets traces. By default there are none.")
+	text(&c.PprofAddr, "pprof-addr", "The loopback `address` of Go's profiles, below /debug/pprof. By default there are none.")
 	cli.AddVariables(flags)
 	return flags
 }
