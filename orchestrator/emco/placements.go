@@ -56,9 +56,9 @@ func (a *api) planRemoval(ctx context.Context, app *appContext) ([]*placementCha
 }
 
 func planChange(path intent.Path, g group, placements []intent.Placement) []*placementChange {
-	for i := range placements { // the context does not have the names of the placements
+	for i := range placements { // the context does not have the names and data planes of the placements
 		if k := slices.IndexFunc(g.Spec.Placements, func(p intent.Placement) bool { return p.App == placements[i].App }); k >= 0 {
-			placements[i].PlacementIntent = g.Spec.Placements[k].PlacementIntent
+			placements[i].PlacementIntent, placements[i].DataPlane = g.Spec.Placements[k].PlacementIntent, g.Spec.Placements[k].DataPlane
 		}
 	}
 	if len(placements) == len(g.Spec.Placements) && (len(placements) == 0 || reflect.DeepEqual(placements, g.Spec.Placements)) {

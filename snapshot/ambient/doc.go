@@ -6,7 +6,8 @@
 // istiod:
 //
 //   - istiod configures ztunnel from the Kubernetes API server alone, never from a config source.
-//   - ztunnel drops an ALLOW rule that it can't evaluate, and ignores such parts of a DENY rule.
+//   - ztunnel drops an ALLOW rule that it can't evaluate, and ignores such fields of a DENY rule. If that
+//     leaves an operation or a condition empty, the rule denies nothing.
 //   - Sidecars never call a waypoint, and ingress gateways only if the Service has a label.
 //   - A waypoint sees the port of the service, and the pods see the identity of the waypoint.
 //   - An east-west gateway takes calls for Kubernetes Services only, not for ServiceEntries.

@@ -15,11 +15,19 @@ type targeted interface {
 	GetTargetRefs() []*apitype.PolicyTargetReference
 }
 
+// Targets returns the targetRefs of an Istio object.
+func Targets(spec proto.Message) []*apitype.PolicyTargetReference {
+	if t, ok := spec.(targeted); ok {
+		return t.GetTargetRefs()
+	}
+	return nil
+}
+
 // Limitation says why an Istio object does not do to ambient pods what it does to sidecars, and what
 // to do instead. It returns "" if it does the same.
 func Limitation(spec proto.Message) string {
 	const remedy = ": attach it to a service with a waypoint, by targetRefs"
-	if t, ok := spec.(targeted); ok && len(t.GetTargetRefs()) > 0 {
+	if len(Targets(spec)) > 0 {
 		return ""
 	}
 	switch spec := spec.(type) {
@@ -35,7 +43,7 @@ func Limitation(spec proto.Message) string {
 		return "a DestinationRule has no effect on ambient pods unless the host has a waypoint: use the trafficPolicy of an inbound intent, or the tls of an outbound intent"
 	case *security.AuthorizationPolicy:
 		if !IsL4(spec) {
-			return "ztunnel can't see HTTP, so on ambient pods such an ALLOW rule allows nothing, such a DENY rule denies more, and CUSTOM and AUDIT do nothing" + remedy
+			return "ztunnel can't see HTTP, so on ambient pods such an ALLOW rule allows nothing, such a DENY rule denies too much or nothing, and CUSTOM and AUDIT do nothing" + remedy
 		}
 	case *security.PeerAuthentication:
 		if spec.GetMtls().GetMode() == security.PeerAuthentication_MutualTLS_DISABLE {

@@ -2,6 +2,7 @@ package ambient
 
 import (
 	"slices"
+	"strconv"
 
 	"google.golang.org/protobuf/proto"
 	security "istio.io/api/security/v1beta1"
@@ -51,6 +52,30 @@ func Except(p *security.AuthorizationPolicy, principals []string) *security.Auth
 		for _, from := range rule.From {
 			from.Source.NotPrincipals = append(from.Source.NotPrincipals, principals...)
 		}
+	}
+	return p
+}
+
+// WithPorts returns a DENY policy in which each operation has a field that ztunnel evaluates, so that
+// it denies all connections that may have such requests. Sidecars deny the same as before.
+func WithPorts(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
+	p = proto.CloneOf(p)
+	for _, rule := range p.Rules {
+		for _, to := range rule.To {
+			if o := to.Operation; len(o.Ports)+len(o.NotPorts) == 0 {
+				o.NotPorts = []string{strconv.Itoa(hbonePort)} // no app can have it
+			}
+		}
+	}
+	return p
+}
+
+// ForSidecarsOnly returns an ALLOW policy by which ztunnel lets nobody in, and sidecars the same callers as
+// before. It adds a condition that always holds, and that ztunnel can't evaluate.
+func ForSidecarsOnly(p *security.AuthorizationPolicy) *security.AuthorizationPolicy {
+	p = proto.CloneOf(p)
+	for _, rule := range p.Rules {
+		rule.When = append(rule.When, &security.Condition{Key: "remote.ip", NotValues: []string{"0.0.0.0"}})
 	}
 	return p
 }

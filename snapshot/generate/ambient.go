@@ -64,17 +64,21 @@ func servedPlane(set *intent.Set, inbound, cluster *intent.Object) intent.DataPl
 		return intent.Sidecar
 	}
 	plane := set.DataPlane(inbound.Path.Group(), spec.App, cluster)
-	if plane.HasZtunnel() {
-		return plane
+	if !plane.HasZtunnel() && hasAmbientClient(set, inbound, cluster) {
+		return intent.Mixed
 	}
+	return plane
+}
+
+func hasAmbientClient(set *intent.Set, inbound, cluster *intent.Object) bool {
 	for _, in := range set.InboundsOfService(inbound) {
 		for c := range set.List(intent.KindClient, in.Path) {
 			if clientPlane(set, c, cluster).HasZtunnel() && set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
-				return intent.Mixed
+				return true
 			}
 		}
 	}
-	return plane
+	return false
 }
 
 // hasRemoteClient reports whether a client with some data plane runs on another cluster.
@@ -164,6 +168,7 @@ func (p *servicePlan) checkAmbient(out *output) {
 		out.problem(p.inbound.Path, "only calls to %s pass its waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.host)
 	}
 	p.checkAmbientRules(out)
+	p.dropRewrites(out)
 	for i, r := range p.rules {
 		if r.spec.MirrorTarget(r.path) != "" {
 			out.problem(r.path, "calls are not mirrored: the copies would have the identity of the waypoint, and get past the policies of the other service. Mirror to a version")

@@ -10,22 +10,12 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
-	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/snapshot/ambient"
 	"github.com/meshwright/meshwright/snapshot/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
-
-func targetsOf(r *resource.Config) []*apitype.PolicyTargetReference {
-	if spec, ok := r.Spec.(interface {
-		GetTargetRefs() []*apitype.PolicyTargetReference
-	}); ok {
-		return spec.GetTargetRefs()
-	}
-	return nil
-}
 
 // labelOf returns a label of a generated object, or "".
 func (f *generatedFleet) labelOf(cluster intent.Path, kind, namespace, name, label string) string {
@@ -49,7 +39,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 		if r.Type.ID == resource.KubernetesGateway && r.Origins[0].Kind() == intent.KindGroup {
 			existing[r.Namespace+"/"+r.Name] = true
 		}
-		for _, target := range targetsOf(r) {
+		for _, target := range ambient.Targets(r.Spec) {
 			if !strings.HasPrefix(f.labelOf(cluster.Path, target.Kind, r.Namespace, target.Name, ambient.UseWaypointLabel), namePrefix) {
 				t.Errorf("%s on %s: its target %s has no waypoint", nameOf(r), cluster.Path, target)
 			}

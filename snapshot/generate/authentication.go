@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -238,4 +240,94 @@ func overlappingSelectorWarnings(set *intent.Set, inbound *intent.Object) []reso
 		}
 	}
 	return out
+}
+
+// enforcementWarnings says where ambient mode lets other callers reach a service than sidecars would.
+func enforcementWarnings(set *intent.Set, inbound *intent.Object) []resource.Problem {
+	if !set.MayUseAmbient() {
+		return nil
+	}
+	spec, group := inbound.Spec.(*intent.InboundSpec), inbound.Path.Group()
+	return warnByCluster(set, inbound, func(cluster *intent.Object) (out []string) {
+		if !set.IsAppOnCluster(group, spec.App, cluster) {
+			return nil
+		}
+		plane := set.DataPlane(group, spec.App, cluster)
+		switch {
+		case !spec.IsInMesh() && plane.HasZtunnel():
+			return []string{"its NetworkPolicy blocks the tunnels of ztunnel: label its pods istio.io/dataplane-mode=none, and set dataPlane sidecar for app " + spec.App}
+		case !spec.HasSidecar() && needsL7(set, inbound) && hasAmbientClient(set, inbound, cluster):
+			return []string{"routing rules and traffic policy have no effect on ambient clients, because a service with management.sidecarProxy no gets no waypoint: remove that setting"}
+		case waypointOf(set, inbound, cluster) == "":
+			return nil
+		case len(spec.JWT) > 0 && !set.RestrictsCallers(inbound) && plane == intent.Ambient:
+			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
+		case len(spec.JWT) > 0 && !set.RestrictsCallers(inbound) && plane == intent.Mixed:
+			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: declare its clients, or end the migration soon")
+		}
+		for other := range set.List(intent.KindInbound, group) {
+			if maySharePods(spec, other.Spec.(*intent.InboundSpec)) && waypointOf(set, other, cluster) != "" {
+				out = append(out, "pods that also have the label of inbound intent "+other.Path.Name()+" can be called by either service, and the waypoint applies only the policies of the one that is called: give both the same appLabel if there are such pods")
+			}
+		}
+		t := resource.Types[resource.AuthorizationPolicy]
+		for _, namespace := range []string{set.Namespace(group), rootNamespace(cluster.Spec.(*intent.ClusterSpec))} {
+			for o := range set.ResourcesIn(t.Group, t.Kind, namespace) {
+				if r, violation := readIstioResource(set, o); violation == nil && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && judgesPodsOf(r, spec) {
+					out = append(out, "an AuthorizationPolicy among the Istio resources of namespace "+namespace+" "+seesWaypoint)
+				}
+			}
+		}
+		return out
+	})
+}
+
+const seesWaypoint = "sees the waypoint instead of the caller, and so may let in or refuse everybody: declare clients instead, or use targetRefs"
+
+// maySharePods reports whether two services with different labels may lead to the same port of a pod.
+func maySharePods(a, b *intent.InboundSpec) bool {
+	keyA, _ := intent.SplitLabel(a.AppLabel)
+	keyB, _ := intent.SplitLabel(b.AppLabel)
+	return keyA != keyB && slices.ContainsFunc(a.AllPorts(), func(x intent.ServicePort) bool {
+		return slices.ContainsFunc(b.AllPorts(), func(y intent.ServicePort) bool { return targetPort(x) == targetPort(y) })
+	})
+}
+
+// judgesPodsOf reports whether an object is an AuthorizationPolicy with rules that may select the pods of a service.
+func judgesPodsOf(r *resource.Config, service *intent.InboundSpec) bool {
+	policy, _ := r.Spec.(*security.AuthorizationPolicy)
+	key, value := intent.SplitLabel(service.AppLabel)
+	return len(policy.GetRules()) > 0 && len(policy.TargetRefs) == 0 && cmp.Or(policy.Selector.GetMatchLabels()[key], value) == value
+}
+
+// ownPolicyWarnings warns of a policy among the Istio resources that does not fit the waypoints of the services.
+func ownPolicyWarnings(set *intent.Set, unit *intent.Object) []resource.Problem {
+	if !set.MayUseAmbient() {
+		return nil
+	}
+	r, violation := readIstioResource(set, unit)
+	if violation != nil || r.Type.ID != resource.AuthorizationPolicy && len(ambient.Targets(r.Spec)) == 0 {
+		return nil
+	}
+	targets := func(name string) bool {
+		return slices.ContainsFunc(ambient.Targets(r.Spec), func(t *apitype.PolicyTargetReference) bool { return t.Name == name })
+	}
+	return warnByCluster(set, unit, func(cluster *intent.Object) (out []string) {
+		for _, path := range ClusterUnits(set, cluster.Path) {
+			spec, isInbound := set.Get(path).Spec.(*intent.InboundSpec)
+			if !isInbound || r.Namespace != set.Namespace(path) && r.Namespace != rootNamespace(cluster.Spec.(*intent.ClusterSpec)) {
+				continue
+			}
+			switch hasWaypoint := waypointOf(set, set.Get(path), cluster) != ""; {
+			case hasWaypoint && judgesPodsOf(r, spec):
+				out = append(out, "at the pods of a service with a waypoint it "+seesWaypoint)
+			case !targets(spec.ServiceName):
+			case !hasWaypoint:
+				out = append(out, "nothing enforces it, because service "+spec.ServiceName+" has no waypoint: give its inbound intent an access point or a routing rule")
+			case !targets(objectName(set.InboundsOfService(set.Get(path))[0].Path, roleMain)):
+				out = append(out, "it does not apply to calls by the global name of service "+spec.ServiceName+": add the ServiceEntry of that name to its targetRefs")
+			}
+		}
+		return out
+	})
 }

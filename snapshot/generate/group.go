@@ -216,3 +216,30 @@ func (s *sidecarHosts) addServiceEntries(out *output) {
 		}
 	}
 }
+
+// sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
+func sidecarScopeWarnings(set *intent.Set, group *intent.Object) []resource.Problem {
+	if !set.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
+		return nil
+	}
+	return warnByCluster(set, group, func(cluster *intent.Object) []string {
+		if !UsesAmbient(set, group, cluster) {
+			return nil
+		}
+		return []string{"sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone"}
+	})
+}
+
+// warnByCluster returns each message about a unit once, with the clusters that have it.
+func warnByCluster(set *intent.Set, unit *intent.Object, messagesOf func(cluster *intent.Object) []string) (out []resource.Problem) {
+	clusters := map[string][]string{}
+	for _, path := range UnitClusters(set, unit) {
+		for _, message := range sortedUnique(messagesOf(set.Get(path))) {
+			clusters[message] = append(clusters[message], path.ClusterName())
+		}
+	}
+	for message, names := range clusters { // UnitWarnings sorts them
+		out = append(out, resource.NewProblem(unit.Path, "on %s, %s", clusterList(names), message))
+	}
+	return out
+}

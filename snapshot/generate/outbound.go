@@ -315,3 +315,36 @@ func (e *externalService) addSecret(o *outbound, out *output) {
 	}
 	out.configs = append(out.configs, e.newConfig(resource.Secret, namespace, o, roleMain, kubernetes.NewSpec(secret)))
 }
+
+// egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
+func egressWaypointWarnings(set *intent.Set, unit *intent.Object) []resource.Problem {
+	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
+		return nil
+	}
+	var concerned []string
+	for _, cluster := range set.OutboundClusters(unit) {
+		if waypointOf(set, unit, set.Get(cluster)) != "" {
+			concerned = append(concerned, cluster.ClusterName())
+		}
+	}
+	if len(concerned) == 0 {
+		return nil
+	}
+	return []resource.Problem{resource.NewProblem(unit.Path, "on %s, calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", clusterList(concerned))}
+}
+
+// ambientNeighborWarnings warns of an outbound that changes the calls of other apps, too.
+func ambientNeighborWarnings(set *intent.Set, unit *intent.Object) []resource.Problem {
+	spec := unit.Spec.(*intent.OutboundSpec)
+	if !set.MayUseAmbient() || !spec.OriginatesTLS() && !spec.EgressGateway && len(spec.Endpoints) == 0 {
+		return nil
+	}
+	return warnByCluster(set, unit, func(cluster *intent.Object) []string {
+		for group := range set.SelectingCluster(cluster.Path) {
+			if UsesAmbient(set, group, cluster) && (group.Path != unit.Path.Group() || !set.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
+				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: give each app that calls this host an outbound intent"}
+			}
+		}
+		return nil
+	})
+}

@@ -12,6 +12,7 @@ import (
 	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -100,7 +101,7 @@ func (f *generatedFleet) isShortName(cluster intent.Path, host string) bool {
 // checkSelector checks that a policy selects the workload of its intent, or a gateway of
 // the cluster.
 func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Config, selector *apitype.WorkloadSelector, report reportFunc) {
-	if len(targetsOf(r)) > 0 {
+	if len(ambient.Targets(r.Spec)) > 0 {
 		return // see checkAmbient
 	}
 	labels := selector.GetMatchLabels()

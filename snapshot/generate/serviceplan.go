@@ -102,9 +102,10 @@ func newServicePlan(set *intent.Set, inbound, cluster *intent.Object, out *outpu
 		p.findIngressGateways(servers, out)
 		return p
 	}
-	p.planAmbient(servers, out)
 	if p.serves {
 		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
+	}
+	if p.planAmbient(servers, out); p.serves {
 		p.findEastWestGateway(out)
 	}
 	if len(p.callers) > 0 {

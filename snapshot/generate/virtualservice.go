@@ -1,12 +1,15 @@
 package generate
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intent/routing"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -182,4 +185,29 @@ func (d destination) routeWeight(of int) int32 {
 		return 0
 	}
 	return int32(d.weight)
+}
+
+// dropRewrites leaves out changes of what access points judge. A sidecar makes them before the service's
+// policies see the call, and a waypoint afterwards: a rewrite could lead to what they deny.
+func (p *servicePlan) dropRewrites(out *output) {
+	judgesPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := httpLimits(ap); return len(paths) > 0 })
+	judgesHeader := func(name string) bool {
+		return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
+			return slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
+		})
+	}
+	for i, r := range p.rules {
+		spec := *r.spec
+		if w := spec.Rewrite; w != nil && (w.URI != "" && judgesPaths || w.Authority != "" && (judgesHeader("host") || judgesHeader(":authority"))) {
+			spec.Rewrite = nil
+		}
+		if h := spec.Headers; h != nil && h.Request != nil &&
+			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), judgesHeader) {
+			spec.Headers = &routing.Headers{Response: h.Response}
+		}
+		if spec.Rewrite != r.spec.Rewrite || spec.Headers != r.spec.Headers {
+			out.problem(r.path, "requests are not rewritten: a waypoint checks access points first, so the rewritten request would get past them. Use a redirect, or keep the service and its clients on sidecars")
+			p.rules[i].spec = &spec
+		}
+	}
 }

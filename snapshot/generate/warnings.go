@@ -26,11 +26,13 @@ var warners = map[intent.Kind][]func(set *intent.Set, unit *intent.Object) []res
 		accessPointWarnings,
 		overlappingSelectorWarnings,
 		ambientWarnings,
+		enforcementWarnings,
 		routeWarnings,
 		sidecarlessWarnings,
 	},
-	intent.KindOutbound:      {outboundPlacementWarnings, egressWaypointWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings, limitationWarnings},
+	intent.KindOutbound:      {outboundPlacementWarnings, egressWaypointWarnings, ambientNeighborWarnings},
+	intent.KindGroup:         {sidecarScopeWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they

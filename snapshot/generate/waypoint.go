@@ -176,7 +176,7 @@ func (p *servicePlan) addWaypointPolicies(out *output) {
 }
 
 // lockPods changes the policies that an inbound has for its pods, so that nobody goes around the waypoint.
-// While some pods have sidecars it keeps them all: ztunnel refuses the calls that it can't judge.
+// While some pods have sidecars it keeps them all, in a form in which ztunnel refuses the calls that it can't judge.
 func lockPods(p *servicePlan, out *output) {
 	if p.ambient.waypoint == "" || p.inRootNamespace() {
 		return
@@ -190,11 +190,15 @@ func lockPods(p *servicePlan, out *output) {
 		p.dropSidecarPolicies(out)
 	}
 	for i, c := range out.configs {
-		if spec, ok := c.Spec.(*security.AuthorizationPolicy); ok && spec.Selector != nil && spec.Action == security.AuthorizationPolicy_DENY {
-			if p.ambient.plane == intent.Ambient {
-				spec = ambient.WithoutL7(spec) // it stays, because the ALLOW policy that it limits may be deleted later
-			}
-			out.configs[i].Spec = ambient.Except(spec, waypoints) // the client may be their whole namespace
+		spec, _ := c.Spec.(*security.AuthorizationPolicy)
+		switch isDeny := spec.GetAction() == security.AuthorizationPolicy_DENY; {
+		case spec.GetSelector() == nil:
+		case isDeny && p.ambient.plane == intent.Ambient: // it stays, because the ALLOW policy that it limits may be deleted later
+			out.configs[i].Spec = ambient.Except(ambient.WithoutL7(spec), waypoints) // the client may be their whole namespace
+		case isDeny:
+			out.configs[i].Spec = ambient.Except(ambient.WithPorts(spec), waypoints)
+		case p.ambient.plane == intent.Mixed && (p.checksTokens() || p.deniesByL7Condition() && p.isClientPolicy(c.Name)):
+			out.configs[i].Spec = ambient.ForSidecarsOnly(spec)
 		}
 	}
 	action, source := security.AuthorizationPolicy_ALLOW, &security.Source{Principals: []string{p.waypointPrincipal(p.inbound)}}
@@ -206,6 +210,29 @@ func lockPods(p *servicePlan, out *output) {
 	}
 	rule := &security.Rule{From: []*security.Rule_From{{Source: source}}, To: authorizationOperations(nil, nil, p.ownPorts(), nil)}
 	out.configs = append(out.configs, p.authorizationPolicy(p.inbound.Path, roleWaypoint, action, []*security.Rule{rule}))
+}
+
+// deniesByL7Condition reports whether the pods have a DENY rule that ztunnel never matches.
+func (p *servicePlan) deniesByL7Condition() bool {
+	return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
+		return ap.Action != intent.Allow && slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return !ambient.IsL4Condition(c.Key) })
+	})
+}
+
+// hasAccessPoint reports whether any inbound of the pods has such an access point.
+func (p *servicePlan) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
+	for _, in := range p.podInbounds() {
+		for o := range p.set.List(intent.KindAccessPoint, in.Path) {
+			if is(o.Spec.(*intent.AccessPointSpec)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (p *servicePlan) isClientPolicy(name string) bool {
+	return slices.ContainsFunc(p.clients, func(c client) bool { return objectName(c.path, roleAllow) == name })
 }
 
 // hasRestrictedPods reports whether the pods have an ALLOW policy, and so refuse whom none allows.
@@ -351,20 +378,3 @@ func (e *externalService) addEgressWaypoint(set *intent.Set, out *output) {
 
 // sidecarLabel is on every pod into which Istio has injected a sidecar.
 const sidecarLabel = "security.istio.io/tlsMode=istio"
-
-// egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
-func egressWaypointWarnings(set *intent.Set, unit *intent.Object) []resource.Problem {
-	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
-		return nil
-	}
-	var concerned []string
-	for _, cluster := range set.OutboundClusters(unit) {
-		if waypointOf(set, unit, set.Get(cluster)) != "" {
-			concerned = append(concerned, cluster.ClusterName())
-		}
-	}
-	if len(concerned) == 0 {
-		return nil
-	}
-	return []resource.Problem{resource.NewProblem(unit.Path, "on %s, calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", clusterList(concerned))}
-}

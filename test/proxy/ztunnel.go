@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -125,7 +127,8 @@ func (c *Call) matches(m *security.Match) bool {
 		start, _ := netip.AddrFromSlice(a.Address)
 		return netip.PrefixFrom(start, int(a.Length)).Contains(netip.MustParseAddr(c.IP))
 	}
-	return isIn(m.Principals, m.NotPrincipals, matcherOf(c.From)) && isIn(m.Namespaces, m.NotNamespaces, matcherOf(namespace)) &&
+	return proto.Size(m) > 0 && // ztunnel skips an empty match
+		isIn(m.Principals, m.NotPrincipals, matcherOf(c.From)) && isIn(m.Namespaces, m.NotNamespaces, matcherOf(namespace)) &&
 		isIn(m.SourceIps, m.NotSourceIps, isSource) && isIn(m.DestinationPorts, m.NotDestinationPorts, func(port uint32) bool { return int(port) == c.Port })
 }
 

@@ -765,6 +765,10 @@ spec:
     - operation:
         ports:
         - "8080"
+    when:
+    - key: remote.ip
+      notValues:
+      - 0.0.0.0
   selector:
     matchLabels:
       app: public
@@ -806,6 +810,10 @@ spec:
     - source:
         principals:
         - cluster.local/ns/shop/sa/near
+    when:
+    - key: remote.ip
+      notValues:
+      - 0.0.0.0
   selector:
     matchLabels:
       app: public
@@ -1037,6 +1045,8 @@ spec:
         - cluster.local/ns/shop/sa/far
     to:
     - operation:
+        notPorts:
+        - "15008"
         paths:
         - /items/secret
         - /items/secret/*

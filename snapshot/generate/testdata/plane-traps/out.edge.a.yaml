@@ -1,0 +1,898 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: Sidecar
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-ggx2nvddst4e7vd4
+  namespace: shop
+spec:
+  egress:
+  - hosts:
+    - '*/api.shop.global'
+    - '*/bare.shop.global'
+    - '*/plain.shop.global'
+    - ./*
+    - ./api.shop.svc.cluster.local
+    - ./bare.shop.svc.cluster.local
+    - ./outside.shop.svc.cluster.local
+    - ./pay.example.net
+    - ./plain.shop.svc.cluster.local
+    - istio-system/*
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    gateway.istio.io/service-account: mw-shop-prod-waypoint-qnbkx2holav26gww
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-waypoint-qnbkx2holav26gww
+  namespace: shop
+spec:
+  gatewayClassName: istio-waypoint
+  listeners:
+  - name: mesh
+    port: 15008
+    protocol: HBONE
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    applyset.kubernetes.io/part-of: ""
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: api
+  namespace: shop
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.1
+  hosts:
+  - api.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-81
+    number: 81
+    protocol: HTTP
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: api
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  host: api.shop.global
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  namespace: shop
+spec:
+  host: api.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/routing-rules/strip
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  namespace: shop
+spec:
+  hosts:
+  - api.shop.svc.cluster.local
+  - api.shop.global
+  http:
+  - headers: {}
+    match:
+    - port: 81
+      uri:
+        prefix: /v1/
+    name: strip
+    route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 81
+  - match:
+    - port: 81
+    route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 81
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-waypoint-x4l2at3ayadpwkdy
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+    to:
+    - operation:
+        ports:
+        - "81"
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web/access-points/admin
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-web-allow-3p3pbqd546otnlyz
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+  targetRefs:
+  - kind: Service
+    name: api
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-api-lfxmit6qlqy7atlc
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web/access-points/admin
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-web-allow-rwmoonxgkt76uhi5
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    when:
+    - key: remote.ip
+      notValues:
+      - 0.0.0.0
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web/access-points/admin
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-web-deny-34q7gccbgwsgcrdy
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        paths:
+        - /admin
+        - /admin/*
+        - /admin;*
+    when:
+    - key: request.headers[x-role]
+      values:
+      - guest
+  targetRefs:
+  - kind: Service
+    name: api
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-api-lfxmit6qlqy7atlc
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/web/access-points/admin
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-web-deny-h4vbcjjn24vy5rki
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        notPrincipals:
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+        principals:
+        - cluster.local/ns/shop/sa/web
+    to:
+    - operation:
+        notPorts:
+        - "15008"
+        paths:
+        - /admin
+        - /admin/*
+        - /admin;*
+    when:
+    - key: request.headers[x-role]
+      values:
+      - guest
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  namespace: shop
+spec:
+  ingress:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: web
+    ports:
+    - port: 80
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app: bare
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.5
+  endpoints:
+  - address: bare.shop.svc.cluster.local
+  exportTo:
+  - .
+  hosts:
+  - bare.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: bare.shop.global
+  trafficPolicy:
+    tls:
+      mode: DISABLE
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-service-g2vjbe5omggu3ftj
+  namespace: shop
+spec:
+  host: bare.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: DISABLE
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/routing-rules/slow
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-aifvvbdqyh7kk2mz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - bare.shop.global
+  http:
+  - match:
+    - port: 80
+    name: slow
+    route:
+    - destination:
+        host: bare.shop.global
+        port:
+          number: 80
+    timeout: 5s
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/bare/routing-rules/slow
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bare-service-g2vjbe5omggu3ftj
+  namespace: shop
+spec:
+  hosts:
+  - bare.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 80
+    name: slow
+    route:
+    - destination:
+        host: bare.shop.svc.cluster.local
+        port:
+          number: 80
+    timeout: 5s
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    applyset.kubernetes.io/part-of: ""
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: canary
+  namespace: shop
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-canary-opamdqbbgahop6co
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.2
+  hosts:
+  - canary.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-81
+    number: 81
+    protocol: HTTP
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      track: canary
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-opamdqbbgahop6co
+  namespace: shop
+spec:
+  host: canary.shop.global
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-service-mtesitxn6dagzyq2
+  namespace: shop
+spec:
+  host: canary.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary/routing-rules/slow
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-service-mtesitxn6dagzyq2
+  namespace: shop
+spec:
+  hosts:
+  - canary.shop.svc.cluster.local
+  - canary.shop.global
+  http:
+  - match:
+    - port: 81
+    name: slow
+    route:
+    - destination:
+        host: canary.shop.svc.cluster.local
+        port:
+          number: 81
+    timeout: 5s
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-opamdqbbgahop6co
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      track: canary
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    applyset.kubernetes.io/part-of: ""
+    istio.io/ingress-use-waypoint: "true"
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: open
+  namespace: shop
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.3
+  hosts:
+  - open.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: open
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+  namespace: shop
+spec:
+  host: open.shop.global
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-open-service-nyskardoxawox6g3
+  namespace: shop
+spec:
+  host: open.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: open
+---
+apiVersion: security.istio.io/v1
+kind: RequestAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-open-a7ou6nqqbxj3b66b
+  namespace: shop
+spec:
+  jwtRules:
+  - issuer: id.example.com
+    jwksUri: https://id.example.com/keys
+  targetRefs:
+  - kind: Service
+    name: open
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-open-4dvdgdaoedj3rr6p
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/open
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-open-waypoint-73snz7xhnrnjlchl
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        notPrincipals:
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+    to:
+    - operation:
+        ports:
+        - "80"
+  selector:
+    matchLabels:
+      app: open
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: outside
+  namespace: shop
+spec:
+  ports:
+  - name: http-80
+    port: 80
+    protocol: TCP
+    targetPort: 80
+  selector:
+    app: outside
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/outside/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-outside-d35wkbtkauriflom
+  namespace: shop
+spec:
+  ingress:
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: shop
+      podSelector:
+        matchLabels:
+          app: web
+    ports:
+    - port: 80
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app: outside
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    istio.io/use-waypoint: none
+  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  namespace: shop
+spec:
+  addresses:
+  - 240.240.0.4
+  hosts:
+  - plain.shop.global
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: plain
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  namespace: shop
+spec:
+  host: plain.shop.global
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-service-p77unar4ih3i44qt
+  namespace: shop
+spec:
+  host: plain.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: plain
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-web-allow-4yzdufhbpggyip7b
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+  selector:
+    matchLabels:
+      app: plain
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - pay.example.net
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+    targetPort: 443
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: pay.example.net
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 80
+      tls:
+        caCertificates: system
+        mode: SIMPLE
+        sni: pay.example.net
+        subjectAltNames:
+        - pay.example.net
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/pods
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: pods
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        namespaces:
+        - guests
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/services
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: services
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        namespaces:
+        - guests
+  targetRefs:
+  - kind: Service
+    name: api
+  - kind: Service
+    name: plain
