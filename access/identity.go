@@ -80,6 +80,11 @@ func (i *Identity) Authorization(required ...intent.RoleRequirement) *intent.Aut
 	return &intent.Authorization{Groups: i.Groups, Required: left}
 }
 
+// IsEdge reports whether a cluster is among the EdgeClusters, without listing them: a relay may have hundreds.
+func (i *Identity) IsEdge(set *intent.Set, cluster intent.Path) bool {
+	return i.edgeCluster != "" && i.edgeCluster == cluster.ClusterName() || set.IsEdge(i.Name, i.Groups, cluster)
+}
+
 // EdgeClusters returns the clusters, as provider/cluster, for which the identity has
 // the role edge.
 func (i *Identity) EdgeClusters(set *intent.Set) []string {

@@ -242,22 +242,25 @@ func (t *Tracker) RecordReport(cluster intent.Path, revision intent.Revision, re
 func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
 	set := t.store.Set()
 	t.mu.Lock()
-	defer t.mu.Unlock()
 	if set.Len(intent.KindCluster) < len(t.clusters) {
 		for cluster := range t.clusters {
 			t.dropDeleted(set, cluster)
 		}
 	}
-	var out []intent.Acknowledgment
-	for key, a := range t.pending {
-		if set.Get(key.cluster) != nil && a.Relay != nil && !isReportDue(set, a, t.now()) {
-			continue
-		}
-		delete(t.pending, key)
-		if set.Get(key.cluster) != nil {
+	pending := t.pending
+	t.pending = map[acknowledgmentKey]intent.Acknowledgment{}
+	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
+	var out, notDue []intent.Acknowledgment
+	for _, a := range pending {
+		switch {
+		case set.Get(a.Cluster) == nil:
+		case a.Relay != nil && !isReportDue(set, a, t.now()):
+			notDue = append(notDue, a)
+		default:
 			out = append(out, a)
 		}
 	}
+	t.ReturnAcknowledgments(notDue)
 	slices.SortFunc(out, func(a, b intent.Acknowledgment) int {
 		if a.Cluster != b.Cluster {
 			return strings.Compare(string(a.Cluster), string(b.Cluster))

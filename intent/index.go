@@ -42,6 +42,7 @@ const (
 	byLogicalCloud    indexClass = "cloud"         // logical cloud → group that names it
 	bySidecarScope    indexClass = "scope"         // namespace → group that asks for its sidecarScope
 	bySubject         indexClass = "subject"       // user or group → role binding
+	byEdge            indexClass = "edge"          // cluster and subject → binding of the role edge
 	byGenerated       indexClass = "generated"     // what an object of a generator claims → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
 	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
@@ -118,6 +119,9 @@ func (s *Set) keysOf(o *Object) []string {
 	case *RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(bySubject, subject.key())
+			if spec.Role == Edge {
+				add(byEdge, spec.Cluster+"/"+subject.key())
+			}
 		}
 	case *RoutingRuleSpec:
 		for _, split := range spec.Split {

@@ -385,3 +385,9 @@ func isNamespaceLocal(spec json.RawMessage) bool {
 	}
 	return json.Unmarshal(spec, &s) == nil && slices.Equal(s.ExportTo, []string{"."})
 }
+
+// IsEdge reports whether a user, or one of its groups, is bound to the role edge for a cluster.
+func (s *Set) IsEdge(user string, groups []string, cluster Path) bool {
+	isBound := func(subject Subject) bool { return s.has(byEdge, cluster.ClusterName()+"/"+subject.key()) }
+	return isBound(Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(Subject{Group: g}) })
+}

@@ -49,8 +49,10 @@ func BenchmarkRestart(b *testing.B) {
 		for !isReady(b, node) {
 			time.Sleep(10 * time.Millisecond)
 		}
-		b.ReportMetric(time.Since(start).Seconds(), "node-s")
-		b.ReportMetric(per(restingHeapSize()-empty), "node-B")
+		seconds, size := time.Since(start).Seconds(), per(restingHeapSize()-empty)
+		b.ReportMetric(seconds, "node-s")
+		b.ReportMetric(size, "node-B")
+		b.Logf("ready after %.2f s, with %.0f B for each intent", seconds, size) // test/bench reads it
 		if err := node.Stop(); err != nil {
 			b.Fatal(err)
 		}

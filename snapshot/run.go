@@ -88,6 +88,8 @@ func (c *Cache) buildMissing(u *stateUpdate, started time.Time) (more bool) {
 
 // publish makes what has changed visible, then wakes the watches.
 func (c *Cache) publish(u *stateUpdate) {
+	watches := make([]*Watch, 0, len(u.changed))
+	defer func() { wakeInBatches(watches) }()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for cluster := range u.changed {
@@ -100,7 +102,8 @@ func (c *Cache) publish(u *stateUpdate) {
 		entry.snapshot, entry.summary = next, u.summaries[cluster]
 		if types := difference(was, next); types != 0 {
 			for w := range entry.watches {
-				w.notify(types)
+				w.pending.Or(uint64(types))
+				watches = append(watches, w)
 			}
 		}
 		switch {

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -67,6 +68,18 @@ func (w *Watch) Stop() {
 func (w *Watch) notify(types resource.TypeMask) {
 	w.pending.Or(uint64(types))
 	wakeUp(w.wake)
+}
+
+// wakeInBatches lets the owners of some watches run before it wakes more. gRPC yields once before it flushes
+// a small message, and holds a write buffer meanwhile: 10,000 streams that wake at once take 600 MB.
+func wakeInBatches(watches []*Watch) {
+	const batch, patience = 32, 500 * time.Millisecond // on a busy node, each yield takes long
+	start := time.Now()
+	for i, w := range watches {
+		if wakeUp(w.wake); i%batch == batch-1 && time.Since(start) < patience {
+			runtime.Gosched()
+		}
+	}
 }
 
 // wakeUp sends on a channel that holds one wake-up, unless it is full.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"slices"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -109,15 +108,12 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if c.identity.IsRevoked(set, s.relayAuthority()) {
 		return "", errRevoked
 	}
-	edges := c.identity.EdgeClusters(set)
 	if c.requestedCluster != "" {
 		cluster = intent.ParseClusterName(c.requestedCluster)
-		if !slices.Contains(edges, c.requestedCluster) {
-			return "", errNotAnEdge
-		}
-	} else if len(edges) == 1 {
+	} else if edges := c.identity.EdgeClusters(set); len(edges) == 1 {
 		cluster = intent.ParseClusterName(edges[0])
-	} else if !slices.Contains(edges, cluster.ClusterName()) {
+	}
+	if !c.identity.IsEdge(set, cluster) {
 		return "", errNotAnEdge
 	}
 	if set.Get(cluster) == nil {

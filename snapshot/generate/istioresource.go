@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -269,7 +270,7 @@ func relatedUnits(old, next *intent.Set, changed []intent.Path) (related []inten
 
 // changeKeys gives equal numbers to clusters in which analyzers would see the same objects.
 type changeKeys struct {
-	variants map[analyzedUnit]func(*intent.Object) Variant
+	variants map[analyzedUnit]*unitVariants
 	numbers  map[changeKey]int
 }
 
@@ -277,6 +278,13 @@ type changeKeys struct {
 type analyzedUnit struct {
 	list int
 	path intent.Path
+}
+
+// unitVariants remembers the last key of a unit, because most clusters are like the one before.
+type unitVariants struct {
+	of     func(*intent.Object) Variant
+	last   changeKey
+	number int
 }
 
 // changeKey is the number of some units, and one more unit.
@@ -287,7 +295,7 @@ type changeKey struct {
 }
 
 func newChangeKeys() *changeKeys {
-	return &changeKeys{map[analyzedUnit]func(*intent.Object) Variant{}, map[changeKey]int{}}
+	return &changeKeys{map[analyzedUnit]*unitVariants{}, map[changeKey]int{}}
 }
 
 func (k *changeKeys) of(c *clusterChange) (number int) {
@@ -298,14 +306,16 @@ func (k *changeKeys) of(c *clusterChange) (number int) {
 		}
 		for _, path := range units {
 			unit := analyzedUnit{list, path}
-			if k.variants[unit] == nil {
-				k.variants[unit] = VariantsOf(set, set.Get(path))
+			v := k.variants[unit]
+			if v == nil {
+				v = &unitVariants{of: VariantsOf(set, set.Get(path))}
+				k.variants[unit] = v
 			}
-			key := changeKey{number, unit, k.variants[unit](cluster)}
-			if number = k.numbers[key]; number == 0 {
-				number = len(k.numbers) + 1
-				k.numbers[key] = number
+			if key := (changeKey{number, unit, v.of(cluster)}); key != v.last {
+				v.last, v.number = key, cmp.Or(k.numbers[key], len(k.numbers)+1)
+				k.numbers[key] = v.number
 			}
+			number = v.number
 		}
 	}
 	return number

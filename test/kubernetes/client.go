@@ -140,3 +140,12 @@ func writeFile(t testing.TB, path, text string) {
 		t.Fatal(err)
 	}
 }
+
+// Apply creates or replaces the object at a path, by server-side apply.
+func (c *Cluster) Apply(t testing.TB, path, manifest string) error {
+	status, answer, err := c.send(t, http.MethodPatch, path+"?fieldManager=test&force=true", manifest)
+	if status >= 300 {
+		return fmt.Errorf("%s: %s", path, answer)
+	}
+	return err
+}

@@ -62,8 +62,8 @@ func (s *site) apply(t *testing.T, path, format string, args ...any) {
 		t.Fatal(err)
 	}
 	object.SetName(filepath.Base(strings.TrimSuffix(path, "/status")))
-	if status, answer := s.do(t, http.MethodPatch, path+"?fieldManager=test&force=true", asJSON(object.Object)); status >= 300 {
-		t.Fatalf("%s: %s", path, answer)
+	if err := s.Apply(t, path, asJSON(object.Object)); err != nil {
+		t.Fatal(err)
 	}
 }
 

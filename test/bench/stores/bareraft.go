@@ -1,10 +1,12 @@
-package main
+package stores
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"time"
 
@@ -104,3 +106,29 @@ func (emptyFSM) Apply(*raft.Log) any                 { return nil }
 func (emptyFSM) ApplyBatch(logs []*raft.Log) []any   { return make([]any, len(logs)) }
 func (emptyFSM) Snapshot() (raft.FSMSnapshot, error) { return nil, raft.ErrNothingNewToSnapshot }
 func (emptyFSM) Restore(r io.ReadCloser) error       { return r.Close() }
+
+// bareRaftHTTP is bareRaft behind a handler that does nothing else: no REST API on these libraries can be faster.
+type bareRaftHTTP struct {
+	store
+	server *httptest.Server
+	client *http.Client
+}
+
+func startBareRaftHTTP(dir string, nodes int) (store, error) {
+	s, err := startBareRaft(dir, nodes)
+	return bareRaftHTTP{s, httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := s.write(r.Context(), 0); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})), newClient()}, err
+}
+
+func (b bareRaftHTTP) write(ctx context.Context, number int64) error {
+	_, body := object(number)
+	return post(ctx, b.client, b.server.URL, body, http.StatusOK)
+}
+
+func (b bareRaftHTTP) stop() error {
+	b.server.Close()
+	return b.store.stop()
+}

@@ -1,0 +1,147 @@
+package bench
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/bench/edges"
+	"github.com/meshwright/meshwright/test/bench/report"
+	"github.com/meshwright/meshwright/test/meshwright"
+	"github.com/meshwright/meshwright/test/wait"
+)
+
+// TestSoak fails if an edge misses a change, or if the memory grows. Each minute is one measurement.
+func TestSoak(t *testing.T) {
+	const shops, live = 10_000, "live memory by minute, MB"
+	run(t, newPart(t, "10,000 edges, a change a second, 1 % of them reconnect each minute", live, p99Metric), ours, func(r row) {
+		p := r.startHub(shops).shopPushes(shops)
+		p.fleet.Resumes = true
+		p.sync("first sync")
+		change := p.change
+		p.change = func(n int) { // every 6 seconds ten edges go, and miss three changes
+			switch first := n / 6 * 10 % shops; n % 6 {
+			case 1:
+				p.fleet.Disconnect(first, first+10)
+			case 4:
+				p.fleet.Connect(first, first+10)
+			}
+			change(n)
+		}
+		for range int(soakTime.Minutes()) {
+			p.measure(1, 60, time.Second) // which fails if an edge misses a change
+			r.add(live, p.hub.liveMemory())
+		}
+		r.add("changes that reached every edge", float64(p.last))
+		r.add("broken streams", float64(p.fleet.Broken.Load()))
+		minutes := r.part.Figure(ours, live).Samples
+		third := max(1, len(minutes)/3)
+		growth := 100*report.Quantile(minutes[len(minutes)-third:], 0.5)/report.Quantile(minutes[:third], 0.5) - 100
+		if r.add("growth from the first third to the last, %", growth); growth > 3 {
+			r.Errorf("the memory grows: %v", minutes)
+		}
+		p.hub.profile(func() { p.push(6, time.Second) })
+	})
+}
+
+func TestCapacityStorm(t *testing.T) {
+	const shops, staying = 10_000, 1000
+	run(t, newPart(t, "9,000 of 10,000 edges reconnect at once, while there is a change a second"), ours, func(r row) {
+		p := r.startHub(shops).shopPushes(shops)
+		p.fleet.Resumes = true
+		p.sync("first sync")
+		for range 3 {
+			p.fleet.Disconnect(staying, shops)
+			r.settle(p.pid)
+			var connecting sync.WaitGroup
+			connecting.Go(func() { p.fleet.Connect(staying, shops) })
+			took, connected := p.push(15, time.Second), []float64{}
+			connecting.Wait()
+			for _, times := range took {
+				connected = append(connected, times[:staying]...)
+			}
+			r.add("half of them are back, ms", report.Quantile(took[0][staying:], 0.5))
+			r.add("all are back, ms", slices.Max(took[0]))
+			r.add("p50 of those that stayed, ms", report.Quantile(connected, 0.5))
+			r.add("p99 of those that stayed, ms", report.Quantile(connected, 0.99))
+			r.add(memoryMetric, r.memory(p.pid))
+		}
+	})
+}
+
+func TestCapacityThreeNodes(t *testing.T) {
+	const shops = 15_000
+	run(t, newPart(t, "15,000 edges at three nodes; CPU and memory are the leader's"), ours, func(r row) {
+		leader := r.startHub(shops)
+		second, third := r.startNode("--join", leader.node.RaftAddr()), r.startNode("--join", leader.node.RaftAddr())
+		wait.Until(r, "three voters", func() error {
+			if members := r.send("GET", leader.node.URL()+"/v2/members", ""); strings.Count(members, `"voter"`) < 3 {
+				return errors.New(members)
+			}
+			return nil
+		})
+		p := leader.shopPushes(shops)
+		p.fleet.Addrs, p.fleet.Resumes = []string{leader.addr, second.addr, third.addr}, true
+		p.measureFleet(5, 3*time.Second)
+		third.node.Kill()
+		r.add("last edge when a follower dies, ms", slices.Max(p.push(1, 0)[0]))
+	})
+}
+
+func TestCapacityRelays(t *testing.T) {
+	run(t, newPart(t, "10,000 relays, each with its own TLS connection"), ours, func(r row) {
+		p := r.startHub(10_000).shopPushes(10_000)
+		p.fleet = p.hub.relays(p.edges, 1)
+		p.measureFleet(5, 3*time.Second)
+	})
+}
+
+// region is how many clusters a relay serves at most.
+const region = 200
+
+func TestCapacityRegion(t *testing.T) {
+	run(t, newPart(t, "a real relay between the hub and 200 relays; CPU and memory are its own"), ours, func(r row) {
+		h := r.startHub(region)
+		h.allowRegions(region, region)
+		p := h.shopPushes(region)
+		p.fleet = h.relays(region, 1)
+		var names []string
+		for i := range region {
+			names = append(names, "edge/"+edges.Name(i))
+		}
+		cert, key := h.authority.ServerFiles("localhost")
+		p.fleet.Addrs = []string{meshwright.FreeAddr(r)}
+		relay := meshwright.NewRelay(r, "--hub", strings.Replace(h.node.TLSAddr(), "127.0.0.1", "localhost", 1), "--hub-ca", h.authority.CAFile,
+			"--join-token", h.node.JoinToken(r, names[0]), "--clusters", strings.Join(names, ","), "--xds-tls-addr", p.fleet.Addrs[0], "--xds-cert", cert, "--xds-key", key)
+		relay.Launch(r)
+		relay.WaitReady(r)
+		p.server = &server{pid: relay.PID()}
+		p.sync("first sync")
+		p.measureQuickly(5)
+	})
+}
+
+func TestCapacityTree(t *testing.T) {
+	const shops = 100_000
+	run(t, newPart(t, "100,000 clusters at one node, behind 500 regional relays; they call two services"), ours, func(r row) {
+		h := r.startHub(shops, "--max-streams=120000")
+		h.allowRegions(shops, region)
+		p := &pushes{row: r, server: h.server, fleet: h.relays(shops, region), edges: shops, change: h.addServices(2)}
+		p.measureFleet(1, 0)
+	})
+}
+
+func TestCapacityMillion(t *testing.T) {
+	run(t, newPart(t, "a node that knows 1,000,000 clusters and serves 1,000 of them; an Istio resource changes for all"), ours, func(r row) {
+		h := r.startHub(1_000_000)
+		h.put(route(0, 0))
+		r.settle(h.pid)
+		p := &pushes{row: r, server: h.server, fleet: h.newFleet(edges.Delta), edges: 1000, change: func(n int) { h.put(route(0, n)) }}
+		p.sync("first sync")
+		p.measure(3, 1, 0)
+		r.add("live memory, MB", h.liveMemory())
+	})
+}

@@ -1,0 +1,185 @@
+package bench
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/relay/relaypb"
+	"github.com/meshwright/meshwright/test/bench/edges"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+const (
+	clustersPath = "/v2/cluster-providers/edge/clusters/"
+	groupsPath   = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/"
+	intentsPath  = groupsPath + "prod/traffic-group-intents/main"
+	allShops     = `"selector":{"matchLabels":{"tier":"shop"}}`
+)
+
+// hub is a node of Meshwright.
+type hub struct {
+	*server
+	row
+	node      *meshwright.Node
+	pprof     string
+	authority *accesstest.Authority // of its certificate
+}
+
+// write is a PUT of a spec.
+type write struct{ path, spec string }
+
+func (r row) startNode(flags ...string) *hub {
+	h := &hub{row: r, pprof: meshwright.FreeAddr(r), authority: accesstest.NewAuthority(r)}
+	cert, key := h.authority.ServerFiles("localhost")
+	h.node = meshwright.Start(r, append(flags, "--pprof-addr", h.pprof, "--xds-cert", cert, "--xds-key", key)...)
+	h.server = &server{pid: h.node.PID(), addr: h.node.XDSAddr(1), types: allTypes, put: h.putObjects, hub: h}
+	return h
+}
+
+// startHub starts a node with shops, each a cluster with its own record, and a data center.
+func (r row) startHub(shops int, flags ...string) *hub {
+	r.part.Settings[ours] = strings.TrimSpace("each edge is a cluster; defaults but for addresses and certificates " + strings.Join(flags, " "))
+	h := r.startNode(flags...)
+	const gateway = `"gateways":[{"name":"eastwest","role":"eastwest","addresses":["10.%d.%d.%d"]}]`
+	writes := []write{{clustersPath + "center", fmt.Sprintf(`{"network":"center",`+gateway+`}`, 255, 0, 1)}}
+	for i := range shops {
+		name := edges.Name(i)
+		writes = append(writes, write{clustersPath + name, fmt.Sprintf(`{"network":%q,"authorities":[%q],`+gateway+`}`, name, name, i>>16, i>>8&255, i&255)})
+	}
+	h.write(append(writes, write{groupsPath + "prod", `{"namespace":"shop"}`}, write{intentsPath, "{}"})...)
+	return h
+}
+
+func (w write) body() string {
+	labels := ""
+	if strings.HasPrefix(w.path, clustersPath+"shop") {
+		labels = `,"labels":{"tier":"shop"}`
+	}
+	return fmt.Sprintf(`{"metadata":{"name":%q%s},"spec":%s}`, path.Base(w.path), labels, w.spec)
+}
+
+// write sends one PUT, or transactions.
+func (h *hub) write(writes ...write) {
+	if len(writes) == 1 {
+		h.send("PUT", h.node.URL()+writes[0].path, writes[0].body())
+		return
+	}
+	for some := range slices.Chunk(writes, 500) {
+		var ops []string
+		for _, w := range some {
+			ops = append(ops, fmt.Sprintf(`{"method":"PUT","path":%q,"body":%s}`, w.path, w.body()))
+		}
+		h.send("POST", h.node.URL()+"/v2/transactions", `{"operations":[`+strings.Join(ops, ",")+`]}`)
+	}
+}
+
+func (h *hub) putObjects(objects ...object) {
+	var writes []write
+	for _, o := range objects {
+		writes = append(writes, write{intentsPath + "/istio-resources/" + o.name, `{"clusters":{` + allShops + `},"resource":` + o.manifest() + `}`})
+	}
+	h.write(writes...)
+}
+
+// service returns the writes of an inbound intent and its client.
+func service(intents string, i int) []write {
+	inbound := fmt.Sprintf("%s/inbound-intents/service-%d", intents, i)
+	return []write{
+		{inbound, fmt.Sprintf(`{"app":"server","appLabel":"app=service-%d","serviceName":"service-%[1]d","port":8080,"protocol":"HTTP"}`, i)},
+		{inbound + "/clients/till", `{"app":"till","appLabel":"app=till","serviceAccount":"till","namespaces":[],"cidrs":[]}`},
+	}
+}
+
+// addServices has all shops call services in the data center. It returns a function that changes a routing rule.
+func (h *hub) addServices(n int) func(change int) {
+	h.write(write{groupsPath + "prod", `{"namespace":"shop","placements":[{"app":"server","clusters":[{"clusterProvider":"edge","cluster":"center"}]},{"app":"till",` + allShops + `}]}`})
+	rule := func(i, change int) write {
+		return write{service(intentsPath, i)[0].path + "/routing-rules/slow", `{"match":[{"path":{"prefix":"/` + edges.Mark(change) + `"}}],"timeout":"5s"}`}
+	}
+	for i := range n {
+		h.write(append(service(intentsPath, i), rule(i, 0))...)
+	}
+	h.settle(h.pid)
+	return func(change int) { h.write(rule(change%n, change)) }
+}
+
+// allowRegions lets the first relay of each region get the configuration of the others.
+func (h *hub) allowRegions(shops, perRegion int) {
+	var writes []write
+	for i := range shops {
+		writes = append(writes, write{"/v2/role-bindings/" + edges.Name(i), fmt.Sprintf(
+			`{"role":"edge","cluster":"edge/%s","subjects":[{"user":"spiffe://meshwright/edge/edge/%s"}]}`, edges.Name(i), edges.Name(i-i%perRegion))})
+	}
+	h.write(writes...)
+}
+
+// relays returns a fleet of relays that have joined. Each has a connection for some shops.
+func (h *hub) relays(shops, perConnection int) *edges.Fleet {
+	authorities := x509.NewCertPool()
+	pem, err := os.ReadFile(h.authority.CAFile)
+	h.check(err)
+	authorities.AppendCertsFromPEM(pem)
+	showing := func(own ...tls.Certificate) grpc.DialOption {
+		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: authorities, ServerName: "localhost", Certificates: own}))
+	}
+	conn, err := grpc.NewClient(h.node.TLSAddr(), showing())
+	h.check(err)
+	defer conn.Close()
+	var options []grpc.DialOption
+	for i := 0; i < shops; i += perConnection {
+		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+		h.check(err)
+		request := &relaypb.JoinRequest{}
+		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), request))
+		request.CertificateRequest, err = x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
+		h.check(err)
+		joined, err := relaypb.NewEnrollmentClient(conn).Join(h.Context(), request)
+		h.check(err)
+		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
+	}
+	return &edges.Fleet{
+		Addrs: []string{h.node.TLSAddr()}, Protocol: edges.Relay, Types: allTypes, PerConnection: perConnection,
+		Credentials: func(i int) grpc.DialOption { return options[i] },
+	}
+}
+
+// liveMemory returns the heap and the stacks after a garbage collection, in MB.
+func (h *hub) liveMemory() float64 {
+	h.send("GET", "http://"+h.pprof+"/debug/pprof/heap?gc=1", "") // the first one only empties pools
+	stats := h.send("GET", "http://"+h.pprof+"/debug/pprof/heap?gc=1&debug=1", "")
+	return (h.numberAfter("# HeapAlloc =", stats) + h.numberAfter("# Stack =", stats)) / 1e6
+}
+
+// profile writes profiles of the CPU and the heap while it repeats some work, if the flag asks for it.
+func (h *hub) profile(work func()) {
+	if h == nil || !*profiles {
+		return
+	}
+	name := regexp.MustCompile(`\W+`).ReplaceAllString(strings.ToLower(h.part.Name+strings.TrimPrefix(h.name, ours)), "-")
+	save := func(suffix, page string) error {
+		profile, err := send("GET", "http://"+h.pprof+"/debug/pprof/"+page, "")
+		return errors.Join(err, os.WriteFile(filepath.Join(*outDir, name+suffix), []byte(profile), 0o644))
+	}
+	done := make(chan error, 1)
+	go func() { done <- errors.Join(save(".pprof", "profile?seconds=15"), save("-heap.pprof", "heap?gc=1")) }()
+	for len(done) == 0 {
+		work()
+	}
+	h.check(<-done)
+}

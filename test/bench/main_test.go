@@ -1,0 +1,100 @@
+package bench
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/bench/peers"
+	"github.com/meshwright/meshwright/test/bench/report"
+	"github.com/meshwright/meshwright/test/bench/stores"
+)
+
+var (
+	outDir   = flag.String("out", "", "the directory for tables, JSON, plots and profiles")
+	outName  = flag.String("name", "peers", "the name of the table and the JSON file")
+	profiles = flag.Bool("profile", false, "take a CPU profile of Meshwright after some measurements")
+	soakTime = flag.Duration("soak", 30*time.Minute, "how long TestSoak runs")
+)
+
+var results = report.Report{Date: time.Now().Format(time.DateOnly), Machine: fmt.Sprintf("%d cores, %s, %s", runtime.NumCPU(), runtime.GOARCH, runtime.Version())}
+
+// TestMain runs the tests or, in a child process, one of the servers or stores.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	var err error
+	switch flag.Arg(0) {
+	case "peer":
+		err = peers.Serve(flag.Arg(1), flag.Arg(2), flag.Arg(3))
+	case "store":
+		nodes, _ := strconv.Atoi(flag.Arg(2)) // TestB5 has written it
+		err = stores.Measure(flag.Arg(1), nodes, os.Stdout)
+	default:
+		debug.SetGCPercent(400) // the edges should leave the cores to the server
+		debug.SetMemoryLimit(8 << 30)
+		if m.Run(); *outDir != "" {
+			err = results.Write(*outDir, *outName)
+		}
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+// child returns the command that runs a part of TestMain.
+func child(t *testing.T, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
+	cmd.Stderr, cmd.SysProcAttr = os.Stderr, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	return cmd
+}
+
+// newPart starts the part of a test. Its table is printed when the test ends.
+func newPart(t *testing.T, title string, plotted ...string) *report.Part {
+	p := &report.Part{Name: strings.TrimPrefix(t.Name(), "Test"), Title: title, Settings: map[string]string{}, Plotted: plotted}
+	results.Parts = append(results.Parts, p)
+	t.Cleanup(func() {
+		p.Figures = slices.DeleteFunc(p.Figures, func(f *report.Figure) bool { return len(f.Samples) == 0 })
+		fmt.Println(p.Table())
+	})
+	return p
+}
+
+// row collects the figures of one server.
+type row struct {
+	*testing.T
+	part *report.Part
+	name string
+}
+
+// run measures one server, which ends with the subtest.
+func run(t *testing.T, p *report.Part, name string, measure func(r row)) {
+	t.Run(name, func(t *testing.T) { measure(row{t, p, name}) })
+	debug.FreeOSMemory()
+}
+
+func (r row) add(metric string, value float64) { r.part.Add(r.name, metric, value) }
+
+// atMost sets a goal, if the server is ours.
+func (r row) atMost(metric string, goal float64) {
+	if strings.HasPrefix(r.name, ours) {
+		r.part.Figure(r.name, metric).Goal = &report.Goal{AtMost: goal}
+	}
+}
+
+func (r row) check(err error) {
+	if r.Helper(); err != nil {
+		r.Fatal(err)
+	}
+}
+
+func ms(d time.Duration) float64 { return d.Seconds() * 1000 }

@@ -1,0 +1,67 @@
+package bench
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// cpu returns the CPU time that a process has used, in ms. The clock is that of clock_getcpuclockid(3).
+func (r row) cpu(pid int) float64 {
+	var used unix.Timespec
+	r.check(unix.ClockGettime(int32(^pid<<3|2), &used))
+	return float64(used.Nano()) / 1e6
+}
+
+// memory returns the resident memory of a process without the pages of files, in MB.
+func (r row) memory(pid int) float64 {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	r.check(err)
+	return r.numberAfter("RssAnon:", string(status)) * 1024 / 1e6
+}
+
+func (r row) numberAfter(label, text string) (number float64) {
+	_, rest, _ := strings.Cut(text, label)
+	_, err := fmt.Sscan(rest, &number)
+	r.check(err)
+	return number
+}
+
+// settle waits until a process has done what it had to do.
+func (r row) settle(pid int) {
+	for before, deadline := -100.0, time.Now().Add(3*time.Minute); r.cpu(pid)-before > 30 && time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
+		before = r.cpu(pid)
+	}
+}
+
+// pin gives a server one half of the cores, and the edges the other, until the test ends.
+func (r row) pin(pid int) {
+	var all unix.CPUSet
+	var halves [2]unix.CPUSet
+	if r.check(unix.SchedGetaffinity(0, &all)); all.Count() < 2 {
+		return
+	}
+	for core, n := 0, 0; n < all.Count(); core++ {
+		if all.IsSet(core) {
+			halves[2*n/all.Count()].Set(core)
+			n++
+		}
+	}
+	set := func(pid int, cores *unix.CPUSet) {
+		threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
+		r.check(err)
+		for _, thread := range threads {
+			id, _ := strconv.Atoi(thread.Name())
+			_ = unix.SchedSetaffinity(id, cores) // the thread may have ended
+		}
+	}
+	set(pid, &halves[0])
+	set(os.Getpid(), &halves[1])
+	r.Cleanup(func() { set(os.Getpid(), &all) })
+	r.part.Settings["all"] = fmt.Sprintf("the server is pinned to %d of the cores, and the edges to the rest", halves[0].Count())
+	time.Sleep(2 * time.Second) // Go adjusts GOMAXPROCS once a second
+}

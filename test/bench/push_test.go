@@ -1,0 +1,220 @@
+package bench
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/bench/edges"
+	"github.com/meshwright/meshwright/test/bench/peers"
+	"github.com/meshwright/meshwright/test/bench/report"
+)
+
+// The metrics that several parts have. Latencies count from before the write is sent.
+const (
+	cpuMetric     = "CPU per change, ms"
+	p99Metric     = "p99 edge, ms"
+	lastMetric    = "last edge, ms"
+	memoryMetric  = "memory, MB"
+	perEdgeMetric = "memory per edge, kB"
+)
+
+// pushes is a server whose edges get one change after another.
+type pushes struct {
+	row
+	*server
+	fleet  *edges.Fleet
+	edges  int
+	change func(number int)
+	last   int // the number of the last change
+}
+
+// newPushes starts the row's server. Each change replaces one of its objects.
+func (r row) newPushes(protocol edges.Protocol, count, objects int, of func(i, change int) object) *pushes {
+	s := r.startServer(count, many(objects, of))
+	return &pushes{row: r, server: s, fleet: s.newFleet(protocol), edges: count, change: func(n int) { s.put(of(n%objects, n)) }}
+}
+
+func (s *server) newFleet(protocol edges.Protocol) *edges.Fleet {
+	return &edges.Fleet{Addrs: []string{s.addr}, Protocol: protocol, Types: s.types}
+}
+
+// sync connects edges that have nothing, all at once.
+func (p *pushes) sync(metric string) {
+	start, received := time.Now(), p.fleet.Received.Load()
+	p.fleet.Start(p, p.edges, p.last)
+	p.add(metric+", ms", ms(p.fleet.Wait(p, p.last)[p.edges-1].At.Sub(start)))
+	p.add(metric+", memory, MB", p.memory(p.pid))
+	p.add(metric+", MB sent", float64(p.fleet.Received.Load()-received)/1e6)
+	p.settle(p.pid)
+}
+
+// push makes changes, and returns how long each took to each edge, in ms. With an interval they are made
+// on time, and count from then. Without, each waits for the one before.
+func (p *pushes) push(changes int, interval time.Duration) (took [][]float64) {
+	first, start := p.last+1, time.Now()
+	collect := func(change int, since time.Time) {
+		times := make([]float64, p.edges)
+		for _, a := range p.fleet.Wait(p, change) {
+			times[a.Edge] = ms(a.At.Sub(since))
+		}
+		took = append(took, times)
+	}
+	for i := range changes {
+		sent := time.Now()
+		p.last++
+		if p.change(p.last); interval == 0 {
+			collect(p.last, sent)
+		}
+		time.Sleep(time.Until(start.Add(time.Duration(i+1) * interval)))
+	}
+	for i := len(took); i < changes; i++ {
+		collect(first+i, start.Add(time.Duration(i)*interval))
+	}
+	return took
+}
+
+// measure adds the figures of some rounds of changes. The CPU time is all that the process uses meanwhile.
+func (p *pushes) measure(rounds, changes int, interval time.Duration) {
+	for range rounds {
+		cpu, received := p.cpu(p.pid), p.fleet.Received.Load()
+		took, last := p.push(changes, interval), []float64{}
+		if interval == 0 {
+			p.settle(p.pid) // acknowledgments count
+		}
+		p.add(cpuMetric, (p.cpu(p.pid)-cpu)/float64(changes))
+		p.add("bytes per edge and change", float64(p.fleet.Received.Load()-received)/float64(changes*p.edges))
+		for _, times := range took {
+			last = append(last, slices.Max(times))
+		}
+		p.add("p50 edge, ms", report.Quantile(slices.Concat(took...), 0.5))
+		p.add(p99Metric, report.Quantile(slices.Concat(took...), 0.99))
+		p.add(lastMetric, report.Quantile(last, 0.5))
+		p.add(memoryMetric, p.memory(p.pid))
+	}
+}
+
+// measureQuickly measures rounds of about two seconds, or of one change if that takes longer.
+func (p *pushes) measureQuickly(rounds int) {
+	p.measure(rounds, 1+int(2000/slices.Max(p.push(1, 0)[0])), 0)
+	p.hub.profile(func() { p.push(1, 0) })
+}
+
+// measureFleet connects the edges, and measures changes at an interval, and what memory the edges cost.
+func (p *pushes) measureFleet(changes int, interval time.Duration) {
+	before := p.memory(p.pid)
+	if p.hub != nil {
+		before = p.hub.liveMemory() // the edges would get the garbage of the setup for free
+	}
+	p.sync("first sync")
+	p.measure(3, changes, interval)
+	p.add(perEdgeMetric, (p.memory(p.pid)-before)*1000/float64(p.edges))
+	if p.hub != nil {
+		p.add("live memory per edge, kB", (p.hub.liveMemory()-before)*1000/float64(p.edges))
+	}
+	p.hub.profile(func() { p.push(1, interval) })
+}
+
+func TestB1(t *testing.T) {
+	part := newPart(t, "delta xDS, one of 10,000 VirtualServices changes for 500 edges", cpuMetric, lastMetric)
+	const small = ours + ", 100 objects"
+	for _, name := range []string{ours, small, peers.Naive, peers.LinearCache, peers.SnapshotCache} {
+		run(t, part, name, func(r row) {
+			p := r.newPushes(edges.Delta, 500, cmp.Or(map[string]int{small: 100}[name], 10_000), route)
+			p.sync("first sync")
+			r.pin(p.pid)
+			p.measureQuickly(5)
+			r.atMost(cpuMetric, 15)
+		})
+	}
+}
+
+func TestB2(t *testing.T) {
+	part := newPart(t, "state of the world, one of 10,000 ServiceEntries changes for 50 edges; B2f is the full sync", cpuMetric, "full sync, ms")
+	for _, name := range []string{ours, peers.Naive, shippedIstiod, tunedIstiod} {
+		run(t, part, name, func(r row) {
+			p := r.newPushes(edges.StateOfTheWorld, 50, 10_000, entry)
+			r.pin(p.pid)
+			p.sync("first sync")
+			for range 3 {
+				p.fleet.Disconnect(0, p.edges)
+				p.sync("full sync")
+			}
+			p.measureQuickly(3)
+			for metric, goal := range map[string]float64{lastMetric: 250, cpuMetric: 200, "first sync, ms": 400, "full sync, ms": 400, "full sync, memory, MB": 120, "full sync, MB sent": 120} {
+				r.atMost(metric, goal)
+			}
+		})
+	}
+}
+
+func TestB3(t *testing.T) {
+	part := newPart(t, "10,000 delta edges with 100 objects, one change a second to all", cpuMetric, p99Metric)
+	const generated = ours + ", intents"
+	part.Settings[generated] = "all shops call 20 services, which gives each 120 objects; a change of a routing rule changes two"
+	for _, name := range []string{ours, generated, peers.Naive, peers.LinearCache} {
+		run(t, part, name, func(r row) {
+			var p *pushes
+			if name == generated {
+				p = r.startHub(10_000).shopPushes(10_000)
+			} else {
+				p = r.newPushes(edges.Delta, 10_000, 100, route)
+			}
+			p.measureFleet(10, time.Second)
+			r.atMost(p99Metric, 1000)
+			r.atMost(perEdgeMetric, 150)
+		})
+	}
+}
+
+// shopPushes returns delta edges that call 20 services, whose routing rules change.
+func (h *hub) shopPushes(shops int) *pushes {
+	return &pushes{row: h.row, server: h.server, fleet: h.newFleet(edges.Delta), edges: shops, change: h.addServices(20)}
+}
+
+func TestB4(t *testing.T) {
+	part := newPart(t, "an edge with 10,000 objects comes back after it has missed changes", "kB down, 1 missed", "kB down, 1000 missed")
+	for _, c := range []struct {
+		name     string
+		protocol edges.Protocol
+	}{{ours + ", relay", edges.Relay}, {ours + ", delta", edges.Delta}, {peers.LinearCache, edges.Delta}, {peers.Naive, edges.StateOfTheWorld}} {
+		run(t, part, c.name, func(r row) {
+			p := r.newPushes(c.protocol, 1, 10_000, route)
+			if c.protocol == edges.Relay {
+				p.fleet = p.hub.relays(1, 1)
+			}
+			p.fleet.Resumes = c.protocol != edges.StateOfTheWorld
+			p.sync("first sync")
+			for range 3 {
+				for _, missed := range []int{1, 10, 100, 1000} {
+					p.catchUp(fmt.Sprint(missed, " missed"), func() {
+						var changed []object
+						for i := range missed {
+							changed = append(changed, route(i, p.last))
+						}
+						p.put(changed...)
+					})
+				}
+				p.catchUp("100 missed of one object", func() {
+					for i := 99; i >= 0; i-- {
+						p.put(route(0, p.last+i))
+					}
+				})
+			}
+		})
+	}
+}
+
+// catchUp measures the traffic of a new connection after some writes, which count as one change.
+func (p *pushes) catchUp(name string, write func()) {
+	p.fleet.Disconnect(0, p.edges)
+	p.last++
+	write()
+	received, sent := p.fleet.Received.Load(), p.fleet.Sent.Load()
+	p.fleet.Connect(0, p.edges)
+	p.fleet.Wait(p, p.last)
+	p.add("kB down, "+name, float64(p.fleet.Received.Load()-received)/1000)
+	p.add("kB up", float64(p.fleet.Sent.Load()-sent)/1000)
+}

@@ -1,0 +1,114 @@
+// Package stores measures how many durable writes a second Meshwright's REST API takes, and other stores:
+// hashicorp/raft with raft-boltdb, without an API and behind an empty HTTP handler, and an embedded etcd.
+// Each syncs every write to the disk, and gets the requests at its leader, over loopback.
+package stores
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// Contender is a kind of store to measure.
+type Contender struct {
+	Name string
+	// start starts a store of several nodes, with their data below a directory.
+	start func(dir string, nodes int) (store, error)
+	// objects is the number of small objects in one write.
+	objects int
+}
+
+type store interface {
+	// write writes new objects. Each call has another number.
+	write(ctx context.Context, number int64) error
+	stop() error
+}
+
+// Contenders are all stores that are compared.
+var Contenders = []Contender{
+	{"Meshwright", startMeshwright, 1},
+	{"Meshwright, 16 in a transaction", startTransactions, objectsPerTransaction},
+	{"raft-boltdb", startBareRaft, 1},
+	{"raft-boltdb, HTTP", startBareRaftHTTP, 1},
+	{"etcd", startEtcd, 1},
+	{"etcd, HTTP", startEtcdHTTP, 1},
+}
+
+// Result is one round of one contender with some number of writers.
+type Result struct {
+	Writers   int
+	PerSecond float64       // objects
+	CPU       time.Duration // of the whole process, for each object
+}
+
+var allWriters = []int{1, 16, 128}
+
+// duration is how long one measurement takes.
+const duration = time.Second
+
+// Measure measures a contender with each number of writers, and writes the results as JSON. It should have
+// a process of its own, so that no store pays for what another one has left in memory.
+func Measure(name string, nodes int, out io.Writer) error {
+	c := Contenders[slices.IndexFunc(Contenders, func(c Contender) bool { return c.Name == name })]
+	dir, err := os.MkdirTemp("", "throughput-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	s, err := c.start(dir, nodes)
+	if err != nil {
+		return err
+	}
+	var next atomic.Int64
+	if _, err := writeFor(s, 16, duration/4, &next); err != nil { // to warm up
+		return err
+	}
+	var round []Result
+	for _, writers := range allWriters {
+		r, err := writeFor(s, writers, duration, &next)
+		if err != nil {
+			return err
+		}
+		r.PerSecond, r.CPU = r.PerSecond*float64(c.objects), r.CPU/time.Duration(c.objects)
+		round = append(round, r)
+	}
+	return errors.Join(s.stop(), json.NewEncoder(out).Encode(round))
+}
+
+// writeFor writes from several goroutines for a while.
+func writeFor(s store, writers int, duration time.Duration, next *atomic.Int64) (Result, error) {
+	ctx, cancel := context.WithCancelCause(context.Background())
+	defer cancel(nil)
+	var done atomic.Int64
+	var all sync.WaitGroup
+	start, cpu := time.Now(), cpuTime()
+	for range writers {
+		all.Go(func() {
+			for time.Since(start) < duration && ctx.Err() == nil {
+				if err := s.write(ctx, next.Add(1)); err != nil {
+					cancel(err)
+				}
+				done.Add(1)
+			}
+		})
+	}
+	all.Wait()
+	n := done.Load()
+	return Result{writers, float64(n) / time.Since(start).Seconds(), (cpuTime() - cpu) / time.Duration(n)}, context.Cause(ctx)
+}
+
+// cpuTime returns the CPU time that this process has used so far.
+func cpuTime() time.Duration {
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		panic(err) // the arguments are always valid
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
