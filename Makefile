@@ -19,6 +19,7 @@ HISTORIES ?= 1000
 KILLS     ?= 500
 
 TEST_SYSTEM = cd test && CGO_ENABLED=0 TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod TEST_KUBERNETES=$(BIN) go test -buildvcs=false
+TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
 TEST_FAULTS = cd test && CGO_ENABLED=0 TEST_MESHWRIGHT=$(BINARY) go test -count=1 -v -buildvcs=false -timeout=0 ./faults
 TEST_STORE  = CGO_ENABLED=0 GOGC=400 go test -count=1 -v -timeout=0 ./raftstore
 
@@ -52,7 +53,7 @@ check: ## Run gofumpt, go vet and staticcheck.
 	CGO_ENABLED=0 go vet ./...
 	CGO_ENABLED=0 go tool staticcheck ./...
 	cd test && CGO_ENABLED=0 go vet ./...
-	cd test/throughput && CGO_ENABLED=0 go vet .
+	cd test/bench && CGO_ENABLED=0 go vet ./...
 
 .PHONY: test
 test: ## Run the unit and integration tests, and the commands in the documentation.
@@ -155,7 +156,7 @@ fuzz: ## Run each fuzz test for FUZZTIME (10s).
 ##@ Test for a long time
 
 .PHONY: soak
-soak: soak-faults soak-linearizability soak-corruption ## Run the three targets below, each test for DURATION (30m).
+soak: soak-faults soak-linearizability soak-corruption soak-edges ## Run the four targets below, each test for DURATION (30m).
 
 soak-%: export TEST_DURATION = $(DURATION)
 
@@ -171,10 +172,14 @@ soak-linearizability: ## Run the test of test-linearizability.
 soak-corruption: ## Flip bits in logs, snapshots and backups, and check that each is noticed.
 	$(TEST_STORE) -run '^TestFlippedBits$$'
 
+.PHONY: soak-edges
+soak-edges: build ## Push a change a second to 10,000 edges, and check that none is missed and that memory does not grow.
+	$(TEST_BENCH) -run '^TestSoak$$' -name soak -soak $(DURATION)
+
 ##@ Measure (on a quiet machine)
 
 .PHONY: bench
-bench: bench-packages bench-restart bench-throughput bench-istiod ## Run the four targets below.
+bench: bench-packages bench-restart bench-peers bench-capacity bench-relay ## Run the five targets below.
 
 .PHONY: bench-packages
 bench-packages: ## Run the benchmarks of the packages. Compare the results with benchstat.
@@ -184,10 +189,14 @@ bench-packages: ## Run the benchmarks of the packages. Compare the results with 
 bench-restart: ## Measure the time and memory of a start with a million intents.
 	CGO_ENABLED=0 go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./node ./snapshot
 
-.PHONY: bench-throughput
-bench-throughput: ## Measure durable writes a second, next to plain raft and etcd.
-	cd test/throughput && CGO_ENABLED=0 go run .
+.PHONY: bench-peers
+bench-peers: build build-istiod build-kubernetes ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
+	$(TEST_BENCH) -run '^Test$(or $(PART),B)' -name peers
 
-.PHONY: bench-istiod
-bench-istiod: build build-istiod ## Measure the time from a REST write to the first call that follows it, and what a relay takes.
+.PHONY: bench-capacity
+bench-capacity: build ## Simulate fleets of up to a million clusters, with up to 20 GB of memory. PART=Storm runs one.
+	$(TEST_BENCH) -run '^TestCapacity$(PART)' -name capacity
+
+.PHONY: bench-relay
+bench-relay: build ## Measure the memory and the traffic of an idle relay.
 	$(TEST_SYSTEM) -run '^$$' -bench . -benchtime $(BENCHTIME) .

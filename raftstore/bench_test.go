@@ -8,7 +8,7 @@ import (
 )
 
 // BenchmarkPropose writes one small object per command, from 1, 16 and 128
-// goroutines. Package test/throughput compares whole nodes with other stores.
+// goroutines. Package test/bench compares whole nodes with other stores.
 func BenchmarkPropose(b *testing.B) {
 	for _, writers := range []int{1, 16, 128} {
 		b.Run(fmt.Sprintf("writers=%d", writers), func(b *testing.B) {

@@ -7,11 +7,11 @@
 //  1. [Cache.Run] hears that the store has a new [intent.Set].
 //  2. It waits a moment for more changes, see [Config].
 //  3. It asks package generate which intents and clusters the changes concern.
-//  4. Package generate makes the objects of those intents, for those clusters only.
+//  4. Package generate makes the objects of those intents, once for each variant of those clusters.
 //  5. Package resource encodes and hashes each object once.
 //  6. The objects that differ go into a new [ResourceSet] for each changed type.
 //     Clusters with equal sets share one, and its encoded messages.
-//  7. The sets of all types are the cluster's new [Snapshot].
+//  7. The sets of all types are a view, which the new [Snapshot] of each cluster with these objects points to.
 //  8. The cache wakes each [Watch] of the cluster with the types that changed.
 //
 // A cluster that nobody watches has a [Summary] only: versions and sizes.

@@ -114,7 +114,7 @@ func DefaultConfig() Config {
 		MaxConnections:       25_000,
 		MaxStreams:           20_000,
 		MaxStreamsPerCluster: 64,
-		MaxStartingStreams:   32 * runtime.GOMAXPROCS(0),
+		MaxStartingStreams:   8 * runtime.GOMAXPROCS(0),
 		MaxRequestBytes:      4 << 20,
 		RemovalDelay:         time.Second,
 		SubscribeTimeout:     time.Second,

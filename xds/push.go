@@ -33,6 +33,9 @@ func (s *stream) push(published bool) error {
 	span.end()
 	s.pushAgain = s.releaseForHosts(snap) || s.pushAgain
 	s.scheduleWakeUp()
+	if s.nodeKnown && s.subscribeDeadline.IsZero() { // further responses may wait for acknowledgments
+		s.endTurn()
+	}
 	if span.types > 0 && !publishedAt.IsZero() {
 		s.server.metrics.pushSeconds.Observe(time.Since(publishedAt).Seconds())
 	}
@@ -139,7 +142,6 @@ func (s *stream) sendResponse(sub *subscription, response encoded, span *pushSpa
 	if sub.sent != nil { // the first response brings what was there before, too
 		span.start(s.session)
 	}
-	s.endTurn()
 	if err := s.send(response); err != nil {
 		span.end()
 		return err

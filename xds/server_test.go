@@ -18,13 +18,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestMain runs the clients of a benchmark if the environment says so. Otherwise it
-// runs the tests, and checks that no goroutine of the server is left.
+// TestMain runs the tests, and checks that no goroutine of the server is left.
 func TestMain(m *testing.M) {
-	if os.Getenv(edgesEnv) != "" {
-		runEdges()
-		return
-	}
 	code := m.Run()
 	deadline := time.Now().Add(waitTimeout)
 	for code == 0 && goroutines("") > 0 {

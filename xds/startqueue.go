@@ -11,7 +11,7 @@ import (
 )
 
 // maxTurn is how long the start of one stream may keep others waiting. Its client may be slow, or silent.
-const maxTurn = 100 * time.Millisecond
+const maxTurn = 50 * time.Millisecond
 
 // startQueue lets only some streams at a time read their subscriptions and get their first responses.
 // When thousands connect at once, they would otherwise all be late, and delay the pushes to those that

@@ -3,13 +3,16 @@ package generate
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/fleettest"
 )
 
@@ -113,6 +116,44 @@ func TestNewFindingsAreBounded(t *testing.T) {
 	if diff := cmp.Diff(want, write(t, m, nil, different...)); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}
+}
+
+// TestRelatedUnitsAreEnough checks that a write which is analyzed with the units that name the same hosts hears
+// what an analysis of the whole cluster finds about its object.
+func TestRelatedUnitsAreEnough(t *testing.T) {
+	hosts := rapid.SampledFrom([]string{"a.example", "b.example", "c.other", "*.example", "svc0", "svc0.shop.global", "svc0.shop.svc.cluster.local", "svc1.shop.global"})
+	specs := map[string]string{
+		"VirtualService":  `{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q,"subset":"v1"}}]}]}`,
+		"ServiceEntry":    `{"hosts":[%q,%q],"ports":[{"number":80,"name":"http","protocol":"HTTP"}]}`,
+		"DestinationRule": `{"host":%[1]q,"subsets":[{"name":"v1"}]}`,
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		set, cluster := fleettest.Fleet(t, 2).Set(), fleettest.ClusterPath(1)
+		for i := range 8 {
+			op := putVirtualService(t, fmt.Sprint("o", i), "", "", 1)
+			r := &op.Object.Spec.(*intent.IstioResourceSpec).Resource
+			r.Kind = rapid.SampledFrom(slices.Sorted(maps.Keys(specs))).Draw(rt, "kind")
+			r.Spec = fmt.Appendf(nil, specs[r.Kind], hosts.Draw(rt, "host"), hosts.Draw(rt, "other"))
+			next, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{op}})
+			if err != nil {
+				continue // the host is taken
+			}
+			codes := func(units []intent.Path) (out []string) {
+				for _, f := range analysis.Analyze(configsOf(next, sortedUnique(units), cluster), false) {
+					if slices.Contains(f.Origins, op.Path) {
+						out = append(out, f.Code)
+					}
+				}
+				return out
+			}
+			if related, ok := relatedUnits(set, next, []intent.Path{op.Path}); ok {
+				if want, got := codes(ClusterUnits(next, cluster)), codes(append(related, op.Path)); !slices.Equal(want, got) {
+					rt.Fatalf("%s %s: found %v, want %v", r.Kind, r.Spec, got, want)
+				}
+			}
+			set = next
+		}
+	})
 }
 
 // BenchmarkNewFindings measures the analysis of a write for a cluster with many services: that of

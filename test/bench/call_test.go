@@ -45,14 +45,14 @@ func TestB6(t *testing.T) {
 	}
 }
 
-// callUntilFrom calls until one backend answers three times in a row, and returns
+// callUntilFrom calls until one backend answers five times in a row, and returns
 // the time of the first of these answers. One call in a hundred goes to the other
 // backend.
 func callUntilFrom(t testing.TB, client *grpcecho.Client, backend string) time.Time {
 	t.Helper()
 	deadline := time.Now().Add(30 * time.Second)
 	inRow, first := 0, time.Time{}
-	for inRow < 3 {
+	for inRow < 5 {
 		answer, err := client.Call()
 		switch {
 		case time.Now().After(deadline):

@@ -56,6 +56,7 @@ func TestCapacityStorm(t *testing.T) {
 		for range 3 {
 			p.fleet.Disconnect(staying, shops)
 			r.settle(p.pid)
+			seconds, count := p.hub.metric("xds_push_seconds_sum"), p.hub.metric("xds_push_seconds_count")
 			var connecting sync.WaitGroup
 			connecting.Go(func() { p.fleet.Connect(staying, shops) })
 			took, connected := p.push(15, time.Second), []float64{}
@@ -67,6 +68,7 @@ func TestCapacityStorm(t *testing.T) {
 			r.add("all are back, ms", slices.Max(took[0]))
 			r.add("p50 of those that stayed, ms", report.Quantile(connected, 0.5))
 			r.add("p99 of those that stayed, ms", report.Quantile(connected, 0.99))
+			r.add("mean wait of a push in the node, ms", 1000*(p.hub.metric("xds_push_seconds_sum")-seconds)/(p.hub.metric("xds_push_seconds_count")-count))
 			r.add(memoryMetric, r.memory(p.pid))
 		}
 	})

@@ -159,6 +159,10 @@ func (h *hub) relays(shops, perConnection int) *edges.Fleet {
 	}
 }
 
+func (h *hub) metric(name string) float64 {
+	return h.numberAfter("meshwright_"+name, h.send("GET", h.node.URL()+"/metrics", ""))
+}
+
 // liveMemory returns the heap and the stacks after a garbage collection, in MB.
 func (h *hub) liveMemory() float64 {
 	h.send("GET", "http://"+h.pprof+"/debug/pprof/heap?gc=1", "") // the first one only empties pools

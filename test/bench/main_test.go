@@ -62,6 +62,7 @@ func child(t *testing.T, args ...string) *exec.Cmd {
 func newPart(t *testing.T, title string, plotted ...string) *report.Part {
 	p := &report.Part{Name: strings.TrimPrefix(t.Name(), "Test"), Title: title, Settings: map[string]string{}, Plotted: plotted}
 	results.Parts = append(results.Parts, p)
+	slices.SortFunc(results.Parts, func(a, b *report.Part) int { return strings.Compare(a.Name, b.Name) })
 	t.Cleanup(func() {
 		p.Figures = slices.DeleteFunc(p.Figures, func(f *report.Figure) bool { return len(f.Samples) == 0 })
 		fmt.Println(p.Table())

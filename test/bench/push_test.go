@@ -108,11 +108,12 @@ func (p *pushes) measureFleet(changes int, interval time.Duration) {
 	if p.hub != nil {
 		before = p.hub.liveMemory() // the edges would get the garbage of the setup for free
 	}
+	own := float64(p.edges / len(p.fleet.Addrs))
 	p.sync("first sync")
 	p.measure(3, changes, interval)
-	p.add(perEdgeMetric, (p.memory(p.pid)-before)*1000/float64(p.edges))
+	p.add(perEdgeMetric, (p.memory(p.pid)-before)*1000/own)
 	if p.hub != nil {
-		p.add("live memory per edge, kB", (p.hub.liveMemory()-before)*1000/float64(p.edges))
+		p.add("live memory per edge, kB", (p.hub.liveMemory()-before)*1000/own)
 	}
 	p.hub.profile(func() { p.push(1, interval) })
 }

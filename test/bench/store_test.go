@@ -63,9 +63,7 @@ func TestB7(t *testing.T) {
 			p := &pushes{row: r, server: h.server, fleet: h.newFleet(edges.Delta), edges: 1, change: func(n int) { h.write(accessPoint(writes[3], n)) }}
 			p.sync("first sync")
 			r.pin(p.pid)
-			building := func() float64 {
-				return 1000 * r.numberAfter("meshwright_snapshot_build_seconds_sum", r.send("GET", h.node.URL()+"/metrics", ""))
-			}
+			building := func() float64 { return 1000 * h.metric("snapshot_build_seconds_sum") }
 			for range 5 {
 				before := building()
 				p.measure(1, 500, 0)
