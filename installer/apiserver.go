@@ -2,6 +2,7 @@ package installer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -163,17 +164,10 @@ func (a *APIServer) resource(ctx context.Context, kind schema.GroupVersionKind) 
 	if ok {
 		return found, nil
 	}
-	version := kind.Version
-	if version == "" {
-		version = "v1"
-		if kind.Group != "" {
-			var group metav1.APIGroup
-			if _, err := a.send(ctx, apiRequest{method: http.MethodGet, path: "/apis/" + kind.Group}, &group); err != nil {
-				return found, noKind(err)
-			}
-			version = group.PreferredVersion.Version
-		}
+	if kind.Version == "" && kind.Group != "" {
+		return a.resourceInAnyVersion(ctx, kind.GroupKind())
 	}
+	version := cmp.Or(kind.Version, "v1")
 	found.version, found.prefix = version, "/api/"+version
 	if kind.Group != "" {
 		found.prefix = "/apis/" + kind.Group + "/" + version
@@ -191,6 +185,20 @@ func (a *APIServer) resource(ctx context.Context, kind schema.GroupVersionKind) 
 	a.resources[kind] = found
 	a.mu.Unlock()
 	return found, nil
+}
+
+// resourceInAnyVersion tries the versions of a group, the preferred one first: EnvoyFilter, for one, is not in that.
+func (a *APIServer) resourceInAnyVersion(ctx context.Context, kind schema.GroupKind) (resourcePath, error) {
+	var group metav1.APIGroup
+	if _, err := a.send(ctx, apiRequest{method: http.MethodGet, path: "/apis/" + kind.Group}, &group); err != nil {
+		return resourcePath{}, noKind(err)
+	}
+	for _, v := range slices.Compact(slices.Insert(group.Versions, 0, group.PreferredVersion)) {
+		if found, err := a.resource(ctx, kind.WithVersion(cmp.Or(v.Version, "v1"))); !errors.Is(err, errNoKind) {
+			return found, err
+		}
+	}
+	return resourcePath{}, errNoKind
 }
 
 func noKind(err error) error {

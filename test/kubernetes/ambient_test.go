@@ -224,7 +224,7 @@ func (m *migration) checkAmbient() {
 func TestAmbientBundles(t *testing.T) {
 	t.Parallel()
 	node, s := meshwright.Start(t), &site{Cluster: Start(t)}
-	own := []string{"local", "remote", "spread", "public", "plain", "headless", "cart"}
+	own := []string{"local", "remote", "spread", "public", "plain", "headless", "cart", "api", "canary", "open"}
 	for _, name := range []string{"istio-system", "shop"} {
 		s.Kubectl(t, "", "create", "namespace", name)
 	}
