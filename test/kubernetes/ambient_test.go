@@ -236,8 +236,8 @@ func TestAmbientBundles(t *testing.T) {
 			continue
 		}
 		golden.store(t, node)
-		for _, cluster := range []string{"edge/a", "edge/b"} {
-			node.Run(t, "", "install", cluster, "--once", "--channel=all", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default")
+		for _, cluster := range golden.clusters {
+			node.Run(t, "", "install", "edge/"+path.Base(cluster), "--once", "--channel=all", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default")
 		}
 		prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
 		prune.Stdin = strings.NewReader(readYAML(t, node, istiodCluster+"/bundle?kinds=Service"))
