@@ -46,6 +46,11 @@ func (s *Server) serveStream(transport grpc.ServerStream, p *protocol, serve ser
 		return err
 	}
 	defer session.endTurn()
+	select {
+	case <-session.endSignal: // its credential may have been revoked while it waited
+		return session.endReason
+	default:
+	}
 	watch := s.config.Snapshots.Watch(session.cluster)
 	defer watch.Stop()
 
