@@ -65,7 +65,7 @@ type unitBuild struct {
 	*builder
 	set       *intent.Set    // that the clusters get
 	unit      *intent.Object // nil: there is no such intent
-	clusters  []intent.Path  // that the unit concerns, in path order
+	clusters  []intent.Path  // for which it is built, in path order
 	variantOf func(cluster *intent.Object) generate.Variant
 
 	// Most clusters have the variant of the one before.
@@ -73,10 +73,10 @@ type unitBuild struct {
 	lastShared  *generated
 }
 
-func (b *builder) unitBuild(set *intent.Set, path intent.Path) *unitBuild {
+func (b *builder) unitBuild(set *intent.Set, path intent.Path, clustersOf generate.ClusterLister) *unitBuild {
 	out := &unitBuild{builder: b, set: set, unit: set.Get(path)}
 	if out.unit != nil {
-		out.clusters, out.variantOf = generate.UnitClusters(set, out.unit), generate.VariantsOf(set, out.unit)
+		out.clusters, out.variantOf = clustersOf(set, out.unit), generate.VariantsOf(set, out.unit)
 	}
 	return out
 }

@@ -144,7 +144,7 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.
 	var d clusterDelta
 	for _, unit := range units {
 		was, _ := snap.units.Get(unit)
-		is, _ := b.unitBuild(next, unit).forCluster(snap.Cluster, nil, false)
+		is, _ := b.unitBuild(next, unit, generate.UnitClusters).forCluster(snap.Cluster, nil, false)
 		d.add(unit, was, is)
 	}
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))

@@ -38,8 +38,8 @@ func (u *stateUpdate) applyChanges(changes []intent.Change) {
 
 func (u *stateUpdate) applyTransition(t *transition) {
 	units, touched := generate.UnitsAffectedBy(t.old, t.next, t.changes)
-	made := make([][]rebuild, len(units))
-	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i]) })
+	made, clustersOf := make([][]rebuild, len(units)), generate.ChangedClusters(t.old, t.next, touched)
+	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i], clustersOf) })
 	deltas := map[intent.Path]clusterDelta{}
 	for cluster := range touched {
 		if t.includes(cluster) {
@@ -69,13 +69,13 @@ type rebuild struct {
 
 // rebuildUnit generates one unit again for all built clusters that it concerns. For a
 // cluster without a snapshot, it also generates what the unit made before.
-func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path) []rebuild {
-	was, is := u.old.unitBuild(t.old, path), u.next.unitBuild(t.next, path)
+func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf generate.ClusterLister) []rebuild {
+	was, is := u.old.unitBuild(t.old, path, clustersOf), u.next.unitBuild(t.next, path, clustersOf)
 	clusters := is.clusters
 	if !slices.Equal(was.clusters, is.clusters) {
 		clusters = slices.Compact(slices.Sorted(slices.Values(slices.Concat(was.clusters, is.clusters))))
 	}
-	out := make([]rebuild, 0, len(clusters))
+	var out []rebuild
 	for _, cluster := range clusters {
 		if !t.includes(cluster) || u.summaries[cluster] == nil {
 			continue
@@ -88,7 +88,9 @@ func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path) []rebuild {
 			r.old, r.reliable = was.forCluster(cluster, nil, false)
 		}
 		r.new, _ = is.forCluster(cluster, r.old, snap != nil)
-		out = append(out, r)
+		if !r.reliable || r.old.orNothing().hash != r.new.orNothing().hash {
+			out = append(out, r)
+		}
 	}
 	return out
 }

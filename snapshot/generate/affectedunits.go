@@ -74,7 +74,7 @@ func ClusterUnits(set *intent.Set, cluster intent.Path) []intent.Path {
 func UnitsOfIntent(set *intent.Set, cluster, of intent.Path) []intent.Path {
 	var units []intent.Path
 	for _, unit := range unitsAt(set, of) {
-		if slices.Contains(UnitClusters(set, unit), cluster) {
+		if concerns(set, unit, set.Get(cluster)) {
 			units = append(units, unit.Path, OwnerOf(set, unit, set.Get(cluster)))
 		}
 	}

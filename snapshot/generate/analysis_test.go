@@ -177,7 +177,7 @@ func BenchmarkNewFindings(b *testing.B) {
 			next := m.Set()
 			b.Run(fmt.Sprint(name, "/", services), func(b *testing.B) {
 				for b.Loop() {
-					newWriteWarnings([]intent.Path{op.Path}, nil).addFindings(before, next, []intent.Path{UnitOf(op.Path)})
+					newWriteWarnings([]intent.Path{op.Path}, nil).addFindings(before, next, []intent.Path{UnitOf(op.Path)}, UnitClusters)
 				}
 			})
 		}

@@ -21,6 +21,29 @@ func groupClusters(set *intent.Set, group *intent.Object) []intent.Path {
 	return sortedUnique(clusters)
 }
 
+// concerns reports whether a cluster is among the [UnitClusters], mostly without listing them.
+func concerns(set *intent.Set, unit, cluster *intent.Object) bool {
+	if cluster == nil {
+		return false
+	}
+	switch spec := unit.Spec.(type) {
+	case *intent.IstioResourceSpec:
+		return spec.Clusters.Includes(cluster)
+	case *intent.OutboundSpec:
+		return set.IsAppOnCluster(unit.Path.Group(), spec.App, cluster)
+	case *intent.InboundSpec:
+		for _, in := range set.InboundsOfService(unit) {
+			for c := range set.List(intent.KindClient, in.Path) {
+				if set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
+					return true
+				}
+			}
+		}
+		return set.IsAppOnCluster(unit.Path.Group(), spec.App, cluster)
+	}
+	return slices.Contains(UnitClusters(set, unit), cluster.Path)
+}
+
 // addGroupObjects adds the objects that a group's namespace needs once. Several groups
 // may have the same namespace, and each object belongs to one of them: the Namespace
 // to the first group with an app on the cluster, the Sidecar to the first group that
@@ -177,7 +200,7 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 // may belong to another service (see [servicePlan.findNameConflict]).
 func (s *sidecarHosts) hasNameConflict(inbound *intent.Object) bool {
 	for other := range s.set.InboundsWithSameService(inbound) {
-		if !s.set.IsSameService(inbound, other) && slices.Contains(UnitClusters(s.set, other), s.cluster.Path) {
+		if !s.set.IsSameService(inbound, other) && concerns(s.set, other, s.cluster) {
 			return true
 		}
 	}
@@ -189,7 +212,7 @@ func (s *sidecarHosts) hasNameConflict(inbound *intent.Object) bool {
 func (s *sidecarHosts) addOutbounds() {
 	for _, group := range s.set.GroupsInNamespace(s.namespace, s.cluster.Path) {
 		for o := range s.set.List(intent.KindOutbound, group.Path) {
-			if !slices.Contains(UnitClusters(s.set, o), s.cluster.Path) {
+			if !concerns(s.set, o, s.cluster) {
 				continue
 			}
 			s.add(s.namespace, o.Spec.(*intent.OutboundSpec).ExternalServiceName)
@@ -204,7 +227,7 @@ func (s *sidecarHosts) addServiceEntries(out *output) {
 	t := resource.Types[resource.ServiceEntry]
 	for o := range s.set.ResourcesIn(t.Group, t.Kind, s.namespace) {
 		r, violation := readIstioResource(s.set, o)
-		if violation != nil || !slices.Contains(UnitClusters(s.set, o), s.cluster.Path) {
+		if violation != nil || !concerns(s.set, o, s.cluster) {
 			continue
 		}
 		for _, host := range r.Spec.(*networking.ServiceEntry).Hosts {

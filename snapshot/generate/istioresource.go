@@ -240,6 +240,30 @@ func ValidateGeneratorResult(result, cluster *intent.Object) error {
 	return nil
 }
 
+// A ClusterLister lists clusters of a unit, in path order.
+type ClusterLister func(set *intent.Set, unit *intent.Object) []intent.Path
+
+// ChangedClusters returns a lister of the [UnitClusters] on which a unit may differ between two Sets. For an
+// Istio resource that is the same in both, these are only the touched ones of [UnitsAffectedBy].
+func ChangedClusters(old, next *intent.Set, touched map[intent.Path]bool) ClusterLister {
+	sorted := slices.Sorted(maps.Keys(touched))
+	return func(set *intent.Set, unit *intent.Object) []intent.Path {
+		if p := unit.Path; p.Kind() != intent.KindIstioResource || old.Get(p) != next.Get(p) || old.Get(p.Group()) != next.Get(p.Group()) {
+			return UnitClusters(set, unit)
+		}
+		return slices.DeleteFunc(slices.Clone(sorted), func(cluster intent.Path) bool { return !concerns(set, unit, set.Get(cluster)) })
+	}
+}
+
+// isPolicy reports whether a unit is missing, or is an Istio resource that no analyzer compares with others.
+func isPolicy(unit *intent.Object) bool {
+	if unit == nil {
+		return true
+	}
+	spec, ok := unit.Spec.(*intent.IstioResourceSpec)
+	return ok && spec.Resource.Group() == resource.Types[resource.AuthorizationPolicy].Group
+}
+
 // maxRelated is how many related units are worth finding one by one. With more, it is cheaper to list those
 // of each cluster.
 const maxRelated = 200

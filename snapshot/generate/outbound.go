@@ -78,7 +78,7 @@ func newExternalService(set *intent.Set, o outbound, cluster *intent.Object) *ex
 		namespace: set.Namespace(o.Path), host: o.spec.ExternalServiceName,
 	}
 	for other := range set.OutboundsWithSameHost(o.Object) {
-		if slices.Contains(set.OutboundClusters(other), cluster.Path) {
+		if concerns(set, other, cluster) {
 			e.outbounds = append(e.outbounds, outbound{other, other.Spec.(*intent.OutboundSpec)})
 		}
 	}

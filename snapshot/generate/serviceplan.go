@@ -238,7 +238,7 @@ func (p *servicePlan) findNameConflict(out *output) {
 		return
 	}
 	for other := range p.set.InboundsWithSameService(p.inbound) {
-		if !p.set.IsSameService(p.inbound, other) && slices.Contains(UnitClusters(p.set, other), p.cluster.Path) {
+		if !p.set.IsSameService(p.inbound, other) && concerns(p.set, other, p.cluster) {
 			p.nameConflict = other.Path
 			if !p.spec.IsInMesh() {
 				out.problem(p.inbound.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", other.Path, p.namespace, p.spec.ServiceName)

@@ -25,7 +25,8 @@ func ValidateChanges(old, next *intent.Set, changes []intent.Change, canRead fun
 	isWritten := func(unit intent.Path) bool { // by the change itself; other units are only affected
 		return slices.ContainsFunc(paths, func(p intent.Path) bool { return unit.IsWithin(UnitOf(p)) })
 	}
-	units, _ := UnitsAffectedBy(old, next, changes)
+	units, touched := UnitsAffectedBy(old, next, changes)
+	clustersOf := ChangedClusters(old, next, touched)
 	rank := func(p intent.Path) int {
 		if p.Kind() == intent.KindIstioResource {
 			return 0
@@ -40,14 +41,14 @@ func ValidateChanges(old, next *intent.Set, changes []intent.Change, canRead fun
 		unitWarnings := liftedRestrictionWarnings(old, next, path)
 		if unit != nil {
 			unitWarnings = append(UnitWarnings(next, unit), unitWarnings...)
-			if err := warnings.validateUnit(next, unit, unitWarnings, isWritten(path)); err != nil {
+			if err := warnings.validateUnit(next, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
 				return nil, err
 			}
 		}
 		warnings.add(unitWarnings)
 	}
 	slices.Sort(units)
-	skipped := warnings.addFindings(old, next, units)
+	skipped := warnings.addFindings(old, next, units, clustersOf)
 	lines := warnings.lines()
 	if skipped > 0 {
 		lines = append(lines, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze tells what they find there", skipped))
@@ -60,7 +61,7 @@ func ValidateChanges(old, next *intent.Set, changes []intent.Change, canRead fun
 // write changes the unit itself (isWritten), a field that the Istio release of a cluster
 // does not know is an error. Otherwise it is only a warning, because the cause is a
 // cluster's record or a related intent.
-func (w *writeWarnings) validateUnit(set *intent.Set, unit *intent.Object, unitWarnings []resource.Problem, isWritten bool) error {
+func (w *writeWarnings) validateUnit(set *intent.Set, unit *intent.Object, clusters []intent.Path, unitWarnings []resource.Problem, isWritten bool) error {
 	isIstioResource := unit.Kind() == intent.KindIstioResource
 	isGeneratorResult := unit.Kind() == intent.KindGeneratorResult // what a generator gives must not prevent a write
 	if isIstioResource {
@@ -69,7 +70,7 @@ func (w *writeWarnings) validateUnit(set *intent.Set, unit *intent.Object, unitW
 		}
 	}
 	variantOf, known := VariantsOf(set, unit), map[Variant][]resource.Problem{}
-	for _, cluster := range UnitClusters(set, unit) {
+	for _, cluster := range clusters {
 		variant := variantOf(set.Get(cluster))
 		if problems, isKnown := known[variant]; isKnown {
 			if len(problems) > 0 {
@@ -214,17 +215,20 @@ const maxAnalyzed = 5000
 // addFindings adds what Istio's analyzers find after a change of some units, and did not find
 // before it. They judge the objects that people and external generators wrote, so only clusters
 // with such objects are analyzed. It returns how many were left out because of [maxAnalyzed].
-func (w *writeWarnings) addFindings(old, next *intent.Set, changed []intent.Path) (skipped int) {
+func (w *writeWarnings) addFindings(old, next *intent.Set, changed []intent.Path, clustersOf ClusterLister) (skipped int) {
 	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
 		return 0
 	}
 	analyzed := 0
 	keys, known := newChangeKeys(), map[int][]resource.Problem{} // clusters with the same objects share the work
+	changed = slices.DeleteFunc(changed, func(p intent.Path) bool { return isPolicy(old.Get(p)) && isPolicy(next.Get(p)) })
 	related, areKnown := relatedUnits(old, next, changed)
+	// An Istio resource that is affected on some clusters only is still among the objects of the others.
+	areKnown = areKnown && !slices.ContainsFunc(changed, func(p intent.Path) bool { return isWritten(p) && old.Get(p) == next.Get(p) })
 	if areKnown && next.Len(intent.KindGeneratorResult) == 0 && !slices.ContainsFunc(slices.Concat(changed, related), isWritten) {
 		return 0
 	}
-	changes := clusterChanges(old, next, changed, related)
+	changes := clusterChanges(old, next, changed, related, clustersOf)
 	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
 		c := changes[cluster]
 		if next.Get(cluster) == nil || !c.findUnchanged(areKnown) {
@@ -255,7 +259,7 @@ type clusterChange struct {
 }
 
 // clusterChanges returns the changes of all clusters that get objects of some units.
-func clusterChanges(old, next *intent.Set, changed, related []intent.Path) map[intent.Path]*clusterChange {
+func clusterChanges(old, next *intent.Set, changed, related []intent.Path, clustersOf ClusterLister) map[intent.Path]*clusterChange {
 	out := map[intent.Path]*clusterChange{}
 	each := func(set *intent.Set, add func(c *clusterChange, unit intent.Path)) {
 		for _, unit := range changed {
@@ -263,7 +267,7 @@ func clusterChanges(old, next *intent.Set, changed, related []intent.Path) map[i
 			if o == nil {
 				continue
 			}
-			for _, cluster := range UnitClusters(set, o) {
+			for _, cluster := range clustersOf(set, o) {
 				if out[cluster] == nil {
 					out[cluster] = &clusterChange{old: old, next: next, cluster: cluster}
 				}
