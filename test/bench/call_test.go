@@ -35,8 +35,10 @@ func TestB6(t *testing.T) {
 				callUntilFrom(r, client, backends[0])
 				metric := fmt.Sprintf("first call, debounce %s, ms", debounce)
 				for n := 1; n <= 31; n++ {
+					sent := time.Now()
 					prefer(n)
 					written := time.Now()
+					r.add("the write before it, ms", ms(written.Sub(sent)))
 					r.add(metric, ms(callUntilFrom(r, client, backends[n%2]).Sub(written)))
 				}
 				r.atMost(metric, ms(debounce)+10)

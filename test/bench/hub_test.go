@@ -54,7 +54,7 @@ func (r row) startNode(flags ...string) *hub {
 
 // startHub starts a node with shops, each a cluster with its own record, and a data center.
 func (r row) startHub(shops int, flags ...string) *hub {
-	r.part.Settings[ours] = strings.TrimSpace("each edge is a cluster; defaults but for addresses and certificates " + strings.Join(flags, " "))
+	r.part.Settings[ours] = strings.TrimSpace("each edge is a cluster, and they share a view unless it says otherwise; defaults but for addresses and certificates " + strings.Join(flags, " "))
 	h := r.startNode(flags...)
 	const gateway = `"gateways":[{"name":"eastwest","role":"eastwest","addresses":["10.%d.%d.%d"]}]`
 	writes := []write{{clustersPath + "center", fmt.Sprintf(`{"network":"center",`+gateway+`}`, 255, 0, 1)}}
@@ -95,6 +95,20 @@ func (h *hub) putObjects(objects ...object) {
 		writes = append(writes, write{intentsPath + "/istio-resources/" + o.name, `{"clusters":{` + allShops + `},"resource":` + o.manifest() + `}`})
 	}
 	h.write(writes...)
+}
+
+// addOwnRoutes gives each shop an object that no other has.
+func (h *hub) addOwnRoutes(shops int) {
+	var writes []write
+	for i := range shops {
+		o := route(shops+i, 0)
+		writes = append(writes, write{
+			intentsPath + "/istio-resources/" + o.name,
+			fmt.Sprintf(`{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":%q}]},"resource":%s}`, edges.Name(i), o.manifest()),
+		})
+	}
+	h.write(writes...)
+	h.settle(h.pid)
 }
 
 // service returns the writes of an inbound intent and its client.

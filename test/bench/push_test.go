@@ -102,18 +102,14 @@ func (p *pushes) measureQuickly(rounds int) {
 	p.hub.profile(func() { p.push(1, 0) })
 }
 
-// measureFleet connects the edges, and measures changes at an interval, and what memory the edges cost.
+// measureFleet connects the edges, and measures changes at an interval, and all memory of the server for each edge.
 func (p *pushes) measureFleet(changes int, interval time.Duration) {
-	before := p.memory(p.pid)
-	if p.hub != nil {
-		before = p.hub.liveMemory() // the edges would get the garbage of the setup for free
-	}
 	own := float64(p.edges / len(p.fleet.Addrs))
 	p.sync("first sync")
 	p.measure(3, changes, interval)
-	p.add(perEdgeMetric, (p.memory(p.pid)-before)*1000/own)
+	p.add(perEdgeMetric, p.memory(p.pid)*1000/own)
 	if p.hub != nil {
-		p.add("live memory per edge, kB", (p.hub.liveMemory()-before)*1000/own)
+		p.add("live memory per edge, kB", p.hub.liveMemory()*1000/own)
 	}
 	p.hub.profile(func() { p.push(1, interval) })
 }
@@ -128,6 +124,12 @@ func TestB1(t *testing.T) {
 			r.pin(p.pid)
 			p.measureQuickly(5)
 			r.atMost(cpuMetric, 15)
+			for i := 0; p.hub != nil && i < 3; i++ {
+				before := r.cpu(p.pid)
+				p.hub.write(write{clustersPath + edges.Name(p.edges+i), "{}"})
+				r.settle(p.pid)
+				r.add("CPU to register one more cluster, ms", r.cpu(p.pid)-before)
+			}
 		})
 	}
 }
@@ -153,9 +155,10 @@ func TestB2(t *testing.T) {
 
 func TestB3(t *testing.T) {
 	part := newPart(t, "10,000 delta edges with 100 objects, one change a second to all", cpuMetric, p99Metric)
-	const generated = ours + ", intents"
+	const generated, distinct = ours + ", intents", ours + ", all different"
+	part.Settings[distinct] = "each shop also has a VirtualService of its own, so that no two share a view or a message"
 	part.Settings[generated] = "all shops call 20 services, which gives each 120 objects; a change of a routing rule changes two"
-	for _, name := range []string{ours, generated, peers.Naive, peers.LinearCache} {
+	for _, name := range []string{ours, generated, distinct, peers.Naive, peers.LinearCache} {
 		run(t, part, name, func(r row) {
 			var p *pushes
 			if name == generated {
@@ -163,7 +166,10 @@ func TestB3(t *testing.T) {
 			} else {
 				p = r.newPushes(edges.Delta, 10_000, 100, route)
 			}
-			p.measureFleet(10, time.Second)
+			if name == distinct {
+				p.hub.addOwnRoutes(p.edges)
+			}
+			p.measureFleet(8, time.Second)
 			r.atMost(p99Metric, 1000)
 			r.atMost(perEdgeMetric, 150)
 		})

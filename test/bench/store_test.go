@@ -41,6 +41,7 @@ func TestB5(t *testing.T) {
 
 func TestB7(t *testing.T) {
 	part := newPart(t, "a write by REST that concerns one cluster, until its edge has it")
+	part.Settings["views"] = "each cluster has its own"
 	for _, size := range []struct{ clusters, intents int }{{5000, 100_000}, {50, 1000}} {
 		run(t, part, fmt.Sprintf("%s, %d clusters, %d intents", ours, size.clusters, size.intents), func(r row) {
 			h := r.startHub(size.clusters)
