@@ -31,6 +31,7 @@ func BenchmarkRestart(b *testing.B) {
 	c.RESTAddr, c.XDSAddr, c.RaftAddr = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
 	fillStore(b, c, n)
 	per := func(bytes int64) float64 { return float64(bytes) / n }
+	withoutNode := heapSize() // later, a stopped node is on the heap until the next one starts
 	for b.Loop() {
 		empty, start := heapSize(), time.Now()
 		store := openReadyStore(b, c, raftstore.DefaultConfig())
@@ -41,7 +42,8 @@ func BenchmarkRestart(b *testing.B) {
 		}
 		store = nil
 
-		empty, start = heapSize(), time.Now()
+		runtime.GC()
+		start = time.Now()
 		node, err := Start(b.Context(), c)
 		if err != nil {
 			b.Fatal(err)
@@ -49,7 +51,7 @@ func BenchmarkRestart(b *testing.B) {
 		for !isReady(b, node) {
 			time.Sleep(10 * time.Millisecond)
 		}
-		seconds, size := time.Since(start).Seconds(), per(restingHeapSize()-empty)
+		seconds, size := time.Since(start).Seconds(), per(restingHeapSize()-withoutNode)
 		b.ReportMetric(seconds, "node-s")
 		b.ReportMetric(size, "node-B")
 		b.Logf("ready after %.2f s, with %.0f B for each intent", seconds, size) // test/bench reads it
