@@ -175,6 +175,7 @@ soak-corruption: ## Flip bits in logs, snapshots and backups, and check that eac
 .PHONY: soak-edges
 soak-edges: build ## Push a change a second to 10,000 edges, and check that none is missed and that memory does not grow.
 	$(TEST_BENCH) -run '^TestSoak$$' -name soak -soak $(DURATION)
+	$(TEST_BENCH) -run '^TestReconnects$$' -name reconnects
 
 ##@ Measure (on a quiet machine)
 

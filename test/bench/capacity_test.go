@@ -37,14 +37,40 @@ func TestSoak(t *testing.T) {
 		}
 		r.add("changes that reached every edge", float64(p.last))
 		r.add("broken streams", float64(p.fleet.Broken.Load()))
-		minutes := r.part.Figure(ours, live).Samples
-		third := max(1, len(minutes)/3)
-		growth := 100*report.Quantile(minutes[len(minutes)-third:], 0.5)/report.Quantile(minutes[:third], 0.5) - 100
-		if r.add("growth from the first third to the last, %", growth); growth > 3 {
-			r.Errorf("the memory grows: %v", minutes)
-		}
+		r.checkGrowth(live)
 		p.hub.profile(func() { p.push(6, time.Second) })
 	})
+}
+
+// TestReconnects has as many reconnects as ten hours of TestSoak, in which a small leak of each would not show.
+func TestReconnects(t *testing.T) {
+	const shops, live = 2000, "live memory by round, MB"
+	run(t, newPart(t, "2,000 edges reconnect 30 times", live, "goroutines"), ours, func(r row) {
+		p := r.startHub(shops).shopPushes(shops)
+		p.fleet.Resumes = true
+		p.sync("first sync")
+		for range 30 {
+			p.push(3, 0)
+			r.settle(p.pid)
+			r.add(live, p.hub.liveMemory())
+			metrics := r.send("GET", p.hub.node.URL()+"/metrics", "")
+			r.add("of which stacks, MB", r.numberAfter("\ngo_memstats_stack_inuse_bytes", metrics)/1e6)
+			r.add("goroutines", r.numberAfter("\ngo_goroutines", metrics))
+			p.fleet.Disconnect(0, shops)
+			p.fleet.Connect(0, shops)
+		}
+		r.checkGrowth(live)
+	})
+}
+
+// checkGrowth fails if the measurements of a metric grow by more than 3 %.
+func (r row) checkGrowth(metric string) {
+	samples := r.part.Figure(r.name, metric).Samples
+	third := max(1, len(samples)/3)
+	growth := 100*report.Quantile(samples[len(samples)-third:], 0.5)/report.Quantile(samples[:third], 0.5) - 100
+	if r.add("growth from the first third to the last, %", growth); growth > 3 {
+		r.Errorf("%s grows: %v", metric, samples)
+	}
 }
 
 func TestCapacityStorm(t *testing.T) {
