@@ -51,7 +51,7 @@ func BenchmarkRestart(b *testing.B) {
 		for !isReady(b, node) {
 			time.Sleep(10 * time.Millisecond)
 		}
-		seconds, size := time.Since(start).Seconds(), per(restingHeapSize()-withoutNode)
+		seconds, size := time.Since(start).Seconds(), per(restingHeapSize(b)-withoutNode)
 		b.ReportMetric(seconds, "node-s")
 		b.ReportMetric(size, "node-B")
 		b.Logf("ready after %.2f s, with %.0f B for each intent", seconds, size) // test/bench reads it
@@ -187,15 +187,13 @@ func heapSize() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// restingHeapSize waits until the size of the heap no longer changes.
-func restingHeapSize() int64 {
-	for before := heapSize(); ; {
-		time.Sleep(time.Second)
-		now := heapSize()
-		if max(now-before, before-now) < now/1000 {
-			return now
+// restingHeapSize waits until the process is idle. The heap can also be steady in the middle of a build.
+func restingHeapSize(b *testing.B) int64 {
+	for {
+		before := cpuTime(b)
+		if time.Sleep(time.Second); cpuTime(b)-before < 30*time.Millisecond {
+			return heapSize()
 		}
-		before = now
 	}
 }
 
