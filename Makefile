@@ -4,13 +4,12 @@ BIN     := $(CURDIR)/bin
 BINARY  := $(BIN)/meshwright
 VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo unknown)
 
-# Only releases have -trimpath: everything else shares the build cache of plain go commands.
+# All targets compile with the same flags, because other flags compile every dependency again.
 # The tag leaves out gin's MessagePack, which nothing uses and which is 6 MB of the program.
-GOBUILD := CGO_ENABLED=0 go build -tags=nomsgpack -trimpath -buildvcs=false -ldflags='-s -w -X main.version=$(VERSION)'
+export CGO_ENABLED := 0
+export GOFLAGS     := -trimpath -buildvcs=false -tags=nomsgpack
 
-# The race detector needs a C compiler. Without one the tests run without it.
-RACE   := $(shell command -v $$(go env CC) >/dev/null 2>&1 && echo -race)
-GOTEST := $(if $(RACE),CGO_ENABLED=1,CGO_ENABLED=0) go test -timeout=30m $(RACE)
+GOBUILD := go build -ldflags='-s -w -X main.version=$(VERSION)'
 
 FUZZTIME  ?= 10s
 BENCHTIME ?= 1s
@@ -18,10 +17,10 @@ DURATION  ?= 30m
 HISTORIES ?= 1000
 KILLS     ?= 500
 
-TEST_SYSTEM = cd test && CGO_ENABLED=0 TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod TEST_KUBERNETES=$(BIN) go test -buildvcs=false
+TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod TEST_KUBERNETES=$(BIN) go test
 TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
-TEST_FAULTS = cd test && CGO_ENABLED=0 TEST_MESHWRIGHT=$(BINARY) go test -count=1 -v -buildvcs=false -timeout=0 ./faults
-TEST_STORE  = CGO_ENABLED=0 GOGC=400 go test -count=1 -v -timeout=0 ./raftstore
+TEST_FAULTS = cd test && TEST_MESHWRIGHT=$(BINARY) go test -count=1 -v -timeout=0 ./faults
+TEST_STORE  = GOGC=400 go test -count=1 -v -timeout=0 ./raftstore
 
 .PHONY: help
 help:
@@ -49,20 +48,23 @@ run-istiods: build-istiod ## Connect two real istiods to the node of make run, o
 
 .PHONY: check
 check: ## Run gofumpt, go vet and staticcheck.
-	@unformatted=$$(CGO_ENABLED=0 go tool gofumpt -l . ); test -z "$$unformatted" || { echo "run gofumpt on: $$unformatted"; exit 1; }
-	CGO_ENABLED=0 go vet ./...
-	CGO_ENABLED=0 go tool staticcheck ./...
-	cd test && CGO_ENABLED=0 go vet ./...
-	cd test/bench && CGO_ENABLED=0 go vet ./...
+	@unformatted=$$(go tool gofumpt -l . ); test -z "$$unformatted" || { echo "run gofumpt on: $$unformatted"; exit 1; }
+	go vet ./...
+	go tool staticcheck ./...
+	cd test && go vet ./...
+	cd test/bench && go vet ./...
 
 .PHONY: test
 test: ## Run the unit and integration tests, and the commands in the documentation.
-	@$(if $(RACE),,echo 'There is no C compiler: the tests run without the race detector.')
-	$(GOTEST) ./...
+	go test -timeout=30m ./...
+
+.PHONY: test-race
+test-race: ## Run the same tests with the race detector, which needs a C compiler.
+	CGO_ENABLED=1 go test -timeout=30m -race ./...
 
 .PHONY: lint
 lint: ## Run golangci-lint. Its first build takes minutes.
-	CGO_ENABLED=0 go tool -modfile=lint.mod golangci-lint run ./...
+	go tool -modfile=lint.mod golangci-lint run ./...
 
 .PHONY: diagrams
 diagrams: ## Draw the diagrams of the documentation again. This needs Graphviz.
@@ -73,20 +75,20 @@ diagrams: ## Draw the diagrams of the documentation again. This needs Graphviz.
 
 .PHONY: build-istiod
 build-istiod: ## Build the istiod that the tests use (10 CPU minutes the first time).
-	cd test && CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o $(BIN)/istiod istio.io/istio/pilot/cmd/pilot-discovery
+	cd test && go build -ldflags='-s -w' -o $(BIN)/istiod istio.io/istio/pilot/cmd/pilot-discovery
 
 .PHONY: build-kubernetes
 build-kubernetes: ## Build the Kubernetes API server, etcd, kubectl, Helm and kubeconform that the tests use (15 CPU minutes the first time).
 	cd test/kubernetes/binaries && version=$$(go list -m -f '{{.Version}}' k8s.io/kubernetes) && \
-	  CGO_ENABLED=0 go build -buildvcs=false -ldflags="-s -w -X k8s.io/component-base/version.gitVersion=$$version" -o $(BIN)/ \
+	  go build -ldflags="-s -w -X k8s.io/component-base/version.gitVersion=$$version" -o $(BIN)/ \
 	    k8s.io/kubernetes/cmd/kube-apiserver k8s.io/kubernetes/cmd/kubectl helm.sh/helm/v4/cmd/helm && \
-	  CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o $(BIN)/etcd go.etcd.io/etcd/server/v3 && \
-	  CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o $(BIN)/ github.com/yannh/kubeconform/cmd/kubeconform
+	  go build -ldflags='-s -w' -o $(BIN)/etcd go.etcd.io/etcd/server/v3 && \
+	  go build -ldflags='-s -w' -o $(BIN)/ github.com/yannh/kubeconform/cmd/kubeconform
 
 .PHONY: build-telemetry
 build-telemetry: ## Build the Jaeger and the collector that the tests use (3 CPU minutes the first time).
-	cd test/telemetry && CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o $(BIN)/jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
-	cd test/telemetry && CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o $(BIN)/collector ./collector
+	cd test/telemetry && go build -ldflags='-s -w' -o $(BIN)/jaeger github.com/jaegertracing/jaeger/cmd/all-in-one
+	cd test/telemetry && go build -ldflags='-s -w' -o $(BIN)/collector ./collector
 
 .PHONY: install-prometheus
 install-prometheus:
@@ -110,13 +112,13 @@ test-console: build install-chromium ## Test the web console in a real browser.
 .PHONY: screenshots
 screenshots: build install-chromium ## Take the pictures of the web console in docs again. All others are in bin/screenshots.
 	mkdir -p $(BIN)/screenshots
-	$(subst CGO_ENABLED=0,CGO_ENABLED=0 TEST_SCREENSHOTS=$(BIN)/screenshots,$(TEST_SYSTEM)) -count=1 -run '^TestScreenshots$$' ./console
+	export TEST_SCREENSHOTS=$(BIN)/screenshots && $(TEST_SYSTEM) -count=1 -run '^TestScreenshots$$' ./console
 	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
 .PHONY: e2e
 e2e: build build-istiod build-telemetry test-alerts test-kubernetes test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /faults -e /kubernetes)
-	CGO_ENABLED=0 go test -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
+	go test -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
 
 .PHONY: test-kubernetes
 test-kubernetes: build build-istiod build-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
@@ -125,12 +127,12 @@ test-kubernetes: build build-istiod build-kubernetes ## Test bundles and Helm ch
 .PHONY: test-flux
 test-flux: export TEST_FLUX = 1
 test-flux: build build-kubernetes ## Have Flux install a bundle from the OCI registry. Its first build takes 6 CPU minutes.
-	cd test/kubernetes/flux && CGO_ENABLED=0 go build -buildvcs=false -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
+	cd test/kubernetes/flux && go build -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
 	$(TEST_SYSTEM) -count=1 -run '^TestFlux$$' ./kubernetes
 
 .PHONY: test-emco
 test-emco: build-kubernetes ## Test the contract with EMCO's orchestrator with a real etcd.
-	TEST_ETCD=$(BIN)/etcd CGO_ENABLED=0 go test -count=1 ./orchestrator/emco
+	TEST_ETCD=$(BIN)/etcd go test -count=1 ./orchestrator/emco
 
 .PHONY: test-faults
 test-faults: build ## Kill, stop and disconnect real nodes, and break their disks (4 minutes).
@@ -148,8 +150,8 @@ test-alerts: install-prometheus ## Test the alert rules in deploy/monitoring.
 .PHONY: fuzz
 fuzz: ## Run each fuzz test for FUZZTIME (10s).
 	@for p in $$(go list ./...); do \
-	  for f in $$(CGO_ENABLED=0 go test -list '^Fuzz' $$p | grep '^Fuzz'); do \
-	    echo "$$p $$f"; CGO_ENABLED=0 go test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 20x $$p || exit 1; \
+	  for f in $$(go test -list '^Fuzz' $$p | grep '^Fuzz'); do \
+	    echo "$$p $$f"; go test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 20x $$p || exit 1; \
 	  done; \
 	done
 
@@ -184,11 +186,11 @@ bench: bench-packages bench-restart bench-peers bench-capacity bench-relay ## Ru
 
 .PHONY: bench-packages
 bench-packages: ## Run the benchmarks of the packages. Compare the results with benchstat.
-	CGO_ENABLED=0 go test -run '^$$' -bench . -skip Restart -benchtime $(BENCHTIME) -benchmem ./...
+	go test -run '^$$' -bench . -skip Restart -benchtime $(BENCHTIME) -benchmem ./...
 
 .PHONY: bench-restart
 bench-restart: ## Measure the time and memory of a start with a million intents.
-	CGO_ENABLED=0 go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./node ./snapshot
+	go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./node ./snapshot
 
 .PHONY: bench-peers
 bench-peers: build build-istiod build-kubernetes ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
