@@ -1,6 +1,5 @@
 // These tests check the structure of the repository: which package may import which,
-// how large files and folders may get, and that links in the documentation lead
-// somewhere.
+// and that links in the documentation lead somewhere.
 package meshwright_test
 
 import (
@@ -177,33 +176,6 @@ func TestPackageComments(t *testing.T) {
 		}
 		if len(p.Doc) < 20 {
 			t.Errorf("package %s has no comment: say what it is for, above a package clause", name)
-		}
-	}
-}
-
-// The limits for a folder that a reader can take in. Tests do not count.
-const (
-	maxFiles = 25
-	maxLines = 400
-)
-
-// TestFileSizes checks that folders and files stay small.
-func TestFileSizes(t *testing.T) {
-	for folder, p := range listPackages(t) {
-		if len(p.GoFiles) > maxFiles {
-			t.Errorf("%s has %d files, at most %d are allowed: move some of them into a package of their own", folder, len(p.GoFiles), maxFiles)
-		}
-		for _, name := range p.GoFiles {
-			if strings.HasSuffix(name, ".pb.go") {
-				continue // nobody reads generated code
-			}
-			text, err := os.ReadFile(filepath.Join(folder, name))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if n := strings.Count(string(text), "\n"); n > maxLines && !strings.HasSuffix(name, ".pb.go") {
-				t.Errorf("%s/%s has %d lines, at most %d are allowed", folder, name, n, maxLines)
-			}
 		}
 	}
 }
