@@ -91,6 +91,7 @@ var allowedImports = map[string][]string{
 
 	"access/accesstest": {}, // tests of four packages need credentials
 	"node/metricstest":  {}, // the server and the relay each have metrics
+	"docs/doctest":      {}, // tests of two modules run the commands of the documentation
 }
 
 // soleImporters says which package alone, with the packages below it, may import a

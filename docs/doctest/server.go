@@ -1,0 +1,83 @@
+package doctest
+
+import (
+	"bufio"
+	"crypto/tls"
+	"encoding/json"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// server is a Meshwright server that a page has started.
+type server struct {
+	log     string // file
+	isReady bool
+}
+
+// startsServer matches a command that runs until it is stopped.
+var startsServer = regexp.MustCompile(`^([A-Z_0-9]+=\S* +)*meshwright server\b`)
+
+func isServer(command string) bool {
+	return startsServer.MatchString(command) && !strings.Contains(command, "--help")
+}
+
+// startServer returns once a server has started, or has ended at once. Its output
+// is the log up to there.
+func (s *Session) startServer(t *testing.T, command string) (output string, code int) {
+	t.Helper()
+	log := s.startJob(t, command)
+	for {
+		text, err := os.ReadFile(log)
+		if err != nil && !os.IsNotExist(err) {
+			t.Fatal(err)
+		}
+		if strings.Contains(string(text), `"node started"`) {
+			s.servers = append(s.servers, &server{log: log})
+			return s.toPage(string(text)), 0
+		}
+		if _, ended := s.execute(t, "kill -0 $! 2>/dev/null"); ended != 0 {
+			_, code := s.execute(t, "wait $!")
+			text, _ := os.ReadFile(log)
+			return s.toPage(string(text)), code
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+}
+
+// waitUntilReady waits for a server that was started a moment ago.
+func (s *server) waitUntilReady(t *testing.T) {
+	t.Helper()
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
+	address := s.restAddress(t)
+	for deadline := time.Now().Add(defaultTimeout); !s.isReady && time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
+		for _, scheme := range []string{"http", "https"} {
+			resp, err := client.Get(scheme + "://" + address + "/readyz")
+			if err == nil {
+				resp.Body.Close()
+				s.isReady = s.isReady || resp.StatusCode == http.StatusOK
+			}
+		}
+	}
+}
+
+// restAddress is the address that a server's log names.
+func (s *server) restAddress(t *testing.T) string {
+	t.Helper()
+	f, err := os.Open(s.log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	for lines := bufio.NewScanner(f); lines.Scan(); {
+		var event struct{ Message, REST string }
+		if err := json.Unmarshal(lines.Bytes(), &event); err == nil && event.Message == "node started" {
+			return event.REST
+		}
+	}
+	t.Fatalf("%s names no address", s.log)
+	return ""
+}

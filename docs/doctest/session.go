@@ -1,0 +1,256 @@
+package doctest
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+const defaultTimeout = 2 * time.Minute
+
+// Config describes the shell of a session.
+type Config struct {
+	// Dir is the working directory. The default is an empty directory with a link to
+	// the repository's deploy folder.
+	Dir string
+	// Env has variables as NAME=VALUE, in addition to those of the test.
+	Env []string
+	// Prefix is a command that starts bash, such as nsenter with its arguments.
+	Prefix []string
+	// Timeout bounds one command, and the attempts of Retry. The default is two minutes.
+	Timeout time.Duration
+}
+
+// Session is a bash process that runs commands one after the other. It ends with the
+// test, and so do its background jobs.
+type Session struct {
+	// Dir is the directory in which the shell has started.
+	Dir string
+
+	timeout      time.Duration
+	shell        *exec.Cmd
+	stdin        io.WriteCloser
+	output       *os.File // of the shell and its commands
+	ports        *portMap
+	replacements []replacement
+	ids          map[string]string // real identifiers by those that the page shows
+	servers      []*server
+}
+
+// replacement is an example value of a page, with the value that a test uses for it.
+type replacement struct{ shown, real string }
+
+// NewSession starts a shell.
+func NewSession(t *testing.T, cfg Config) *Session {
+	t.Helper()
+	s := &Session{Dir: cfg.Dir, timeout: cmp.Or(cfg.Timeout, defaultTimeout), ids: map[string]string{}}
+	if s.Dir == "" {
+		s.Dir = t.TempDir()
+		if err := os.Symlink(filepath.Join(Repository(t), "deploy"), filepath.Join(s.Dir, "deploy")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	output, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	s.output = output
+	args := slices.Concat(cfg.Prefix, []string{"bash", "--noprofile", "--norc"})
+	s.shell = exec.Command(args[0], args[1:]...)
+	s.shell.Dir, s.shell.Stdout, s.shell.Stderr = s.Dir, w, w
+	s.shell.Env = append(os.Environ(), cfg.Env...)
+	if s.stdin, err = s.shell.StdinPipe(); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.shell.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { s.close(t) })
+	// The jobs end with the shell, and the shell with this process.
+	s.Exec(t, `trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT`)
+	return s
+}
+
+// close ends the shell and its jobs. It is idempotent.
+func (s *Session) close(t *testing.T) {
+	t.Helper()
+	if s.shell.ProcessState != nil {
+		return
+	}
+	s.stdin.Close()
+	timer := time.AfterFunc(s.timeout, func() { _ = s.shell.Process.Kill() })
+	defer timer.Stop()
+	// The shell exits with the code of its last command, which is an echo.
+	if err := s.shell.Wait(); err != nil {
+		t.Errorf("the shell: %v", err)
+	}
+	s.output.Close()
+}
+
+// Replace makes the session use a real value in place of an example value of the page,
+// such as a host name. Outputs get the example value back before they are compared.
+func (s *Session) Replace(shown, real string) {
+	s.replacements = append(s.replacements, replacement{shown, real})
+}
+
+func (s *Session) toReal(text string) string {
+	text = s.ports.toReal(text)
+	for _, r := range s.replacements {
+		text = strings.ReplaceAll(text, r.shown, r.real)
+	}
+	for shown, real := range s.ids {
+		text = strings.ReplaceAll(text, shown, real)
+	}
+	return text
+}
+
+func (s *Session) toPage(text string) string {
+	for _, r := range slices.Backward(s.replacements) {
+		text = strings.ReplaceAll(text, r.real, r.shown)
+	}
+	return s.ports.toPage(text)
+}
+
+// Run runs commands of a page. If their block shows any output, each command must print
+// the output that is shown. Otherwise each command must succeed.
+func (s *Session) Run(t *testing.T, commands ...*Command) {
+	t.Helper()
+	for _, c := range commands {
+		output, code := s.runCommand(t, c, converges.MatchString(c.Text))
+		s.check(t, c, output, code)
+	}
+}
+
+// Retry is like Run, but repeats each command until it succeeds with the right output.
+func (s *Session) Retry(t *testing.T, commands ...*Command) {
+	t.Helper()
+	for _, c := range commands {
+		output, code := s.runCommand(t, c, true)
+		s.check(t, c, output, code)
+	}
+}
+
+// Start runs a command of a page as a background job, as a reader does in another
+// terminal. The test must check its effect. The output is logged if the test fails.
+func (s *Session) Start(t *testing.T, c *Command) {
+	t.Helper()
+	c.hasRun = true
+	log := s.startJob(t, s.toReal(c.Text))
+	t.Cleanup(func() {
+		if text, _ := os.ReadFile(log); t.Failed() {
+			t.Logf("%s printed:\n%s", c, text)
+		}
+	})
+}
+
+// Exec runs a command that the page does not show, and returns its output. The command
+// must succeed.
+func (s *Session) Exec(t *testing.T, command string) string {
+	t.Helper()
+	output, code := s.Try(t, command)
+	if code != 0 {
+		t.Fatalf("%s\nexit code %d:\n%s", command, code, output)
+	}
+	return output
+}
+
+// Try is like Exec, but returns the exit code. A Meshwright server is left running once
+// it has started.
+func (s *Session) Try(t *testing.T, command string) (output string, code int) {
+	t.Helper()
+	command = s.toReal(command)
+	if isServer(command) {
+		return s.startServer(t, command)
+	}
+	for _, server := range s.servers {
+		server.waitUntilReady(t)
+	}
+	return s.execute(t, "{ "+command+"\n} </dev/null")
+}
+
+// Save writes a file into the session's directory, with the real values in place of the
+// page's.
+func (s *Session) Save(t *testing.T, name, content string) {
+	t.Helper()
+	path := filepath.Join(s.Dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(s.toReal(content)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// converges matches the commands whose output may take a while to become what the page
+// shows.
+var converges = regexp.MustCompile(`^meshwright (status|members)( +-| +[^ r]| *$| +#)`)
+
+// runCommand runs a command of a page, with retries until its result is right.
+func (s *Session) runCommand(t *testing.T, c *Command, canRetry bool) (output string, code int) {
+	t.Helper()
+	c.hasRun = true
+	for deadline := time.Now().Add(s.timeout); ; time.Sleep(100 * time.Millisecond) {
+		output, code = s.Try(t, c.Text)
+		if !canRetry || time.Now().After(deadline) || code == 0 && (len(c.Output) == 0 || s.matches(c, output)) {
+			return output, code
+		}
+	}
+}
+
+// check ends the test unless a command has the result that its page shows.
+func (s *Session) check(t *testing.T, c *Command, output string, code int) {
+	t.Helper()
+	switch showsOutput := c.block.showsOutput(); {
+	case !showsOutput && code != 0:
+		t.Fatalf("%s\nexit code %d:\n%s", c, code, output)
+	case showsOutput && !s.matches(c, output):
+		t.Fatalf("%s\nprints:\n%s\nand the page says:\n%s\n", c, output, strings.Join(c.Output, "\n"))
+	}
+}
+
+// startJob starts a background job, and returns the file with its output.
+func (s *Session) startJob(t *testing.T, command string) (log string) {
+	t.Helper()
+	command, _, _ = strings.Cut(command, " #")
+	log = filepath.Join(t.TempDir(), "log")
+	s.execute(t, strings.TrimRight(command, "& ")+" >"+log+" 2>&1 </dev/null &")
+	return log
+}
+
+// endOfOutput is printed behind the output of each command, with its exit code.
+var endOfOutput = regexp.MustCompile(`<end of output, exit code (\d+)>\n`)
+
+// execute has the shell execute a text.
+func (s *Session) execute(t *testing.T, text string) (output string, code int) {
+	t.Helper()
+	if _, err := fmt.Fprintf(s.stdin, "%s\necho \"<end of output, exit code $?>\"\n", text); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.output.SetReadDeadline(time.Now().Add(s.timeout)); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	for buffer := make([]byte, 4096); ; {
+		n, err := s.output.Read(buffer)
+		out.Write(buffer[:n])
+		if end := endOfOutput.FindStringSubmatch(out.String()); end != nil {
+			code, _ := strconv.Atoi(end[1])
+			return s.toPage(strings.Replace(out.String(), end[0], "", 1)), code
+		}
+		if err != nil {
+			_ = s.shell.Process.Signal(syscall.SIGTERM) // A busy shell does not notice the end of its input.
+			t.Fatalf("%s\ndid not end: %v; it printed:\n%s", text, err, out.String())
+		}
+	}
+}
