@@ -11,16 +11,25 @@ export GOFLAGS     := -trimpath -buildvcs=false -tags=nomsgpack
 
 GOBUILD := go build -ldflags='-s -w -X main.version=$(VERSION)'
 
+# With TEST_RESULTS, a folder, the targets that CI calls record their results there for check-results.
+# They must run tests with GOTEST or GOTEST_VERBOSE.
+GOTESTSUM      = $(BIN)/gotestsum --jsonfile="$$(mktemp $(TEST_RESULTS)/$@.XXXXXX)" --hide-summary=skipped
+GOTEST         = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-quiet --,go test)
+GOTEST_VERBOSE = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-verbose --,go test -v)
+
+# The tests that CI does not run have the build tag manual.
+MANUAL := -tags=nomsgpack,manual
+
 FUZZTIME  ?= 10s
 BENCHTIME ?= 1s
 DURATION  ?= 30m
 HISTORIES ?= 1000
 KILLS     ?= 500
 
-TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod TEST_KUBERNETES=$(BIN) go test
-TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
-TEST_FAULTS = cd test && TEST_MESHWRIGHT=$(BINARY) go test -count=1 -v -timeout=0 ./faults
-TEST_STORE  = GOGC=400 go test -count=1 -v -timeout=0 ./raftstore
+TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod TEST_KUBERNETES=$(BIN) $(GOTEST)
+TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) $(MANUAL) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
+TEST_FAULTS = cd test && TEST_MESHWRIGHT=$(BINARY) $(GOTEST_VERBOSE) -count=1 -timeout=0 ./faults
+TEST_STORE  = GOGC=400 $(GOTEST_VERBOSE) -count=1 -timeout=0 ./raftstore
 
 .PHONY: help
 help:
@@ -51,16 +60,16 @@ check: ## Run gofumpt, go vet and staticcheck.
 	@unformatted=$$(go tool gofumpt -l . ); test -z "$$unformatted" || { echo "run gofumpt on: $$unformatted"; exit 1; }
 	go vet ./...
 	go tool staticcheck ./...
-	cd test && go vet ./...
-	cd test/bench && go vet ./...
+	cd test && go vet $(MANUAL) ./...
+	cd test/bench && go vet $(MANUAL) ./...
 
 .PHONY: test
 test: ## Run the unit and integration tests, and the commands in the documentation.
-	go test -timeout=30m ./...
+	$(GOTEST) -timeout=30m ./...
 
 .PHONY: test-race
 test-race: ## Run the same tests with the race detector, which needs a C compiler.
-	CGO_ENABLED=1 go test -timeout=30m -race ./...
+	CGO_ENABLED=1 $(GOTEST) -timeout=30m -race ./...
 
 .PHONY: lint
 lint: ## Run golangci-lint. Its first build takes minutes.
@@ -112,27 +121,26 @@ test-console: build install-chromium ## Test the web console in a real browser.
 .PHONY: screenshots
 screenshots: build install-chromium ## Take the pictures of the web console in docs again. All others are in bin/screenshots.
 	mkdir -p $(BIN)/screenshots
-	export TEST_SCREENSHOTS=$(BIN)/screenshots && $(TEST_SYSTEM) -count=1 -run '^TestScreenshots$$' ./console
+	export TEST_SCREENSHOTS=$(BIN)/screenshots && $(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestScreenshots$$' ./console
 	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
 .PHONY: e2e
 e2e: build build-istiod build-telemetry test-alerts test-kubernetes test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /faults -e /kubernetes)
-	go test -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
+	$(GOTEST) -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
 
 .PHONY: test-kubernetes
 test-kubernetes: build build-istiod build-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m ./kubernetes
 
 .PHONY: test-flux
-test-flux: export TEST_FLUX = 1
 test-flux: build build-kubernetes ## Have Flux install a bundle from the OCI registry. Its first build takes 6 CPU minutes.
 	cd test/kubernetes/flux && go build -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
-	$(TEST_SYSTEM) -count=1 -run '^TestFlux$$' ./kubernetes
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestFlux$$' ./kubernetes
 
 .PHONY: test-emco
 test-emco: build-kubernetes ## Test the contract with EMCO's orchestrator with a real etcd.
-	TEST_ETCD=$(BIN)/etcd go test -count=1 ./orchestrator/emco
+	TEST_ETCD=$(BIN)/etcd $(GOTEST) -count=1 ./orchestrator/emco
 
 .PHONY: test-faults
 test-faults: build ## Kill, stop and disconnect real nodes, and break their disks (4 minutes).
@@ -154,6 +162,14 @@ fuzz: ## Run each fuzz test for FUZZTIME (10s).
 	    echo "$$p $$f"; go test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 20x $$p || exit 1; \
 	  done; \
 	done
+
+.PHONY: build-gotestsum
+build-gotestsum:
+	go build -modfile=ci.mod -o $(BIN)/gotestsum gotest.tools/gotestsum
+
+.PHONY: check-results
+check-results: ## Fail if a test has passed in none of the targets that recorded their results in TEST_RESULTS.
+	cd test && go run ./checkresults .. "$(TEST_RESULTS)"
 
 ##@ Test for a long time
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -184,13 +185,24 @@ func TestPackageComments(t *testing.T) {
 // TestLinks checks that the Markdown files link only to files that exist. They may also
 // name a Go file, by its path in the repository or in their own folder.
 func TestLinks(t *testing.T) {
-	out, err := exec.CommandContext(t.Context(), "git", "ls-files", "*.md").Output()
+	var files []string
+	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && slices.Contains([]string{".git", "bin", "data", "node_modules"}, entry.Name()):
+			return filepath.SkipDir
+		case filepath.Ext(path) == ".md":
+			files = append(files, path)
+		}
+		return nil
+	})
 	if err != nil {
-		t.Skip("not in a git checkout")
+		t.Fatal(err)
 	}
 	link, goFile := regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`), regexp.MustCompile("`([a-z/]+\\.go)`")
 	exists := func(path string) bool { _, err := os.Stat(path); return err == nil }
-	for _, file := range strings.Fields(string(out)) {
+	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

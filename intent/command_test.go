@@ -117,7 +117,7 @@ func TestCommandGolden(t *testing.T) {
 func checkEncoding(t *testing.T, name string, c Command, f Format) {
 	entry, err := c.Encode(f)
 	if errors.As(err, new(*Error)) || err == nil && Format(entry[0]) != f {
-		t.Skip("format", f, "does not have it")
+		return // the format does not have this command
 	}
 	if err != nil {
 		t.Fatal(err)

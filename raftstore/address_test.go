@@ -80,7 +80,7 @@ func TestDuplicateNode(t *testing.T) {
 // members.
 func TestSwapAddresses(t *testing.T) {
 	if raceDetector {
-		t.Skip("see TestAddressesChange")
+		t.Skip("see TestChangeAddresses")
 	}
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		all := threeMembers(t, w)
@@ -103,7 +103,7 @@ func TestSwapAddresses(t *testing.T) {
 // Any leader must still find that member.
 func TestReuseAddress(t *testing.T) {
 	if raceDetector {
-		t.Skip("see TestAddressesChange")
+		t.Skip("see TestChangeAddresses")
 	}
 	for _, leads := range []int{1, 2} {
 		bubble(t, func(t *testing.T, w *memoryNetwork) {

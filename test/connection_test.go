@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/test/wait"
 )
 
-var sources = flag.String("edges", "", "configuration sources (host:port, separated by commas) of a running node: "+
+var sources = flag.String("sources", "", "configuration sources (host:port, separated by commas) of a running node: "+
 	"TestConnectIstiods runs an istiod for each until it is interrupted")
 
 // TestConnectIstiods connects one istiod for each shop of the example, and the fleet's

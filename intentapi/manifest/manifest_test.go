@@ -3,6 +3,7 @@ package manifest
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ func decode(t testing.TB, text string) (string, error) {
 		return "", err
 	}
 	if len(documents) != 1 {
-		t.Skip("it has no document, or several")
+		return "", fmt.Errorf("the text has %d documents, want one", len(documents))
 	}
 	value, err := DecodeYAML(documents[0], 1<<20)
 	if err != nil {

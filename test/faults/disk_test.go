@@ -127,11 +127,8 @@ func TestFullDisk(t *testing.T) {
 
 // smallDisk gives a node a small file system for its data.
 func smallDisk(t testing.TB, h *meshwright.Node) {
-	if os.Geteuid() != 0 {
-		t.Skip("this test mounts a small disk: run it as root")
-	}
 	if err := syscall.Mount("tmpfs", h.Dir, "tmpfs", 0, "size=128m"); err != nil {
-		t.Skipf("this test needs to mount a small disk: %v", err)
+		t.Fatalf("mount a small disk, which only root may do: %v", err)
 	}
 	t.Cleanup(func() {
 		h.Kill()

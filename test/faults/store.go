@@ -5,22 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/meshwright/meshwright/test/meshwright"
+	"github.com/meshwright/meshwright/test/repository"
 	"github.com/meshwright/meshwright/test/wait"
 )
-
-// exampleFile is found from this file, because tests of other folders start stores, too.
-var exampleFile = func() string {
-	_, file, _, _ := runtime.Caller(0)
-	return filepath.Join(file, "../../../deploy/example/fleet.yaml")
-}()
 
 // Store is a group of nodes that replicate one store.
 type Store struct {
@@ -52,7 +45,7 @@ func Start(t testing.TB, n int, prepare ...func(testing.TB, *meshwright.Node)) *
 	for _, h := range s.Nodes {
 		h.WaitReady(t)
 	}
-	s.Nodes[0].Run(t, "", "apply", "-f", exampleFile)
+	s.Nodes[0].Run(t, "", "apply", "-f", repository.Path(t, "deploy/example/fleet.yaml"))
 	return s
 }
 

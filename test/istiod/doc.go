@@ -1,4 +1,4 @@
-// Package istiod builds and runs a real, unmodified istiod without Kubernetes.
+// Package istiod runs a real, unmodified istiod without Kubernetes.
 //
 // Its configuration sources are an xDS server and k8s://. istiod panics without a
 // Kubernetes client, so each one has a small Kubernetes API server of its own, unless the

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/test/repository"
 	"github.com/meshwright/meshwright/test/wait"
 )
 
@@ -39,7 +40,7 @@ func Start(t testing.TB, config Config) *Istiod {
 // configuration source is down.
 func Launch(t testing.TB, config Config) *Istiod {
 	t.Helper()
-	binary := Build(t)
+	binary := repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod")
 	config = config.withDefaults()
 	dir := t.TempDir()
 	file := func(name string, content []byte) string {

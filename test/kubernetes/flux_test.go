@@ -1,3 +1,5 @@
+//go:build manual
+
 package kubernetes
 
 import (
@@ -23,9 +25,6 @@ var fluxCRDs = []CRDs{
 // in docs/gitops.md, and then delete what is gone. The controller downloads the bundle from
 // the OCI registry. The test finds out where it is, which Flux's source-controller would do.
 func TestFlux(t *testing.T) {
-	if os.Getenv("TEST_FLUX") == "" {
-		t.Skip("make test-flux runs it: it takes minutes to build Flux")
-	}
 	node, c := meshwright.Start(t), Start(t)
 	c.InstallCRDs(t, fluxCRDs...)
 	storeShop(t, node)

@@ -7,10 +7,11 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/meshwright/meshwright/test/repository"
 )
 
 // Node is a node at fixed addresses, running or not.
@@ -27,18 +28,7 @@ type Node struct {
 // the repository.
 func Binary(t testing.TB) string {
 	t.Helper()
-	path := os.Getenv("TEST_MESHWRIGHT")
-	if path == "" {
-		path = filepath.Join("..", "bin", "meshwright")
-	}
-	path, err := filepath.Abs(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(path); err != nil {
-		t.Fatalf("%v: build it with make build", err)
-	}
-	return path
+	return repository.Binary(t, "meshwright", "TEST_MESHWRIGHT", "build")
 }
 
 // Start starts a node and waits until it is ready. The node serves xDS at 127.0.0.1
