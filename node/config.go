@@ -35,8 +35,8 @@ type Config struct {
 	AdvertiseAddr string
 	// Join has the host:port of members whose store a new node joins.
 	Join string
-	// BootstrapExpect is the number of new nodes that bootstrap a store together, if
-	// none of those in Join has one.
+	// BootstrapExpect is the number of nodes that bootstrap a store together, if none
+	// of them has one. Join must list each of them, including this node.
 	BootstrapExpect int
 	// Replace makes a new node take the place of the member that has its address.
 	Replace bool

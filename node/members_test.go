@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -106,5 +107,27 @@ func TestRemovedNodeStops(t *testing.T) {
 	}
 	if err := again.Wait(); err != nil {
 		t.Errorf("the removed node, started again: %v", err)
+	}
+}
+
+// TestBootstrapSettings checks that a node refuses settings with which it could bootstrap a
+// second store, such as those of a pod that kubectl scale has added to the Helm chart's.
+func TestBootstrapSettings(t *testing.T) {
+	for _, test := range []struct {
+		join   string
+		expect int
+		want   string
+	}{
+		{"hub-0.hubs:9019,hub-1.hubs:9019,hub-2.hubs:9019", 3, "<nil>"},
+		{"hubs:9019", 0, "<nil>"},
+		{"hubs:9019", 3, "--bootstrap-expect: is 3, and --join has 1 addresses: list each node of the store, so that new nodes can't overlook one that has it"},
+		{"hub-0.hubs:9019", 1, "--join: must have this node's address hub-1.hubs:9019, because --bootstrap-expect is set: " +
+			"to add a node, raise both settings on all nodes (with the Helm chart, upgrade with more replicas)"},
+	} {
+		c := testConfig(t)
+		c.AdvertiseAddr, c.Join, c.BootstrapExpect = "hub-1.hubs:9019", test.join, test.expect
+		if got := fmt.Sprint(c.Validate()); got != test.want {
+			t.Errorf("--join %s --bootstrap-expect %d:\n got %s\nwant %s", test.join, test.expect, got, test.want)
+		}
 	}
 }

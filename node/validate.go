@@ -1,10 +1,12 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/access"
@@ -99,8 +101,12 @@ func (c Config) validateMembership(v *violations) {
 	if host, _, err := net.SplitHostPort(c.RaftAddr); err == nil && c.AdvertiseAddr == "" && isWildcard(host) {
 		v.add("advertise-addr", "must name the address at which the other members reach --raft-addr %s", c.RaftAddr)
 	}
-	if c.BootstrapExpect < 0 || c.BootstrapExpect > 0 && c.Join == "" {
-		v.add("bootstrap-expect", "needs --join with the addresses of all new nodes")
+	switch join, own := splitList(c.Join), cmp.Or(c.AdvertiseAddr, c.RaftAddr); {
+	case c.BootstrapExpect == 0:
+	case c.BootstrapExpect != len(join):
+		v.add("bootstrap-expect", "is %d, and --join has %d addresses: list each node of the store, so that new nodes can't overlook one that has it", c.BootstrapExpect, len(join))
+	case !c.ReadReplica && !slices.Contains(join, own):
+		v.add("join", "must have this node's address %s, because --bootstrap-expect is set: to add a node, raise both settings on all nodes (with the Helm chart, upgrade with more replicas)", own)
 	}
 	if c.Replace && c.Join == "" {
 		v.add("replace", "needs --join with an address of the store that has the member")

@@ -13,11 +13,11 @@ import (
 	"github.com/meshwright/meshwright/raftstore/transport"
 )
 
-// New nodes bootstrap a store together, and must never make two. Therefore a node
-// bootstraps only when every node that it is to join answers and has no store, and
-// when as many nodes as it expects have promised to join. A node has one promise at
-// a time and keeps it on its disk. The store gets the id of the node that
-// bootstrapped it.
+// New nodes bootstrap a store together, and must never make a second one. A new node
+// can't tell a store that does not exist from one that is down. Therefore Config.Join
+// lists every node that may have the store, and a node bootstraps only when each of them
+// answers, has no store, and promises to join. A node has one promise at a time and keeps
+// it on its disk. The store gets the id of the node that bootstrapped it.
 
 // hasJoined reports whether this node has a part of a store's log.
 func (s *Store) hasJoined() bool { return s.isMember.Load() || s.raft.LastIndex() > 0 }
@@ -55,7 +55,7 @@ func (s *Store) findStore(ctx context.Context, nodes map[raft.ServerID]nodeStatu
 	case s.waitsForBootstrap():
 		err = errors.New("none of the nodes that --join names has a store")
 	case mustWait || len(candidates)+1 < s.config.BootstrapExpect:
-		err = fmt.Errorf("waiting to bootstrap a store: %d of %d nodes are there, and every node that --join names must answer", len(candidates)+1, s.config.BootstrapExpect)
+		err = fmt.Errorf("only %d of the %d nodes that --join names answer, and the others may have a store", len(candidates)+1, s.config.BootstrapExpect)
 	default:
 		return s.bootstrapWith(ctx, candidates)
 	}
@@ -81,25 +81,20 @@ func (s *Store) bootstrapWith(ctx context.Context, candidates []nodeStatus) erro
 		return nil // another node got this one's promise meanwhile
 	}
 	invitation := nodeStatus{ID: s.transport.NodeID, Address: s.transport.Address, Store: self}
-	promised := 1
 	var errs []error
 	for _, n := range candidates {
-		if err := s.transport.Call(ctx, http.MethodPost, n.Address, "/promises", nil, invitation, nil); err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		promised++
+		errs = append(errs, s.transport.Call(ctx, http.MethodPost, n.Address, "/promises", nil, invitation, nil))
 	}
 	s.promiseMutex.Lock()
 	defer s.promiseMutex.Unlock()
 	if s.transport.StoreID() != self {
 		return nil // this node has promised to join another one meanwhile
 	}
-	if promised < s.config.BootstrapExpect {
+	if err := errors.Join(errs...); err != nil {
 		s.transport.SetStoreID("")
-		return errors.Join(append(errs, fmt.Errorf("the bootstrap needs %d nodes, and %d have promised to join", s.config.BootstrapExpect, promised))...)
+		return errors.Join(errors.New("not all nodes that --join names have promised to join a new store"), err)
 	}
-	s.log.Info("store is bootstrapped", "store", self, "nodes", promised)
+	s.log.Info("store is bootstrapped", "store", self, "nodes", len(candidates)+1)
 	return s.bootstrap()
 }
 

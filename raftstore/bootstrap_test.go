@@ -5,8 +5,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // TestBootstrapRaces starts new nodes at random times, and kills and wipes some of them
@@ -24,10 +28,14 @@ func TestBootstrapRaces(t *testing.T) {
 func bootstrapRace(t *testing.T, seed uint64) {
 	t.Helper()
 	withRig(t, seed, 20*time.Millisecond, func(t *testing.T, f *rig, must func(error)) {
-		f.expect = 3
 		random := f.random
-		for i := range 3 + random.IntN(3) {
-			must(f.start(fmt.Sprintf("n%d:1", i), "all:1"))
+		f.expect = 3 + random.IntN(3)
+		var hosts []string
+		for i := range f.expect {
+			hosts = append(hosts, fmt.Sprintf("n%d:1", i))
+		}
+		for _, host := range hosts {
+			must(f.start(host, hosts...))
 			time.Sleep(time.Duration(random.Int64N(int64(200 * time.Millisecond)))) // the bubble's time
 			if up := f.nodes(); random.IntN(3) == 0 && len(up) > 0 {
 				victim := up[random.IntN(len(up))].Address()
@@ -59,4 +67,121 @@ func joinedStores(f *rig) map[string]int {
 		}
 	}
 	return ids
+}
+
+// replicaConfig returns the config of a node whose Join lists some hosts, which are to
+// bootstrap a store together. The Helm chart configures its pods so.
+func replicaConfig(t *testing.T, w *memoryNetwork, host string, hosts ...string) Config {
+	t.Helper()
+	c := hostConfig(t, w, host, hosts...)
+	c.BootstrapExpect = len(hosts)
+	return c
+}
+
+// TestBootstrapNeedsAllAddresses checks that a node does not start if it could get a
+// store that a later bootstrap would not look for.
+func TestBootstrapNeedsAllAddresses(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		join   []string
+		expect int
+		want   string
+	}{
+		{"one name for one node", []string{"all"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
+		{"one name for three nodes", []string{"all"}, 3, "field Join must have an address for each of the 3 nodes that BootstrapExpect counts, has 1"},
+		{"a node beyond the list", []string{"a"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
+		{"a part of the list", []string{"a", "b", "c"}, 1, "field Join must have an address for each of the 1 nodes that BootstrapExpect counts, has 3"},
+	} {
+		c := hostConfig(t, newMemoryNetwork(1, time.Millisecond), "b", test.join...)
+		c.BootstrapExpect = test.expect
+		if err := c.Validate(); fmt.Sprint(err) != test.want {
+			t.Errorf("%s: error %v, want %s", test.name, err, test.want)
+		}
+	}
+}
+
+// TestNoSecondStore grows a store from one node to three, and stops all of them. Then some
+// lose their disks, and start long before those that still have the store. They must wait,
+// and then take that store for theirs, even if it has lost its majority.
+func TestNoSecondStore(t *testing.T) {
+	hosts := []string{"a", "b", "c"}
+	for _, lost := range []string{"a", "b", "ab", "ac", "bc"} {
+		t.Run("without the disks of "+lost, func(t *testing.T) {
+			bubble(t, func(t *testing.T, w *memoryNetwork) {
+				old := []*Store{mustBeReady(t, replicaConfig(t, w, "a", "a"))}
+				for _, host := range hosts[1:] {
+					old = append(old, mustBeReady(t, replicaConfig(t, w, host, hosts...)))
+				}
+				for _, s := range old {
+					eventually(t, "all vote", func() bool { return voters(t, s) == "a b c" })
+				}
+				store := old[0].Set().StoreID()
+				for _, s := range old {
+					mustClose(t, s)
+				}
+
+				var empty []*Store
+				for host := range strings.SplitSeq(lost, "") {
+					empty = append(empty, mustOpen(t, replicaConfig(t, w, host, hosts...)))
+				}
+				time.Sleep(time.Minute) // the bubble's time
+				want := fmt.Sprintf("this node has not joined a store yet: only %d of the 3 nodes that --join names answer, and the others may have a store", len(lost))
+				for _, s := range empty {
+					if got := fmt.Sprint(s.Ready()); got != want {
+						t.Errorf("%s says %q, want %q", s.Address(), got, want)
+					}
+				}
+
+				for i, host := range hosts {
+					if !strings.Contains(lost, host) {
+						c := replicaConfig(t, w, host, hosts...)
+						c.Dir = old[i].config.Dir
+						mustOpen(t, c)
+					}
+				}
+				time.Sleep(time.Minute) // the bubble's time
+				for _, s := range empty {
+					if got := s.transport.StoreID(); got != store {
+						t.Errorf("%s belongs to store %q, want %s", s.Address(), got, store)
+					}
+				}
+			})
+		})
+	}
+}
+
+// TestScaleUpBeforeFirstNode starts two more nodes while the first one, which was to be
+// alone, has not started yet. All three must end up in one store.
+func TestScaleUpBeforeFirstNode(t *testing.T) {
+	for _, firstJoin := range [][]string{{"a"}, {"a", "b", "c"}} { // it may still have its old settings
+		bubble(t, func(t *testing.T, w *memoryNetwork) {
+			all := []*Store{mustOpen(t, replicaConfig(t, w, "b", "a", "b", "c")), mustOpen(t, replicaConfig(t, w, "c", "a", "b", "c"))}
+			time.Sleep(time.Minute) // the bubble's time
+			all = append(all, mustOpen(t, replicaConfig(t, w, "a", firstJoin...)))
+			var stores []string
+			for _, s := range all {
+				waitReady(t, s)
+				stores = append(stores, s.Set().StoreID())
+			}
+			if diff := cmp.Diff(slices.Repeat(stores[:1], 3), stores); diff != "" {
+				t.Errorf("stores when a joins %v (-want +got):\n%s", firstJoin, diff)
+			}
+		})
+	}
+}
+
+// TestJoinWhileLookupHangs lets a node join although the name of another one, which is
+// away, gets no answer from DNS.
+func TestJoinWhileLookupHangs(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		mustBeReady(t, hostConfig(t, w, "b"))
+		c := replicaConfig(t, w, "c", "a", "b", "c")
+		c.network.Lookup = func(ctx context.Context, host string) ([]string, error) {
+			if host == "a" {
+				<-ctx.Done()
+			}
+			return []string{host}, ctx.Err()
+		}
+		mustBeReady(t, c)
+	})
 }

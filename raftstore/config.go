@@ -1,10 +1,12 @@
 package raftstore
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -30,8 +32,9 @@ type Config struct {
 	// Join lists nodes of the store to join, as host:port. A host name may lead to
 	// all of them. Without any, a new node bootstraps a store of its own.
 	Join []string
-	// BootstrapExpect is how many new nodes bootstrap a store together when none of
-	// those in Join has one. 0 means that this node waits for one.
+	// BootstrapExpect is the number of nodes that bootstrap a store together when none
+	// of them has one. Join must then list exactly these nodes, one address for each,
+	// including this node's own. 0 means that this node waits for a store.
 	BootstrapExpect int
 	// Replace lets a new node take the place of the member that has its address, which
 	// is removed for good. Otherwise the node is refused: the member may only be away.
@@ -106,8 +109,10 @@ func (c Config) Validate() error {
 		return errors.New("field Dir must name the data directory")
 	case c.Addr == "":
 		return errors.New("field Addr must be the host:port to listen on for other nodes")
-	case c.BootstrapExpect > 0 && len(c.Join) == 0:
-		return errors.New("field Join must name the nodes that BootstrapExpect counts")
+	case c.BootstrapExpect > 0 && len(c.Join) != c.BootstrapExpect:
+		return fmt.Errorf("field Join must have an address for each of the %d nodes that BootstrapExpect counts, has %d", c.BootstrapExpect, len(c.Join))
+	case c.BootstrapExpect > 0 && !c.ReadReplica && !slices.Contains(c.Join, cmp.Or(c.Advertise, c.Addr)):
+		return fmt.Errorf("field Join must have this node's address %s, because BootstrapExpect is set", cmp.Or(c.Advertise, c.Addr))
 	case c.DiskTimeout < time.Millisecond:
 		return fmt.Errorf("field DiskTimeout must be at least 1ms, is %s", c.DiskTimeout)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -19,6 +20,7 @@ const (
 	membershipInterval = time.Second            // between two attempts that need an operator or a newer release
 	joinRetryPause     = 100 * time.Millisecond // between two checks of this node's entry among the members
 	statusTimeout      = time.Second            // for the status of other nodes
+	lookupTimeout      = time.Second            // for the addresses of their names
 )
 
 // memberChange asks the leader to add a node to the members, to change its entry, or to
@@ -47,6 +49,8 @@ func (s *Store) maintainMembership(ctx context.Context) {
 		if refused {
 			s.setNotReady(fmt.Errorf("the store refuses this node: %w", err))
 			pause = membershipInterval
+		} else if err != nil && !s.hasJoined() {
+			s.setNotReady(fmt.Errorf("%w: %s", errNotJoined, firstLine(err))) // the other lines are for the log
 		}
 		switch {
 		case errors.Is(err, transport.ErrRemoved), errors.Is(err, transport.ErrReleaseTooOld), errors.Is(err, transport.ErrDuplicateNode):
@@ -61,22 +65,6 @@ func (s *Store) maintainMembership(ctx context.Context) {
 			s.log.Info("this node has not joined a store yet", "reason", err.Error())
 		}
 		if !s.sleep(ctx, pause) {
-			return
-		}
-	}
-}
-
-// warnAboutOtherStore logs when this node was told to join others but has a store of
-// its own, because it was once started without --join.
-func (s *Store) warnAboutOtherStore(ctx context.Context) {
-	if len(s.config.Join) == 0 || !s.isOnlyMember() {
-		return
-	}
-	nodes, _ := s.findNodes(ctx)
-	for _, n := range nodes {
-		if n.Joined && n.Store != s.transport.StoreID() {
-			s.log.Warn("this node has a store of its own and does not join the other one: to join it, start this node with an empty data directory",
-				"store", s.transport.StoreID(), "other", n.Store, "addr", string(n.Address))
 			return
 		}
 	}
@@ -127,26 +115,42 @@ func (s *Store) requestJoin(ctx context.Context) error {
 // members that this node knows, the node that invited it, and all those that Config.Join
 // leads to. unreachable says why others can't be asked.
 func (s *Store) findNodes(ctx context.Context) (nodes map[raft.ServerID]nodeStatus, unreachable []error) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	var addresses []raft.ServerAddress
+	addresses, lookupErrors := s.resolveJoin(ctx)
 	for _, m := range s.raftMembers() {
 		addresses = append(addresses, m.Address)
 	}
 	if inviter := s.inviter.Load(); inviter != nil {
 		addresses = append(addresses, *inviter)
 	}
-	var lookupErrors []error
-	for _, name := range s.config.Join {
-		found, err := s.transport.Resolve(ctx, name)
-		if err != nil {
-			lookupErrors = append(lookupErrors, err)
-		}
-		addresses = append(addresses, found...)
-	}
 	nodes, unreachable = s.queryNodes(ctx, addresses)
 	delete(nodes, s.transport.NodeID)
 	return nodes, append(lookupErrors, unreachable...)
+}
+
+// resolveJoin returns the addresses that Config.Join leads to, and an error for each name
+// that leads nowhere. The lookups run in parallel, because the one for a node that is away
+// may hang. This node's own name needs none.
+func (s *Store) resolveJoin(ctx context.Context) (addresses []raft.ServerAddress, errs []error) {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	var mu sync.Mutex // guards the results
+	var lookups sync.WaitGroup
+	for _, name := range s.config.Join {
+		if name == s.Address() {
+			continue
+		}
+		lookups.Go(func() {
+			found, err := s.transport.Resolve(ctx, name)
+			mu.Lock()
+			defer mu.Unlock()
+			addresses = append(addresses, found...)
+			if err != nil {
+				errs = append(errs, err)
+			}
+		})
+	}
+	lookups.Wait()
+	return addresses, errs
 }
 
 // changeMember carries out a memberChange. This node must be the leader.
@@ -232,11 +236,15 @@ func (s *Store) isRunningElsewhere(ctx context.Context, current raft.Server, c m
 // messageKey reduces an error to what the log limiter compares: its first line without
 // digits. Ports and times don't make a new message, nor does the order of the lines.
 func messageKey(err error) string {
-	first, _, _ := strings.Cut(err.Error(), "\n")
 	return strings.Map(func(r rune) rune {
 		if unicode.IsDigit(r) {
 			return -1
 		}
 		return r
-	}, first)
+	}, firstLine(err))
+}
+
+func firstLine(err error) string {
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	return first
 }

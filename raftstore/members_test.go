@@ -152,7 +152,7 @@ func TestBootstrapTogether(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		var all []*Store
 		for _, host := range []string{"a", "b", "c"} {
-			c := hostConfig(t, w, host, "all")
+			c := hostConfig(t, w, host, "a", "b", "c")
 			c.BootstrapExpect = 3
 			all = append(all, mustOpen(t, c))
 		}
@@ -338,7 +338,7 @@ func TestBootstrapWithReadReplica(t *testing.T) {
 		setNodeID(t, replica.Dir, strings.Repeat("0", 32))
 		all := []*Store{mustOpen(t, replica)}
 		for _, host := range []string{"a", "b", "c"} {
-			c := hostConfig(t, w, host, "all")
+			c := hostConfig(t, w, host, "a", "b", "c")
 			c.BootstrapExpect = 3
 			all = append(all, mustOpen(t, c))
 		}

@@ -17,6 +17,7 @@ type metrics struct {
 	ready           prometheus.Gauge
 	clockOffset     prometheus.Gauge
 	unreachable     prometheus.Gauge
+	otherStores     prometheus.Gauge
 	snapshotBytes   prometheus.Gauge
 	snapshotSeconds prometheus.Histogram
 	backupTime      prometheus.Gauge
@@ -49,6 +50,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		ready:           gauge("ready", "1 once this node has applied everything committed before it started, else 0."),
 		clockOffset:     gauge("clock_offset_seconds", "How far this node's clock is ahead of the median of all members' clocks; negative when it is behind. Beyond 1 s the store uses the median."),
 		unreachable:     gauge("unreachable_members", "Members that did not answer when this node last asked all of them, which it does every 10 s."),
+		otherStores:     gauge("other_stores", "Other stores whose nodes answered at the addresses of --join or of the members when this node last asked, which it does every 10 s."),
 		snapshotBytes:   gauge("snapshot_bytes", "Size of the last snapshot that this node wrote."),
 		snapshotSeconds: histogram("snapshot_seconds", "Time to write a snapshot.", prometheus.ExponentialBuckets(0.001, 2, 16)),
 		backupTime:      gauge("backup_timestamp_seconds", "Time of the newest scheduled backup that this node made or found, in Unix time."),

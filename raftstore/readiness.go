@@ -11,6 +11,7 @@ import (
 
 // Why a store is not ready, in the order of a start.
 var (
+	errNotJoined        = errors.New("this node has not joined a store yet")
 	errNoLeader         = errors.New("no leader is known")
 	errReplaying        = errors.New("the log is still being applied")
 	errChangingSettings = errors.New("the store's settings are being changed")
@@ -28,7 +29,6 @@ func (s *Store) becomeReady(ctx context.Context) {
 		if err == nil {
 			s.metrics.ready.Set(1)
 			close(s.ready)
-			s.warnAboutOtherStore(ctx)
 			s.snapshotAfterReplay(ctx)
 			return
 		}

@@ -23,9 +23,8 @@ func TestNotReadyWithoutLeader(t *testing.T) {
 	c := testConfig(t.TempDir())
 	c.Join = []string{"127.0.0.1:1"}
 	s := mustOpen(t, c)
-	if err := s.Ready(); !errors.Is(err, errNoLeader) {
-		t.Errorf("Ready says %v, want %v", err, errNoLeader)
-	}
+	want := "this node has not joined a store yet: none of the nodes that --join names has a store"
+	eventually(t, "Ready says that "+want, func() bool { return s.Ready().Error() == want })
 	if _, err := s.Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("Propose says %v, want intent.ErrUnavailable", err)
 	}

@@ -90,7 +90,7 @@ func Open(c Config) (*Store, error) {
 	s.registerGauges()
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){
-		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchClocks,
+		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchClocks, s.watchOtherStores,
 	} {
 		s.background.Go(func() { run(s.running) })
 	}

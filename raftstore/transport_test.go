@@ -148,7 +148,7 @@ func TestInviteMemberOfOtherStore(t *testing.T) {
 	log := &lockedBuffer{}
 	c.Dir, c.Logger = b.config.Dir, slog.New(slog.NewTextHandler(log, nil))
 	b = mustBeReady(t, c)
-	eventually(t, "it says why it does not join", func() bool { return strings.Contains(log.String(), "store of its own") })
+	eventually(t, "it says why it does not join", func() bool { return strings.Contains(log.String(), "another store answers") })
 	if b.Set().StoreID() == a.Set().StoreID() {
 		t.Error("a node that had a store has joined another one")
 	}

@@ -85,8 +85,8 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 
 	text(&c.RaftAddr, "raft-addr", "The `address` for the other members of the store.")
 	text(&c.AdvertiseAddr, "advertise-addr", "The `address` at which the other members reach --raft-addr, if it is a different one.")
-	text(&c.Join, "join", "The `addresses` (--raft-addr) of members, separated by commas. A new node joins their store. One DNS name may stand for all of them.")
-	flags.IntVar(&c.BootstrapExpect, "bootstrap-expect", c.BootstrapExpect, "Bootstrap a new store with this `number` of new nodes, when none of the --join addresses has one.")
+	text(&c.Join, "join", "The `addresses` (--raft-addr) of members, separated by commas. A new node joins their store. Without --bootstrap-expect, one DNS name may stand for all of them.")
+	flags.IntVar(&c.BootstrapExpect, "bootstrap-expect", c.BootstrapExpect, "The `number` of nodes in --join, which must then list all nodes, including this one. They bootstrap a new store when all of them answer and none has one.")
 	flags.BoolVar(&c.Replace, "replace", c.Replace, "Take the place of the member that has this node's address, and remove that one for good, because its disk is lost. The data directory must be empty.")
 	flags.BoolVar(&c.ReadReplica, "read-replica", c.ReadReplica, "Serve requests, but never vote or lead.")
 	text(&c.RaftCert, "raft-cert", "PEM `file` of the certificate that this node shows to the other members. The node reads it again when it changes.")

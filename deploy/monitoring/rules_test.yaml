@@ -10,6 +10,7 @@ tests:
       - { series: 'meshwright_raftstore_is_leader{job="meshwright", instance="a"}', values: 1x30 0x30 }
       - { series: 'meshwright_raftstore_is_leader{job="meshwright", instance="b"}', values: 0x30 1x30 }
       - { series: 'meshwright_raftstore_unreachable_members{job="meshwright", instance="a"}', values: 0x20 1x3 0x40 }
+      - { series: 'meshwright_raftstore_other_stores{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_raftstore_clock_offset_seconds{job="meshwright", instance="a"}', values: -0.2x60 }
       - { series: 'meshwright_orchestrator_pending_reports{job="meshwright", instance="a"}', values: 1x5 0x55 }
       - { series: 'meshwright_raftstore_disk_full{job="meshwright", instance="a"}', values: 0x60 }
@@ -46,6 +47,8 @@ tests:
       - { series: 'meshwright_raftstore_ready{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_raftstore_is_leader{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_raftstore_unreachable_members{job="meshwright", instance="a"}', values: 2x60 }
+      - { series: 'meshwright_raftstore_other_stores{job="meshwright", instance="a"}', values: 1x60 }
+      - { series: 'meshwright_raftstore_other_stores{job="meshwright", instance="b"}', values: 1x60 }
       - { series: 'meshwright_raftstore_clock_offset_seconds{job="meshwright", instance="a"}', values: -90x60 }
       - { series: 'meshwright_orchestrator_pending_reports{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_raftstore_disk_full{job="meshwright", instance="a"}', values: 1x60 }
@@ -92,6 +95,7 @@ tests:
           - { labels: '{alertname="MeshwrightNodeNotReady"}', value: 1 }
           - { labels: '{alertname="MeshwrightObjectsNotUsed"}', value: 1 }
           - { labels: '{alertname="MeshwrightOrchestratorNotTold"}', value: 1 }
+          - { labels: '{alertname="MeshwrightOtherStore"}', value: 1 }
           - { labels: '{alertname="MeshwrightRESTErrors"}', value: 1 }
           - { labels: '{alertname="MeshwrightUnknownCluster"}', value: 1 }
           - { labels: '{alertname="MeshwrightUpdateHeldBack"}', value: 1 }

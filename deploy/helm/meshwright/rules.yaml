@@ -37,6 +37,14 @@ groups:
           summary: "The node {{ $labels.instance }} is not ready."
           description: "It runs, but it serves neither requests nor edges."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-new-node-does-not-become-ready
+      - alert: MeshwrightOtherStore
+        expr: max without (instance, pod) (meshwright_raftstore_other_stores) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The nodes belong to different stores."
+          description: "Callers and edges get different data, depending on the node that they reach."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#another-store-answers
       - alert: MeshwrightClockWrong
         expr: abs(meshwright_raftstore_clock_offset_seconds) > 1
         for: 2m

@@ -14,7 +14,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
-{{- /* The DNS name that leads to all members, ready or not. */}}
+{{- /* The DNS domain in which each pod has its name, ready or not. */}}
 {{- define "meshwright.members" -}}
 {{ include "meshwright.name" . }}-members.{{ .Release.Namespace }}.svc
 {{- end }}
@@ -40,10 +40,15 @@ clients: {{ $tls.clients | quote }}
 {{- /* The server's settings file. */}}
 {{- define "meshwright.settings" -}}
 {{- $secrets := include "meshwright.secrets" . | fromYaml }}
+{{- /* Each pod is listed by its name. The name of the Service would hide those that do not run, which may have the store. */}}
+{{- $join := list }}
+{{- range until (int .Values.replicas) }}
+{{- $join = append $join (printf "%s-%d.%s:9019" (include "meshwright.name" $) . (include "meshwright.members" $)) }}
+{{- end }}
 {{- $s := dict
   "data-dir" "/var/lib/meshwright"
   "raft-addr" ":9019"
-  "join" (printf "%s:9019" (include "meshwright.members" .))
+  "join" $join
   "bootstrap-expect" (int .Values.replicas)
   "raft-cert" "/etc/meshwright/members/tls.crt"
   "raft-key" "/etc/meshwright/members/tls.key"

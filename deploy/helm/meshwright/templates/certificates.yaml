@@ -5,7 +5,7 @@
 {{- if and $tls.certManager (not $tls.members) }}
 {{- $issuers = append $issuers (printf "%s-members-ca" $name) }}
 {{- $members := include "meshwright.members" . }}
-{{- $certificates = append $certificates (dict "name" "members" "issuer" "members-ca" "usages" (list "server auth" "client auth") "dnsNames" (list $members (printf "*.%s" $members))) }}
+{{- $certificates = append $certificates (dict "name" "members" "issuer" "members-ca" "usages" (list "server auth" "client auth") "dnsNames" (list (printf "*.%s" $members))) }}
 {{- end }}
 {{- if and $tls.certManager (not (and $tls.server $tls.clients)) }}
 {{- $issuers = append $issuers (printf "%s-ca" $name) }}
