@@ -33,7 +33,7 @@ var allowedImports = map[string][]string{
 	"generators":     {"intent", "snapshot/generate", "snapshot/resource", "intentapi/manifest", "generators/generatorpb"},
 	"rollout":        {"intent", "clusters", "snapshot", "snapshot/generate", "snapshot/traffic", "relay/checkpoint"},
 	"intentapi":      {"rollout", "orchestrator", "intent", "clusters", "generators", "snapshot", "snapshot/generate", "snapshot/resource", "snapshot/traffic", "access", "dnsupdate", "intentapi/bundle", "intentapi/codec", "intentapi/emco", "intentapi/manifest", "intentapi/openapi", "intentapi/problem", "intentapi/rest"},
-	"node":           {"rollout", "relay/checkpoint", "relay/enrollment", "relay/relaypb", "intent", "logging", "clusters", "raftstore", "snapshot", "xds", "intentapi", "intentapi/codec", "access", "dnsupdate", "generators", "orchestrator", "orchestrator/emco", "console"},
+	"node":           {"rollout", "relay/checkpoint", "relay/enrollment", "relay/relaypb", "intent", "logging", "clusters", "raftstore", "raftstore/archive", "snapshot", "xds", "intentapi", "intentapi/codec", "access", "dnsupdate", "generators", "orchestrator", "orchestrator/emco", "console"},
 	"cmd/meshwright": {"cmd/meshwright/cli", "cmd/meshwright/clustercmd", "cmd/meshwright/intentcmd", "cmd/meshwright/nodecmd", "logging", "node", "relay"},
 
 	"installer": {"intent", "snapshot/resource"}, // runs in the member clusters
@@ -41,9 +41,9 @@ var allowedImports = map[string][]string{
 
 	"console": {}, // speaks REST, like any other client
 
-	"orchestrator":                      {"orchestrator/orchestratorpb"},
+	"orchestrator":                      {"access", "orchestrator/orchestratorpb"},
 	"orchestrator/orchestratorpb":       {},
-	"orchestrator/emco":                 {"intent", "intentapi/problem", "orchestrator", "orchestrator/orchestratorpb", "orchestrator/emco/contextupdatepb"},
+	"orchestrator/emco":                 {"access", "intent", "intentapi/problem", "orchestrator", "orchestrator/orchestratorpb", "orchestrator/emco/contextupdatepb"},
 	"orchestrator/emco/contextupdatepb": {},
 	"orchestrator/emco/emcotest":        {"access/accesstest", "orchestrator/emco/contextupdatepb"},
 

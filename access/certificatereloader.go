@@ -2,8 +2,8 @@ package access
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"log/slog"
 	"os"
@@ -18,10 +18,9 @@ import (
 // minCheckInterval is the least time between two reads of the certificate files.
 const minCheckInterval = time.Second
 
-// CertificateReloader keeps the certificate, the key and the client authorities of one
-// listener current. Handshakes and scrapes of its metrics trigger it to read the files
-// again, so that renewed files count without a restart. Files that can't be used change
-// nothing.
+// CertificateReloader keeps the certificate, the key and the CAs of one listener or client
+// current. Handshakes and scrapes of its metrics trigger it to read the files again, so that
+// renewed files count without a restart. Files that can't be used change nothing.
 type CertificateReloader struct {
 	CertificateConfig
 	reloads *prometheus.CounterVec
@@ -32,14 +31,15 @@ type CertificateReloader struct {
 	lastRead  [][]byte // content of the files, valid or not; nil after a failed read
 }
 
-// CertificateConfig names the PEM files of one listener.
+// CertificateConfig names the PEM files of one listener or client.
 type CertificateConfig struct {
-	Listener          string // xds, rest or raft: a label of the metrics
-	CertFile, KeyFile string
+	Listener          string             // xds, rest or raft: a label of the metrics
+	CertFile, KeyFile string             // a listener needs them
+	ServerCAFile      string             // CAs that a client trusts; "": those of the system
 	ClientCAFile      string             // authorities of client certificates; "": clients are not asked for any
 	ClientAuth        tls.ClientAuthType // whether a client must have a certificate
 	Logger            *slog.Logger
-	Registerer        prometheus.Registerer // nil: metrics are not exported
+	Registerer        prometheus.Registerer // nil: metrics are not exported; only a listener has them
 }
 
 // NewCertificateReloader reads the files. It returns an error when they can't be used.
@@ -56,7 +56,7 @@ func NewCertificateReloader(c CertificateConfig) (*CertificateReloader, error) {
 		t.reloads.WithLabelValues(result) // a series that starts with 0 lets an alert see the first event
 	}
 	if _, err := t.readFiles(); err != nil {
-		return nil, fmt.Errorf("load the serving certificate: %w", err)
+		return nil, fmt.Errorf("load the certificate files: %w", err)
 	}
 	if c.Registerer != nil {
 		c.Registerer.MustRegister(t.reloads, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
@@ -75,8 +75,8 @@ func (r *CertificateReloader) ServerConfig() *tls.Config {
 	}
 }
 
-// CurrentConfig returns the configuration for a handshake that begins now. It has one
-// certificate, and ClientCAs if there is a ClientCAFile. Callers must not change it.
+// CurrentConfig returns the configuration for a handshake that begins now. It has the
+// certificate and the CAs for which there are files. Callers must not change it.
 func (r *CertificateReloader) CurrentConfig() *tls.Config {
 	if r.mu.TryLock() { // otherwise another handshake is reading the files
 		if time.Since(r.checkedAt) >= minCheckInterval {
@@ -90,22 +90,28 @@ func (r *CertificateReloader) CurrentConfig() *tls.Config {
 
 // reload reads the files again. It logs and counts the result once for each change.
 func (r *CertificateReloader) reload() {
-	switch changed, err := r.readFiles(); {
-	case err != nil && changed:
-		r.reloads.WithLabelValues("failed").Inc()
-		r.Logger.Error("the changed certificate files can't be used: the old ones stay in use", "certFile", r.CertFile, "clientCAFile", r.ClientCAFile, "error", err)
-	case changed:
-		r.reloads.WithLabelValues("served").Inc()
-		r.Logger.Info("certificate files reloaded", "certFile", r.CertFile, "clientCAFile", r.ClientCAFile,
-			"notAfter", r.current.Load().Certificates[0].Leaf.NotAfter)
+	changed, err := r.readFiles()
+	if !changed {
+		return
 	}
+	log := r.Logger.With("certFile", r.CertFile, "caFile", cmp.Or(r.ClientCAFile, r.ServerCAFile))
+	if err != nil {
+		r.reloads.WithLabelValues("failed").Inc()
+		log.Error("the changed certificate files can't be used: the old ones stay in use", "error", err)
+		return
+	}
+	r.reloads.WithLabelValues("served").Inc()
+	if r.CertFile != "" {
+		log = log.With("notAfter", r.current.Load().Certificates[0].Leaf.NotAfter)
+	}
+	log.Info("certificate files reloaded")
 }
 
 // readFiles replaces the current configuration if the files have changed since they
 // were last read.
 func (r *CertificateReloader) readFiles() (changed bool, err error) {
-	content := make([][]byte, 3)
-	for i, file := range []string{r.CertFile, r.KeyFile, r.ClientCAFile} {
+	content := make([][]byte, 4)
+	for i, file := range []string{r.CertFile, r.KeyFile, r.ClientCAFile, r.ServerCAFile} {
 		if file == "" {
 			continue
 		}
@@ -119,15 +125,23 @@ func (r *CertificateReloader) readFiles() (changed bool, err error) {
 		return false, nil
 	}
 	r.lastRead = content
-	pair, err := tls.X509KeyPair(content[0], content[1])
-	if err != nil {
-		return true, err
+	c := &tls.Config{MinVersion: tls.VersionTLS12}
+	if r.CertFile != "" {
+		pair, err := tls.X509KeyPair(content[0], content[1])
+		if err != nil {
+			return true, err
+		}
+		c.Certificates, c.NextProtos = []tls.Certificate{pair}, []string{"h2", "http/1.1"}
 	}
-	c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2", "http/1.1"}}
 	if r.ClientCAFile != "" {
-		c.ClientAuth, c.ClientCAs = r.ClientAuth, x509.NewCertPool()
-		if !c.ClientCAs.AppendCertsFromPEM(content[2]) {
-			return true, fmt.Errorf("%s holds no PEM certificate of an authority", r.ClientCAFile)
+		c.ClientAuth = r.ClientAuth
+		if c.ClientCAs, err = parseCAFile(r.ClientCAFile, content[2]); err != nil {
+			return true, err
+		}
+	}
+	if r.ServerCAFile != "" {
+		if c.RootCAs, err = parseCAFile(r.ServerCAFile, content[3]); err != nil {
+			return true, err
 		}
 	}
 	r.current.Store(c)

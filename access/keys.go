@@ -8,7 +8,6 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"os"
 	"strings"
@@ -181,13 +180,6 @@ func (k *issuerKeys) readJSON(ctx context.Context, source string, into any) erro
 }
 
 func isURL(s string) bool { return strings.Contains(s, "://") }
-
-// IsLocalHost reports whether a host is this machine, so that connections to it
-// use no network.
-func IsLocalHost(host string) bool {
-	addr, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && addr.IsLoopback()
-}
 
 // checkURL returns an error for a URL that keys must not come from. Over plain HTTP
 // anybody on the way could replace them.

@@ -51,7 +51,7 @@ func dialFluentd(ctx context.Context, c ForwarderConfig) (*fluentdConn, error) {
 	var conn net.Conn
 	var err error
 	if c.TLS != nil {
-		conn, err = (&tls.Dialer{Config: c.TLS}).DialContext(ctx, "tcp", c.Addr)
+		conn, err = (&tls.Dialer{Config: c.TLS()}).DialContext(ctx, "tcp", c.Addr)
 	} else {
 		conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", c.Addr)
 	}
@@ -60,7 +60,7 @@ func dialFluentd(ctx context.Context, c ForwarderConfig) (*fluentdConn, error) {
 	}
 	f := &fluentdConn{Conn: conn, received: io.LimitedReader{R: conn}}
 	f.decoder = codec.NewDecoder(&f.received, msgpackHandle)
-	if len(c.SharedKey) > 0 {
+	if c.SharedKey != nil {
 		if err := f.authenticate(ctx, c.SharedKey); err != nil {
 			conn.Close()
 			return nil, fmt.Errorf("authenticate with the shared key: %w", err)
@@ -110,7 +110,11 @@ type fluentdPong struct {
 	Digest   string
 }
 
-func (f *fluentdConn) authenticate(ctx context.Context, key []byte) error {
+func (f *fluentdConn) authenticate(ctx context.Context, readKey func() (string, error)) error {
+	key, err := readKey()
+	if err != nil {
+		return err
+	}
 	var hello fluentdHello
 	if err := f.exchange(ctx, nil, &hello); err != nil {
 		return fmt.Errorf("read the server's greeting, which only servers with a shared key send: %w", err)
@@ -121,7 +125,7 @@ func (f *fluentdConn) authenticate(ctx context.Context, key []byte) error {
 	salt := make([]byte, 16)
 	rand.Read(salt) // never fails
 	digest := func(hostname string) string {
-		sum := sha512.Sum512(bytes.Join([][]byte{salt, []byte(hostname), hello.Options.Nonce, key}, nil))
+		sum := sha512.Sum512(bytes.Join([][]byte{salt, []byte(hostname), hello.Options.Nonce, []byte(key)}, nil))
 		return hex.EncodeToString(sum[:])
 	}
 	hostname, err := os.Hostname()

@@ -24,10 +24,13 @@ const (
 
 // ForwarderConfig says where a Forwarder sends the log.
 type ForwarderConfig struct {
-	Addr       string      // host:port of a Fluentd, or of another server with the Forward protocol
-	TLS        *tls.Config // nil: plaintext
-	SharedKey  []byte      // that the server asks for; empty if it asks for none
-	Tag        string      // of all records
+	Addr string // host:port of a Fluentd, or of another server with the Forward protocol
+	// TLS and SharedKey are called for each connection, so that renewed files count. Without
+	// TLS the connection is plaintext. SharedKey is nil if the server asks for no key.
+	TLS       func() *tls.Config
+	SharedKey func() (string, error)
+
+	Tag        string // of all records
 	Registerer prometheus.Registerer
 }
 

@@ -126,7 +126,7 @@ func startForwarder(t *testing.T, c ForwarderConfig) (*Forwarder, *bytes.Buffer,
 // connection without an acknowledgment, so it gets the same chunk again.
 func TestForwarder(t *testing.T) {
 	server := newForwardServer(t)
-	f, _, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: []byte("secret")})
+	f, _, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: readTestKey})
 	if _, err := io.WriteString(f, testLine); err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestForwarder(t *testing.T) {
 // that the log says why.
 func TestForwarderWithWrongKey(t *testing.T) {
 	server := newForwardServer(t)
-	f, log, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: []byte("secret")})
+	f, log, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: readTestKey})
 	if _, err := io.WriteString(f, testLine); err != nil {
 		t.Fatal(err)
 	}
@@ -198,3 +198,5 @@ func TestForwarderNeverBlocks(t *testing.T) {
 		t.Errorf("after the end %v records are dropped, and %d bytes queued", got, f.queuedBytes)
 	}
 }
+
+func readTestKey() (string, error) { return "secret", nil }

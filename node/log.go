@@ -2,16 +2,12 @@ package node
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/url"
-	"os"
-	"strings"
 
 	"github.com/meshwright/meshwright/access"
 	"github.com/meshwright/meshwright/logging"
@@ -42,7 +38,7 @@ func (c Config) fluentd() (addr string, isTLS bool, err error) {
 	return net.JoinHostPort(u.Hostname(), u.Port()), u.Scheme == "tls", nil
 }
 
-// newForwarder returns what sends the log to Fluentd, nil without one.
+// newForwarder returns the forwarder of the log to Fluentd, or nil if there is no Fluentd.
 func (n *Node) newForwarder() (*logging.Forwarder, error) {
 	addr, isTLS, err := n.config.fluentd()
 	if err != nil || addr == "" {
@@ -50,24 +46,16 @@ func (n *Node) newForwarder() (*logging.Forwarder, error) {
 	}
 	fc := logging.ForwarderConfig{Addr: addr, Tag: "meshwright", Registerer: n.registry}
 	if file := n.config.FluentdSharedKeyFile; file != "" {
-		key, err := os.ReadFile(file)
-		if err != nil {
-			return nil, fmt.Errorf("read Fluentd's shared key: %w", err)
-		}
-		fc.SharedKey = []byte(strings.TrimSpace(string(key)))
+		fc.SharedKey = func() (string, error) { return access.ReadSecret(file) }
 	}
 	if isTLS {
-		fc.TLS = &tls.Config{MinVersion: tls.VersionTLS12}
-	}
-	if file := n.config.FluentdCA; isTLS && file != "" {
-		pem, err := os.ReadFile(file)
+		// The node's own logger needs the forwarder, so reloads are logged to the output alone.
+		log := newLogger(n.config, n.config.logOutput(), n.logLevel).With("component", "logging")
+		files, err := access.NewCertificateReloader(access.CertificateConfig{ServerCAFile: n.config.FluentdCA, Logger: log})
 		if err != nil {
-			return nil, fmt.Errorf("read the authority of Fluentd: %w", err)
+			return nil, fmt.Errorf("--fluentd-ca: %w", err)
 		}
-		fc.TLS.RootCAs = x509.NewCertPool()
-		if !fc.TLS.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read the authority of Fluentd: %s has no certificate in PEM", file)
-		}
+		fc.TLS = files.CurrentConfig
 	}
 	return logging.NewForwarder(fc), nil
 }

@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"strings"
 	"time"
 
@@ -106,12 +105,9 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	}
 	c.WarnUnencryptedKeys = n.config.EncryptionKeyFile == "" && !n.config.isLocal()
 	if file := n.config.SigningKeyFile; file != "" {
-		text, err := os.ReadFile(file)
-		if err == nil {
-			c.SigningKey, err = access.ParseSigningKey(text)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read the key that signs bundles from %s: %w", file, err)
+		var err error
+		if c.SigningKey, err = readSigningKey(file); err != nil {
+			return nil, fmt.Errorf("--signing-key-file: %w", err)
 		}
 	}
 	return intentapi.New(c)

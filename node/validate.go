@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"net/url"
 	"slices"
 	"time"
 
@@ -45,12 +46,23 @@ func (c Config) Validate() error {
 	if c.DebounceMax > 10*time.Second {
 		v.add("debounce-max", "must be at most 10s, because an istiod that starts waits for it, is %s", c.DebounceMax)
 	}
-	if host, _, err := net.SplitHostPort(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
+	if host, err := access.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
 		v.add("pprof-addr", "must be a loopback address with a port, because it asks for no credential, is %q", c.PprofAddr)
 	}
 	for _, l := range c.listeners() {
 		if reason := l.exposureProblem(c.Insecure); reason != "" {
 			v.add(l.flag, "%s", reason)
+		}
+	}
+	if c.DefaultCluster != "" && intent.ParseClusterName(c.DefaultCluster) == "" {
+		v.add("default-cluster", "must be PROVIDER/CLUSTER, is %q", c.DefaultCluster)
+	}
+	for _, f := range []struct{ flag, address, example string }{
+		{"prometheus-url", c.PrometheusURL, "http://prometheus:9090"},
+		{"otlp-endpoint", c.OTLPEndpoint, "http://collector:4317"},
+	} {
+		if u, err := url.Parse(f.address); f.address != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
+			v.add(f.flag, "must be a URL such as %s", f.example) // the value may have a password
 		}
 	}
 	if _, err := c.logLevel(); err != nil {
@@ -93,7 +105,7 @@ func (c Config) validateFiles(v *violations) {
 func (c Config) validateMembership(v *violations) {
 	for _, f := range []struct{ flag, addrs string }{{"join", c.Join}, {"advertise-addr", c.AdvertiseAddr}} {
 		for _, addr := range splitList(f.addrs) {
-			if host, _, err := net.SplitHostPort(addr); err != nil || host == "" {
+			if host, err := access.ParseHost(addr); err != nil || host == "" {
 				v.add(f.flag, "%q is not a host:port", addr)
 			}
 		}
@@ -149,7 +161,7 @@ func (c Config) listeners() []listener {
 
 // exposureProblem says why the node must not listen at an address, "" if it may.
 func (l listener) exposureProblem(insecure bool) string {
-	host, _, err := net.SplitHostPort(l.addr)
+	host, err := access.ParseHost(l.addr)
 	if err != nil {
 		return fmt.Sprintf("%q is not a host:port", l.addr)
 	}

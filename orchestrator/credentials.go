@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"os"
-	"strings"
+
+	"github.com/meshwright/meshwright/access"
 )
 
 // Credentials names the files by which this node and an orchestrator know each other.
@@ -26,13 +25,9 @@ type Credentials struct {
 func (c Credentials) TLSConfig() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CAFile != "" {
-		authorities, err := os.ReadFile(c.CAFile)
-		if err != nil {
+		var err error
+		if config.RootCAs, err = access.ReadCAFile(c.CAFile); err != nil {
 			return nil, fmt.Errorf("read the orchestrator's authorities: %w", err)
-		}
-		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(authorities) {
-			return nil, fmt.Errorf("%s holds no PEM certificate of an authority", c.CAFile)
 		}
 	}
 	if c.CertFile != "" {
@@ -50,24 +45,11 @@ func (c Credentials) authorization() (string, error) {
 	if c.TokenFile == "" {
 		return "", nil
 	}
-	token, err := ReadSecret(c.TokenFile)
+	token, err := access.ReadSecret(c.TokenFile)
 	if err != nil {
 		return "", fmt.Errorf("read the token for the orchestrator: %w", err)
 	}
 	return "Bearer " + token, nil
-}
-
-// ReadSecret returns the text in a file, without the space around it.
-func ReadSecret(file string) (string, error) {
-	text, err := os.ReadFile(file)
-	if err != nil {
-		return "", err
-	}
-	secret := strings.TrimSpace(string(text))
-	if secret == "" {
-		return "", fmt.Errorf("%s is empty", file)
-	}
-	return secret, nil
 }
 
 // SendJSON sends a request with a JSON body. An answer other than 2xx is an error.

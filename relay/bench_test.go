@@ -129,7 +129,9 @@ func simulateRelays(settings string) {
 		if err := identity.load(); err != nil {
 			panic(err)
 		}
-		up, err := newUpstream(Config{Hubs: []string{fields[1]}, HubCA: fields[2]}, identity, trafficMeter{m.traffic})
+		c := DefaultConfig()
+		c.Hubs, c.HubCA = []string{fields[1]}, fields[2]
+		up, err := newUpstream(c, identity, trafficMeter{m.traffic})
 		if err != nil {
 			panic(err)
 		}

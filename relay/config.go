@@ -1,10 +1,13 @@
 package relay
 
 import (
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/meshwright/meshwright/access"
@@ -21,9 +24,11 @@ type Config struct {
 	// HubCA issues the certificates of the hubs. By default an authority that this machine
 	// trusts does.
 	HubCA string
-	// Token is the join token for the first certificate. It is not used any more once there
-	// is one.
+	// Token is a join token. The relay exchanges it for a certificate, unless it has done so
+	// already.
 	Token string
+	// TokenFile has the token instead. The relay reads it again while it runs.
+	TokenFile string
 	// DataDir has the certificate and the last configuration.
 	DataDir string
 
@@ -51,7 +56,9 @@ type Config struct {
 	// Logger takes the log. It is no flag.
 	Logger *slog.Logger
 
-	now func() time.Time // set by tests
+	// Tests set these.
+	now            func() time.Time
+	connectTimeout time.Duration // of the first attempt
 }
 
 // maxClusters bounds the streams of a relay: a hub takes 256 on a connection.
@@ -63,7 +70,7 @@ func DefaultConfig() Config {
 		DataDir:  "./relay-data",
 		XDSAddrs: []string{"127.0.0.1:15010"}, XDSTLSAddr: "127.0.0.1:15012", HTTPAddr: "127.0.0.1:15020",
 		MaxDeletions: 50, Istiods: istiod.DefaultConfig(),
-		now: time.Now,
+		now: time.Now, connectTimeout: 5 * time.Second,
 	}
 }
 
@@ -76,6 +83,9 @@ func (c Config) Validate() error {
 		if err := checkAddr("--hub", addr); err != nil {
 			return err
 		}
+	}
+	if c.Token != "" && c.TokenFile != "" {
+		return errors.New("--join-token and --join-token-file can't both be given")
 	}
 	for _, addr := range c.XDSAddrs {
 		if err := c.checkListener("--xds-addr", addr); err != nil {
@@ -115,8 +125,47 @@ func (c Config) Validate() error {
 	return nil
 }
 
+// CheckFiles reads every file that a valid configuration names. The error names the flag of
+// the first one that can't be used.
+func (c Config) CheckFiles() error {
+	if c.HubCA != "" {
+		if _, err := access.ReadCAFile(c.HubCA); err != nil {
+			return fmt.Errorf("--hub-ca: %w", err)
+		}
+	}
+	if c.XDSCert != "" {
+		if _, err := tls.LoadX509KeyPair(c.XDSCert, c.XDSKey); err != nil {
+			return fmt.Errorf("--xds-cert and --xds-key: %w", err)
+		}
+	}
+	if file := c.Istiods.TokenFile; file != "" {
+		if _, err := access.ReadSecret(file); err != nil {
+			return fmt.Errorf("--istiod-token-file: %w", err)
+		}
+	}
+	if _, err := os.Stat(c.identityPath()); err == nil {
+		return nil // a relay that has joined serves without its token
+	}
+	_, err := c.readToken()
+	return err
+}
+
+func (c Config) identityPath() string { return filepath.Join(c.DataDir, "identity.pem") }
+
+// readToken returns the join token, or "" if there is none.
+func (c Config) readToken() (string, error) {
+	if c.TokenFile == "" {
+		return c.Token, nil
+	}
+	token, err := access.ReadSecret(c.TokenFile)
+	if err != nil {
+		return "", fmt.Errorf("--join-token-file: %w", err)
+	}
+	return token, nil
+}
+
 func checkAddr(setting, addr string) error {
-	if _, _, err := net.SplitHostPort(addr); err != nil {
+	if _, err := access.ParseHost(addr); err != nil {
 		return fmt.Errorf("%s: %q must be host:port", setting, addr)
 	}
 	return nil

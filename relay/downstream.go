@@ -2,11 +2,8 @@ package relay
 
 import (
 	"context"
-	"fmt"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/access"
 	"github.com/meshwright/meshwright/clusters"
@@ -98,12 +95,9 @@ func forward[Client, Request, Response any](
 	ctx context.Context, d *downstream, request Request,
 	call func(Client, context.Context, Request, ...grpc.CallOption) (Response, error), newClient func(grpc.ClientConnInterface) Client,
 ) (response Response, err error) {
-	conn, err := d.relay.upstream.connection()
-	if err != nil {
-		return response, status.Error(codes.Unavailable, fmt.Sprintf("the relay has no hub: %v", err))
-	}
-	defer d.relay.upstream.release(conn)
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	return call(newClient(conn), ctx, request)
+	err = d.relay.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+		response, err = call(newClient(conn), ctx, request)
+		return err
+	})
+	return response, err
 }

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"sync/atomic"
 
 	"github.com/meshwright/meshwright/intent"
@@ -30,6 +31,10 @@ type identity struct {
 type identityFile struct {
 	path    string
 	current atomic.Pointer[identity] // nil before the relay has joined
+
+	// replacing is held during a join or a renewal, so that the renewal of an old certificate
+	// can't undo a join.
+	replacing sync.Mutex
 }
 
 const (
@@ -52,6 +57,15 @@ func (f *identityFile) load() error {
 	}
 	f.current.Store(id)
 	return nil
+}
+
+// checkWritable returns an error if store would fail.
+func (f *identityFile) checkWritable() error {
+	probe := f.path + ".probe"
+	if err := replaceFile(probe, []byte{0}); err != nil {
+		return fmt.Errorf("--data-dir: the relay can't store its certificate: %w", err)
+	}
+	return os.Remove(probe)
 }
 
 // expiration returns when the certificate expires, in Unix time, or 0 if there is none.

@@ -110,6 +110,7 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 			return wasServed, refusal
 		}
 		if !wasServed {
+			l.upstream.resetTimeouts()
 			l.status.connected()
 			wasServed = true
 		}

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -30,6 +29,7 @@ type Relay struct {
 	registry *prometheus.Registry
 	identity *identityFile
 	upstream *upstream
+	joiner   *joiner
 	mirror   *snapshot.Mirror
 	http     net.Listener
 
@@ -47,6 +47,9 @@ type Relay struct {
 // Run starts a relay, and returns when ctx has ended or the relay has failed.
 func Run(ctx context.Context, c Config) error {
 	r, err := Start(ctx, c)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		return nil // the relay was stopped while it waited for a hub
+	}
 	if err != nil {
 		return err
 	}
@@ -54,60 +57,63 @@ func Run(ctx context.Context, c Config) error {
 }
 
 // Start starts a relay. It returns when the relay has a certificate and serves istiods,
-// whether a hub answers or not. Only a relay that has to join first waits for a hub. The
-// relay runs until ctx ends or [Relay.Stop] is called.
-func Start(ctx context.Context, c Config) (r *Relay, err error) {
-	if c.now == nil {
-		c.now = time.Now
-	}
+// whether a hub answers or not. Only a relay without a certificate for its cluster waits for a
+// hub. The relay runs until ctx ends or [Relay.Stop] is called.
+func Start(ctx context.Context, c Config) (*Relay, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	identity := &identityFile{path: filepath.Join(c.DataDir, "identity.pem")}
-	r = &Relay{
-		config: c, log: c.Logger, registry: registry, metrics: newMetrics(registry, identity),
-		identity: identity, mirror: snapshot.NewMirror(), cancel: cancel,
+	identity := &identityFile{path: c.identityPath()}
+	metrics := newMetrics(registry, identity)
+	upstream, err := newUpstream(c, identity, trafficMeter{metrics.traffic})
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	r := &Relay{
+		config: c, log: c.Logger, registry: registry, metrics: metrics,
+		identity: identity, upstream: upstream, mirror: snapshot.NewMirror(), cancel: cancel,
+		joiner:       &joiner{config: c, upstream: upstream, identity: identity, log: c.Logger},
 		needsRenewal: make(chan struct{}, 1),
 	}
 	r.running, ctx = errgroup.WithContext(ctx)
-	defer func() {
-		if err != nil {
-			cancel()
-			err = errors.Join(err, r.running.Wait())
-		}
-	}()
-	if err := os.MkdirAll(c.DataDir, 0o700); err != nil {
-		return nil, fmt.Errorf("make the data directory: %w", err)
+	if err := r.startComponents(ctx); err != nil {
+		return nil, errors.Join(err, r.Stop())
+	}
+	return r, nil
+}
+
+// startComponents starts the components in the order in which they need each other.
+func (r *Relay) startComponents(ctx context.Context) error {
+	if err := os.MkdirAll(r.config.DataDir, 0o700); err != nil {
+		return fmt.Errorf("--data-dir: %w", err)
 	}
 	if err := r.identity.load(); err != nil {
-		return nil, err
-	}
-	if r.upstream, err = newUpstream(c, r.identity, trafficMeter{r.metrics.traffic}); err != nil {
-		return nil, err
+		return err
 	}
 	if err := r.serveHTTP(ctx); err != nil {
-		return nil, err
+		return err
 	}
 	isReady := r.mirror.Advanced() // is closed with the first configuration
 	r.running.Go(func() error {
 		return orchestrator.NotifySystemd(ctx, isReady, "http://"+r.HTTPAddr().String()+"/healthz", r.log)
 	})
-	if err := r.enroll(ctx); err != nil {
-		return nil, err
+	if err := r.joiner.enroll(ctx); err != nil {
+		return err
 	}
 	if err := r.openConfigurations(); err != nil {
-		return nil, err
+		return err
 	}
 	r.running.Go(func() error { return r.downstream.server.Run(ctx) })
+	r.running.Go(func() error { return r.joiner.run(ctx) })
 	r.running.Go(func() error { return r.renewCertificates(ctx) })
 	r.running.Go(func() error { return r.report(ctx) })
 	for _, l := range r.startedLinks() {
 		r.running.Go(func() error { return l.run(ctx) })
 	}
-	return r, nil
+	return nil
 }
 
 // Wait returns when the relay has stopped: nil if it was asked to, else the reason.
@@ -144,6 +150,7 @@ func (r *Relay) serveHTTP(ctx context.Context) (err error) {
 	if r.http, err = net.Listen("tcp", r.config.HTTPAddr); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)
 	}
+	r.log.Info("HTTP is served", "addr", r.http.Addr().String())
 	srv := &http.Server{Handler: r.newHandler(r.registry), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, WriteTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
 	context.AfterFunc(ctx, func() { _ = srv.Close() }) // nobody waits for these answers
 	r.running.Go(func() error {

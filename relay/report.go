@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/relay/istiod"
@@ -58,13 +59,8 @@ func errorText(err error) string {
 }
 
 func (r *Relay) sendReport(ctx context.Context, report *relaypb.ReportRequest) error {
-	conn, err := r.upstream.connection()
-	if err != nil {
+	return r.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		_, err := relaypb.NewReportsClient(conn).Report(ctx, report)
 		return err
-	}
-	defer r.upstream.release(conn)
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	_, err = relaypb.NewReportsClient(conn).Report(ctx, report)
-	return err
+	})
 }

@@ -1,10 +1,12 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log/slog"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -138,6 +140,24 @@ func (r *Relay) clusterStatus(l *link) clusterStatus {
 	return out
 }
 
+// unreadyReason says why the relay has no configuration.
+func (r *Relay) unreadyReason() string {
+	var reasons []string
+	if err := r.joiner.lastFailure(); err != nil {
+		reasons = append(reasons, err.Error())
+	}
+	if links := r.startedLinks(); len(links) > 0 {
+		own := r.clusterStatus(links[0])
+		if own.HeldBack != "" {
+			reasons = append(reasons, own.HeldBack)
+		}
+		if own.Reason != "" {
+			reasons = append(reasons, "no hub serves the relay: "+own.Reason)
+		}
+	}
+	return cmp.Or(strings.Join(reasons, "; "), "a hub has to answer first")
+}
+
 // newHandler returns the HTTP interface: /healthz, /readyz, /status and /metrics.
 func (r *Relay) newHandler(gatherer prometheus.Gatherer) http.Handler {
 	mux := http.NewServeMux()
@@ -151,7 +171,7 @@ func (r *Relay) newHandler(gatherer prometheus.Gatherer) http.Handler {
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if !r.mirror.IsReady() {
-			answer(w, http.StatusServiceUnavailable, map[string]string{"status": "not ready", "detail": "there is no configuration yet: a hub has to answer first"})
+			answer(w, http.StatusServiceUnavailable, map[string]string{"status": "not ready", "detail": "there is no configuration yet: " + r.unreadyReason()})
 			return
 		}
 		answer(w, http.StatusOK, map[string]string{"status": "ready"})

@@ -2,11 +2,8 @@ package relay
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -14,16 +11,20 @@ import (
 	"github.com/cenkalti/backoff/v5"
 	"google.golang.org/grpc"
 	grpcbackoff "google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/stats"
+	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/access"
 	"github.com/meshwright/meshwright/xds"
 )
 
 const (
-	callTimeout    = 20 * time.Second
-	connectTimeout = 5 * time.Second // a link by satellite takes two
+	// maxDoublings bounds how often failures double the timeouts. A connection takes three
+	// round trips, for TCP, TLS and HTTP/2. Its timeout grows from 5 to 40 seconds.
+	maxDoublings = 3
 
 	// maxMessageSize bounds the resources of one type.
 	maxMessageSize = 256 << 20
@@ -31,37 +32,50 @@ const (
 
 // upstream is the connection to a hub. All links and calls share it. Relays begin with a
 // random one of several hubs, which spreads them, and go on to the next when one fails.
+//
+// The timeouts are short at first, so that a silent hub costs little time. Each failure doubles
+// them, because the cause may be a slow link.
 type upstream struct {
-	hubs    []string
-	options []grpc.DialOption
+	hubs           []string
+	hubCA          *access.CertificateReloader
+	identity       *identityFile
+	options        []grpc.DialOption
+	initialTimeout time.Duration // for a connection
 
-	mu    sync.Mutex // guards the rest
-	conn  *grpc.ClientConn
-	next  int                      // index in hubs
-	users map[*grpc.ClientConn]int // of each open connection
+	mu       sync.Mutex // guards the rest
+	conn     *grpc.ClientConn
+	next     int                      // index in hubs
+	users    map[*grpc.ClientConn]int // of each open connection
+	failures int                      // since a hub last served the relay
 }
 
 func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upstream, error) {
-	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12, GetClientCertificate: identity.clientCertificate}
-	if c.HubCA != "" {
-		text, err := os.ReadFile(c.HubCA)
-		if err != nil {
-			return nil, fmt.Errorf("--hub-ca: %w", err)
-		}
-		if tlsConfig.RootCAs = x509.NewCertPool(); !tlsConfig.RootCAs.AppendCertsFromPEM(text) {
-			return nil, fmt.Errorf("--hub-ca: %s has no certificate", c.HubCA)
-		}
+	hubCA, err := access.NewCertificateReloader(access.CertificateConfig{ServerCAFile: c.HubCA, Logger: c.Logger})
+	if err != nil {
+		return nil, fmt.Errorf("--hub-ca: %w", err)
 	}
 	hubs := slices.Clone(c.Hubs)
 	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
-	return &upstream{hubs: hubs, users: map[*grpc.ClientConn]int{}, options: []grpc.DialOption{
-		grpc.WithTransportCredentials(credentials.NewTLS(tlsConfig)),
-		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: connectTimeout, Backoff: grpcbackoff.DefaultConfig}),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
-		grpc.WithDefaultCallOptions(grpc.UseCompressor(xds.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
-		grpc.WithStatsHandler(traffic),
-		grpc.WithDisableServiceConfig(),
-	}}, nil
+	return &upstream{
+		hubs: hubs, hubCA: hubCA, identity: identity, initialTimeout: c.connectTimeout, users: map[*grpc.ClientConn]int{},
+		options: []grpc.DialOption{
+			grpc.WithDefaultCallOptions(grpc.UseCompressor(xds.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
+			grpc.WithStatsHandler(traffic),
+			grpc.WithDisableServiceConfig(),
+		},
+	}, nil
+}
+
+// connectTimeout returns the time that a new connection may take. The caller holds mu.
+func (u *upstream) connectTimeout() time.Duration {
+	return u.initialTimeout << min(u.failures, maxDoublings)
+}
+
+// resetTimeouts records that a hub serves the relay.
+func (u *upstream) resetTimeouts() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.failures = 0
 }
 
 // connection returns the connection to the current hub. The caller must release it.
@@ -69,7 +83,13 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.conn == nil {
-		conn, err := grpc.NewClient("passthrough:///"+u.hubs[u.next], u.options...)
+		tlsConfig := u.hubCA.CurrentConfig().Clone()
+		tlsConfig.GetClientCertificate = u.identity.clientCertificate
+		conn, err := grpc.NewClient("passthrough:///"+u.hubs[u.next], append([]grpc.DialOption{
+			grpc.WithTransportCredentials(credentials.NewTLS(tlsConfig)),
+			grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: u.connectTimeout(), Backoff: grpcbackoff.DefaultConfig}),
+			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: max(10*time.Second, u.connectTimeout())}),
+		}, u.options...)...)
 		if err != nil {
 			return nil, fmt.Errorf("connect to the hub %s: %w", u.hubs[u.next], err)
 		}
@@ -77,6 +97,28 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	}
 	u.users[u.conn]++
 	return u.conn, nil
+}
+
+// call runs a unary call on the connection to the current hub. Its timeout includes the time to
+// connect.
+func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.ClientConn) error) error {
+	conn, err := u.connection()
+	if err != nil {
+		return err
+	}
+	defer u.release(conn)
+	u.mu.Lock()
+	timeout := u.connectTimeout() + 3*u.initialTimeout
+	u.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	err = invoke(ctx, conn)
+	if status.Code(err) == codes.DeadlineExceeded {
+		u.mu.Lock()
+		u.failures++
+		u.mu.Unlock()
+	}
+	return err
 }
 
 // release ends the use of a connection.
@@ -97,6 +139,7 @@ func (u *upstream) abandon(conn *grpc.ClientConn) {
 	if u.conn == conn {
 		u.conn = nil
 		u.next = (u.next + 1) % len(u.hubs)
+		u.failures++
 	}
 }
 

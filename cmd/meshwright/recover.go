@@ -38,6 +38,9 @@ func newRecover(env cli.Environment) *cobra.Command {
 			if err := cli.ReadSettings(flags, fileFlag, env, &file); err != nil {
 				return err
 			}
+			if err := (node.Config{EncryptionKeyFile: config.EncryptionKeyFile}).CheckFiles(); err != nil {
+				return cli.Usagef("%w", err)
+			}
 			config.LogOutput = io.Discard // the answer says what matters
 			return recoverNode(config, yes, cmd.OutOrStdout())
 		},

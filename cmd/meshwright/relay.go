@@ -3,8 +3,6 @@ package main
 import (
 	"fmt"
 	"log/slog"
-	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -22,9 +20,8 @@ itself. Each flag can also be set by the environment variable in brackets, or in
 
 // relayOptions are the flags that are not part of the relay's configuration.
 type relayOptions struct {
-	config    relay.Config
-	tokenFile string
-	logLevel  string
+	config   relay.Config
+	logLevel string
 }
 
 func newRelay(env cli.Environment) *cobra.Command {
@@ -63,9 +60,9 @@ func (o *relayOptions) flags() *pflag.FlagSet {
 	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
 
 	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of servers, or of other relays.")
-	text(&c.HubCA, "hub-ca", "PEM `file` of the authority that issues the hubs' certificates. By default any authority that this machine trusts may.")
+	text(&c.HubCA, "hub-ca", "PEM `file` of the authority that issues the hubs' certificates. The relay reads it again when it changes. By default any authority that this machine trusts may.")
 	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
-	text(&o.tokenFile, "join-token-file", "The `file` that holds the join token.")
+	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The relay joins again when it has a new one.")
 	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")
 
 	list(&c.XDSAddrs, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
@@ -86,21 +83,14 @@ func (o *relayOptions) flags() *pflag.FlagSet {
 
 // finish completes and checks the configuration.
 func (o *relayOptions) finish(cmd *cobra.Command) error {
-	if o.tokenFile != "" {
-		if o.config.Token != "" {
-			return fmt.Errorf("--join-token and --join-token-file can't both be given")
-		}
-		token, err := os.ReadFile(o.tokenFile)
-		if err != nil {
-			return fmt.Errorf("--join-token-file: %w", err)
-		}
-		o.config.Token = strings.TrimSpace(string(token))
-	}
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(o.logLevel)); err != nil {
 		return fmt.Errorf("--log-level %q: must be debug, info, warn or error", o.logLevel)
 	}
 	o.config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), level)).With("component", "relay")
 	o.config.Istiods.RelayVersion = version
-	return o.config.Validate()
+	if err := o.config.Validate(); err != nil {
+		return err
+	}
+	return o.config.CheckFiles()
 }

@@ -37,6 +37,9 @@ func newServer(env cli.Environment) *cobra.Command {
 			if err := config.Validate(); err != nil {
 				return cli.Usagef("%w", err)
 			}
+			if err := config.CheckFiles(); err != nil {
+				return cli.Usagef("%w", err)
+			}
 			config.LogOutput = cmd.OutOrStdout()
 			return node.Run(cmd.Context(), config)
 		},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -74,31 +75,46 @@ func TestPrecedence(t *testing.T) {
 	}
 }
 
-// TestEverySetting gives each setting as a flag, as a variable, and in the file.
+// TestEverySetting gives each setting of the server and the relay as a flag, as a variable, and
+// in the file, with and without white space around it. The result is always the same.
 func TestEverySetting(t *testing.T) {
-	config := node.DefaultConfig()
-	flags := serverFlags(&config)
+	server := node.DefaultConfig()
+	testEverySetting(t, serverFlags(&server), configure)
+	testEverySetting(t, new(relayOptions).flags(), func(args []string, env cli.Environment) (string, error) {
+		o := relayOptions{}
+		err := setFlags(o.flags(), args, env)
+		return fmt.Sprintf("%#v", o), err
+	})
+}
+
+func testEverySetting[Config comparable](t *testing.T, flags *pflag.FlagSet, configure func([]string, cli.Environment) (Config, error)) {
+	valuesByType := map[string][]string{
+		"bool": {"true"}, "int": {"7", "1000000"}, "duration": {"7m"}, "stringSlice": {"x", "x, y"},
+		"string": {"x", "no", "010", "1.10", "1e3", "2026-01-02"}, // YAML has other types for these
+	}
+	unset, err := configure(nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
 	flags.VisitAll(func(f *pflag.Flag) {
-		value := "x"
-		switch f.Value.Type() {
-		case "bool":
-			value = "true"
-		case "int":
-			value = "7"
-		case "duration":
-			value = "7m"
+		for _, value := range valuesByType[f.Value.Type()] {
+			want, err := configure([]string{"--" + f.Name + "=" + strings.ReplaceAll(value, " ", "")}, nil)
+			if err != nil || want == unset {
+				t.Fatalf("--%s=%s has no effect: %v", f.Name, value, err)
+			}
+			check := func(source string, args []string, env cli.Environment) {
+				if got, err := configure(args, env); err != nil || got != want {
+					t.Errorf("%s: %q as %s has another result than the flag: %v", f.Name, value, source, err)
+				}
+			}
+			check("a flag with white space", []string{"--" + f.Name + "= " + value + "\n"}, nil)
+			check("a variable", nil, cli.Environment{cli.VariableName(f.Name): value})
+			check("a variable with white space", nil, cli.Environment{cli.VariableName(f.Name): " " + value + "\r\n"})
+			check("a key", []string{"--config", writeFile(t, f.Name+": "+value+"\n")}, nil)
+			check("a key with a newline", []string{"--config", writeFile(t, f.Name+": |\n  "+value+"\n")}, nil)
 		}
-		byFlag, err1 := configure([]string{"--" + f.Name + "=" + value}, nil)
-		byEnv, err2 := configure(nil, cli.Environment{cli.VariableName(f.Name): value})
-		byFile, err3 := configure([]string{"--config", writeFile(t, f.Name+": "+value+"\n")}, nil)
-		if err1 != nil || err2 != nil || err3 != nil {
-			t.Fatalf("%s: %v, %v, %v", f.Name, err1, err2, err3)
-		}
-		if byFlag == node.DefaultConfig() || byFlag != byEnv || byFlag != byFile {
-			t.Errorf("%s: flag, environment and file have different results", f.Name)
-		}
-		if !strings.Contains(f.Usage, cli.VariableName(f.Name)) {
-			t.Errorf("%s: help does not name the environment variable", f.Name)
+		if valuesByType[f.Value.Type()] == nil || !strings.Contains(f.Usage, cli.VariableName(f.Name)) {
+			t.Errorf("%s: the test has no value of its type, or help does not name the environment variable", f.Name)
 		}
 	})
 }

@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/meshwright/meshwright/access"
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/orchestrator"
 )
@@ -122,7 +123,7 @@ func (e *Etcd) connect(ctx context.Context) (*clientv3.Client, error) {
 		}
 	}
 	if e.User != "" {
-		password, err := orchestrator.ReadSecret(e.PasswordFile)
+		password, err := access.ReadSecret(e.PasswordFile)
 		if err != nil {
 			return nil, fmt.Errorf("read the password: %w", err)
 		}

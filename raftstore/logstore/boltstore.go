@@ -58,8 +58,10 @@ func Open(dir string) (*BoltStore, error) {
 	lock := flock.New(filepath.Join(dir, "lock"))
 	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
-	if _, err := lock.TryLockContext(ctx, lockTimeout/50); err != nil {
-		return nil, fmt.Errorf("lock data directory %s, which may be in use by another process: %w", dir, err)
+	if _, err := lock.TryLockContext(ctx, lockTimeout/50); errors.Is(err, context.DeadlineExceeded) {
+		return nil, fmt.Errorf("the data directory %s is in use by another process: stop that one, or name another directory", dir)
+	} else if err != nil {
+		return nil, fmt.Errorf("lock data directory %s: %w", dir, err)
 	}
 	s := &BoltStore{path: filepath.Join(dir, FileName), lock: lock}
 	if err := s.open(dir); err != nil {

@@ -1,15 +1,16 @@
 package cli
 
 import (
-	"fmt"
+	"errors"
 	"maps"
 	"os"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v3"
 )
 
 // Environment holds environment variables by their names.
@@ -36,12 +37,29 @@ func VariableName(flag string) string {
 // variableAnnotation holds the environment variable that can set a flag.
 const variableAnnotation = "variable"
 
-// AddVariables makes an environment variable of each flag, which help names.
+// AddVariables makes an environment variable of each flag, which help names. White space
+// around a value does not count, wherever the value comes from.
 func AddVariables(flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		f.Usage += " [" + VariableName(f.Name) + "]"
 		f.Annotations = map[string][]string{variableAnnotation: {VariableName(f.Name)}}
+		f.Value = trimmedValue{f.Value}
+		if f.DefValue == "[]" || f.DefValue == "0s" { // pflag hides these defaults only for its own types
+			f.DefValue = ""
+		}
 	})
+}
+
+// trimmedValue drops the white space around a value, and around the items of a list. A
+// variable that Kubernetes fills from a file, for example, ends with that file's newline.
+type trimmedValue struct{ pflag.Value }
+
+func (v trimmedValue) Set(text string) error {
+	if _, isList := v.Value.(pflag.SliceValue); isList {
+		isSeparator := func(r rune) bool { return r == ',' || unicode.IsSpace(r) }
+		text = strings.Join(strings.FieldsFunc(text, isSeparator), ",")
+	}
+	return v.Value.Set(strings.TrimSpace(text))
 }
 
 // ReadsVariables reports whether environment variables can set flags of a command.
@@ -166,10 +184,10 @@ type settingsFile struct {
 func readSettingsFile(path string, flags *pflag.FlagSet) (settingsFile, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return settingsFile{}, Usagef("read settings: %w", err)
+		return settingsFile{}, Usagef("--config: %w", err)
 	}
-	var raw map[string]any
-	if err := yaml.UnmarshalStrict(data, &raw); err != nil {
+	var raw map[string]yaml.Node
+	if err := yaml.Unmarshal(data, &raw); err != nil {
 		return settingsFile{}, Usagef("%s: %w", path, err)
 	}
 	file := settingsFile{path: path, values: map[string]string{}}
@@ -179,7 +197,7 @@ func readSettingsFile(path string, flags *pflag.FlagSet) (settingsFile, error) {
 			unknown = append(unknown, key)
 			continue
 		}
-		if file.values[key], err = formatSetting(value); err != nil {
+		if file.values[key], err = formatSetting(&value); err != nil {
 			return settingsFile{}, Usagef("%s: %s: %w", path, key, err)
 		}
 	}
@@ -199,23 +217,19 @@ func flagNames(flags *pflag.FlagSet) []string {
 	return names
 }
 
-// formatSetting writes a YAML value the way the command line has it.
-func formatSetting(value any) (string, error) {
-	switch v := value.(type) {
-	case string:
-		return v, nil
-	case bool, int64, uint64, float64:
-		return fmt.Sprint(v), nil
-	case []any:
-		items := make([]string, len(v))
-		for i, item := range v {
-			text, err := formatSetting(item)
-			if err != nil {
-				return "", err
-			}
-			items[i] = text
+// formatSetting returns a YAML value the way the command line has it. A scalar counts as it
+// is written: the flag decides whether 010, 1.10 or "no" is a number, a boolean or text.
+func formatSetting(value *yaml.Node) (string, error) {
+	switch {
+	case value.Kind == yaml.AliasNode:
+		return formatSetting(value.Alias)
+	case value.Kind == yaml.ScalarNode && value.Tag != "!!null":
+		return value.Value, nil
+	case value.Kind == yaml.SequenceNode:
+		var items []string
+		if err := value.Decode(&items); err == nil {
+			return strings.Join(items, ","), nil
 		}
-		return strings.Join(items, ","), nil
 	}
-	return "", fmt.Errorf("must be text, a number, true, false, or a list of these, is %T", value)
+	return "", errors.New("must be text, a number, true, false, or a list of these")
 }

@@ -36,6 +36,7 @@ func New(c Config) (*Client, error) {
 		return nil, fmt.Errorf("--server %q: must be a URL such as http://127.0.0.1:9018", c.Server)
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.TLSHandshakeTimeout = c.Timeout // the default would be a limit that no flag can raise
 	if transport.TLSClientConfig, err = c.tlsConfig(base); err != nil {
 		return nil, err
 	}

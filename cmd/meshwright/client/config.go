@@ -2,12 +2,9 @@ package client
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/access"
@@ -33,12 +30,9 @@ func (c *Config) readToken(base *url.URL) (string, error) {
 		if token != "" {
 			return "", errors.New("--token and --token-file both give a token: give only one of them")
 		}
-		text, err := os.ReadFile(c.TokenFile)
-		if err != nil {
+		var err error
+		if token, err = access.ReadSecret(c.TokenFile); err != nil {
 			return "", fmt.Errorf("--token-file: %w", err)
-		}
-		if token = strings.TrimSpace(string(text)); token == "" {
-			return "", fmt.Errorf("--token-file %s is empty", c.TokenFile)
 		}
 	}
 	if token != "" && base.Scheme != "https" && !access.IsLocalHost(base.Hostname()) {
@@ -59,13 +53,9 @@ func (c *Config) tlsConfig(base *url.URL) (*tls.Config, error) {
 		return config, nil
 	}
 	if c.CAFile != "" {
-		pem, err := os.ReadFile(c.CAFile)
-		if err != nil {
+		var err error
+		if config.RootCAs, err = access.ReadCAFile(c.CAFile); err != nil {
 			return nil, fmt.Errorf("--ca-file: %w", err)
-		}
-		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("--ca-file %s holds no PEM certificate", c.CAFile)
 		}
 	}
 	if c.CertFile != "" || c.KeyFile != "" {

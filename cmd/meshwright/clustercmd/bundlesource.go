@@ -33,7 +33,7 @@ type bundleSource struct {
 	verifyKey     string // the file with the public key that bundles must be signed with, "" for none
 
 	client *client.Client // nil before the first request and after a failure
-	sent   string         // the content of the file that the server has
+	sent   string         // the record that the server has
 }
 
 // holdTime is a little longer than a server holds a request for a change.
@@ -60,6 +60,9 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 	}
 	if !o.dryRun {
 		s.configuration = o.configuration
+	}
+	if _, err := s.readConfiguration(); err != nil {
+		return nil, cli.Usagef("%w", err)
 	}
 	return s, nil
 }
@@ -103,10 +106,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	r := client.Request{Method: http.MethodGet, Path: s.path + "/bundle", Query: maps.Clone(s.query)}
 	switch {
 	case configuration != s.sent:
-		r.Method = http.MethodPost
-		if r.Body, err = yaml.YAMLToJSON([]byte(configuration)); err != nil {
-			return nil, fmt.Errorf("%s: %w", s.configuration, err)
-		}
+		r.Method, r.Body = http.MethodPost, []byte(configuration)
 	case etag != "":
 		r.Query.Set("etag", etag)
 		r.Query.Set("watch", "true")
@@ -136,7 +136,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	return bundle, nil
 }
 
-// readConfiguration returns the content of the file with the cluster's record.
+// readConfiguration returns the cluster's record as JSON, or "" if there is no file.
 func (s *bundleSource) readConfiguration() (string, error) {
 	if s.configuration == "" {
 		return "", nil
@@ -145,7 +145,14 @@ func (s *bundleSource) readConfiguration() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("--cluster-configuration: %w", err)
 	}
-	return string(text), nil
+	record, err := yaml.YAMLToJSON(text)
+	if err != nil {
+		return "", fmt.Errorf("--cluster-configuration %s: %w", s.configuration, err)
+	}
+	if string(record) == "null" {
+		return "", fmt.Errorf("--cluster-configuration: %s is empty", s.configuration)
+	}
+	return string(record), nil
 }
 
 // readBundle reads a bundle. It takes nothing for one that a proxy could have sent. With a

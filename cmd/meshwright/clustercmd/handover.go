@@ -33,7 +33,7 @@ func (k *kubernetesFlags) open() (*installer.APIServer, error) {
 	rules.ExplicitPath = k.kubeconfig
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: k.context}).ClientConfig()
 	if err != nil {
-		return nil, cli.Usagef("no Kubernetes cluster: %w", err)
+		return nil, cli.Usagef("--kubeconfig and --context name no Kubernetes cluster: %w", err)
 	}
 	return installer.NewAPIServer(config)
 }

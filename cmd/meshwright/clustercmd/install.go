@@ -124,7 +124,7 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 	kubernetes := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.context})
 	config, err := kubernetes.ClientConfig()
 	if err != nil {
-		return installer.Config{}, fmt.Errorf("no Kubernetes cluster: %w", err)
+		return installer.Config{}, fmt.Errorf("--kubeconfig and --context name no Kubernetes cluster: %w", err)
 	}
 	namespace := o.namespace
 	if namespace == "" {

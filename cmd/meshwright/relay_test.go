@@ -1,0 +1,233 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/node"
+)
+
+// testHub is a node that has the example fleet, and serves relays.
+type testHub struct {
+	t         *testing.T
+	node      *node.Node
+	dataDir   string
+	addr      string // for relays
+	authority *accesstest.Authority
+}
+
+func startHub(t *testing.T) *testHub {
+	t.Helper()
+	h := &testHub{t: t, dataDir: t.TempDir(), addr: "127.0.0.1:0", authority: accesstest.NewAuthority(t)}
+	h.start()
+	t.Cleanup(h.stop)
+	h.mustRun("", "apply", "-f", "../../deploy/example/fleet.yaml")
+	return h
+}
+
+// start starts the node at the address that it had, with a new certificate.
+func (h *testHub) start() {
+	h.t.Helper()
+	n, err := startNode(h.t.Context(), h.dataDir, func(c *node.Config) {
+		c.XDSTLSAddr = h.addr
+		c.XDSCert, c.XDSKey = h.authority.ServerFiles()
+	})
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.node, h.addr = n, n.XDSTLSAddr()
+}
+
+func (h *testHub) stop() {
+	if err := h.node.Stop(); err != nil {
+		h.t.Error(err)
+	}
+}
+
+func (h *testHub) url() string { return "http://" + h.node.RESTAddr() }
+
+// run runs a command against the hub.
+func (h *testHub) run(stdin string, args ...string) result {
+	return meshwright(stdin, cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...)
+}
+
+// mustRun runs a command against the hub, and returns its output.
+func (h *testHub) mustRun(stdin string, args ...string) string {
+	h.t.Helper()
+	got := h.run(stdin, args...)
+	if got.Code != cli.ExitOK {
+		h.t.Fatalf("meshwright %v: %+v", args, got)
+	}
+	return got.Stdout
+}
+
+// newToken returns a join token as the command prints it, with a newline.
+func (h *testHub) newToken(cluster string) string {
+	h.t.Helper()
+	return h.mustRun("", "cluster", "token", cluster)
+}
+
+// relayProcess is a running relay.
+type relayProcess struct {
+	*process
+	url string // of its HTTP pages
+}
+
+// relayArgs returns the command line of a relay of the hub. Later flags win.
+func (h *testHub) relayArgs(flags ...string) []string {
+	return append([]string{"relay", "--hub", h.addr, "--hub-ca", h.authority.CAFile, "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0"}, flags...)
+}
+
+// startRelay starts a relay that keeps its data below dir.
+func (h *testHub) startRelay(dir string, env cli.Environment, flags ...string) relayProcess {
+	h.t.Helper()
+	p := startProcess(h.t, dir, env, h.relayArgs(flags...)...)
+	return relayProcess{p, "http://" + p.waitForLog("HTTP is served")["addr"].(string)}
+}
+
+// joinRelay returns the directory of a stopped relay that has a certificate and the
+// configuration of edge/shop-1.
+func (h *testHub) joinRelay() (dir string) {
+	h.t.Helper()
+	dir = h.t.TempDir()
+	r := h.startRelay(dir, nil, "--join-token", h.newToken("edge/shop-1"))
+	r.waitUntilConnected("edge/shop-1")
+	r.stop()
+	return dir
+}
+
+func (r relayProcess) waitUntilConnected(cluster string) {
+	r.t.Helper()
+	waitForPage(r.t, r.url+"/status", `"cluster":"`+cluster+`","connected":true`)
+}
+
+func (r relayProcess) waitUntilReady() {
+	r.t.Helper()
+	waitForPage(r.t, r.url+"/readyz", `{"status":"ready"}`)
+}
+
+// replaceFile replaces a file at once, as Kubernetes does with those of a Secret.
+func replaceFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path+".new", []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Rename(path+".new", path); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readText(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// TestJoinTokenWithNewline passes the output of `cluster token` to a relay in each possible way.
+func TestJoinTokenWithNewline(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	token := func() string { return h.newToken("edge/shop-1") }
+	for _, r := range []relayProcess{
+		h.startRelay(t.TempDir(), nil, "--join-token", token()),
+		h.startRelay(t.TempDir(), cli.Environment{"MESHWRIGHT_JOIN_TOKEN": token()}),
+		h.startRelay(t.TempDir(), nil, "--join-token-file", writeFile(t, token())),
+		h.startRelay(t.TempDir(), nil, "--config", writeFile(t, "join-token: |\n  "+token())),
+	} {
+		r.waitUntilConnected("edge/shop-1")
+	}
+}
+
+// TestJoinInBackground starts a revoked relay with a new token while no hub answers. It serves
+// its stored configuration at once, and joins when the hub is back.
+func TestJoinInBackground(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	dir := h.joinRelay()
+	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	token := h.newToken("edge/shop-1")
+	h.stop()
+
+	r := h.startRelay(dir, nil, "--join-token", token)
+	r.waitUntilReady()
+	r.waitForLog("xDS is served")
+	r.waitForLog("the relay can't join yet")
+	h.start()
+	r.waitForLog("the relay has joined")
+	r.waitUntilConnected("edge/shop-1")
+	r.stop()
+}
+
+// TestJoinOtherCluster starts a relay with a token for another cluster than that of its
+// certificate. It serves nothing until it has joined as that cluster.
+func TestJoinOtherCluster(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	dir, token := h.joinRelay(), h.newToken("edge/shop-2")
+	h.stop()
+
+	r := h.startRelay(dir, nil, "--join-token", token)
+	waitForPage(t, r.url+"/readyz", "not ready", "the relay can't join yet")
+	h.start()
+	r.waitUntilConnected("edge/shop-2")
+}
+
+// TestJoinTokenFileIsReadAgain replaces the token file of a running relay that was revoked.
+// Neither a missing file nor an unusable token keeps the relay from serving.
+func TestJoinTokenFileIsReadAgain(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	dir := h.joinRelay()
+	r := h.startRelay(dir, nil, "--join-token-file", "token")
+	r.waitForLog("the join token can't be read", "no such file")
+	r.waitUntilConnected("edge/shop-1")
+	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	waitForPage(t, r.url+"/status", "revoked")
+
+	file := filepath.Join(dir, "token")
+	replaceFile(t, file, "no token")
+	r.waitForLog("the hub refuses the join token: the relay goes on with its old certificate")
+	replaceFile(t, file, h.newToken("edge/shop-2"))
+	r.waitForLog("the new join token is for another cluster")
+	r.waitUntilReady()
+	token := h.newToken("edge/shop-1")
+	replaceFile(t, file, token)
+	r.waitUntilConnected("edge/shop-1")
+	if strings.Contains(r.stdout.String(), strings.TrimSpace(token)) {
+		t.Error("the join token is in the log")
+	}
+}
+
+// TestHubCAIsReadAgain gives the hub a certificate of another CA, and then replaces the file of
+// --hub-ca. A file that can't be used changes nothing.
+func TestHubCAIsReadAgain(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	file := h.authority.CAFile
+	r := h.startRelay(h.joinRelay(), nil)
+	r.waitUntilConnected("edge/shop-1")
+	h.stop()
+	h.authority = accesstest.NewAuthority(t)
+	h.start()
+	waitForPage(t, r.url+"/status", "certificate signed by unknown authority")
+
+	replaceFile(t, file, "half a file")
+	r.waitForLog("the changed certificate files can't be used: the old ones stay in use", "holds no PEM certificate")
+	replaceFile(t, file, readText(t, h.authority.CAFile))
+	r.waitUntilConnected("edge/shop-1")
+}
+
+// TestStopWhileJoining checks that SIGTERM is no failure for a relay that waits for a hub.
+func TestStopWhileJoining(t *testing.T) {
+	t.Parallel()
+	p := startProcess(t, t.TempDir(), nil, "relay", "--hub", "127.0.0.1:1", "--join-token", "edge/shop-1/X", "--http-addr", "127.0.0.1:0")
+	p.waitForLog("the relay can't join yet")
+	p.stop()
+}

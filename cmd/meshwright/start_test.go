@@ -1,0 +1,210 @@
+package main
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/pflag"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/node"
+)
+
+// serverArgs returns the command line of a server on free ports. Later flags win.
+func serverArgs(flags ...string) []string {
+	return append([]string{"server", "--rest-addr", "127.0.0.1:0", "--xds-addr", "127.0.0.1:0", "--xds-tls-addr", "127.0.0.1:0", "--raft-addr", "127.0.0.1:0"}, flags...)
+}
+
+const testKubeconfig = `
+apiVersion: v1
+kind: Config
+current-context: test
+contexts: [{name: test, context: {cluster: test}}]
+clusters: [{name: test, cluster: {server: "http://127.0.0.1:1"}}]
+`
+
+// newStartDirectory returns a directory with the files that the command lines of these tests name.
+func newStartDirectory(t *testing.T) string {
+	t.Helper()
+	dir, authority := t.TempDir(), accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	_, otherKey := authority.ServerFiles()
+	for name, text := range map[string]string{
+		"ca.pem": readText(t, authority.CAFile), "cert.pem": readText(t, cert), "key.pem": readText(t, key), "other-key.pem": readText(t, otherKey),
+		"kubeconfig": testKubeconfig, "text": "{some text\n", "empty": "",
+		"keys": strings.Repeat("A", 43) + "=\n", "other-keys": strings.Repeat("E", 43) + "=\n",
+		"damaged-relay/identity.pem": "text",
+	} {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		replaceFile(t, filepath.Join(dir, name), text)
+	}
+	return dir
+}
+
+// TestUnusableFiles gives each flag of a long-running command that names a file a missing one,
+// and an empty one. The command exits with code 2, names the flag, and creates no data directory.
+func TestUnusableFiles(t *testing.T) {
+	t.Parallel()
+	dir := newStartDirectory(t)
+	// Each command line has valid values for the flags that others depend on.
+	for _, args := range [][]string{
+		serverArgs(strings.Fields(`--rest-cert cert.pem --rest-key key.pem --xds-cert cert.pem --xds-key key.pem
+			--raft-cert cert.pem --raft-key key.pem --raft-ca ca.pem --orchestrator-cert cert.pem --orchestrator-key key.pem
+			--emco-etcd-user user --emco-etcd-password-file text --fluentd-endpoint tls://127.0.0.1:1`)...),
+		strings.Fields("relay --hub 127.0.0.1:1 --xds-cert cert.pem --xds-key key.pem"),
+		strings.Fields("install edge/shop-1 --kubeconfig kubeconfig --server https://127.0.0.1:1 --cert-file cert.pem --key-file key.pem"),
+	} {
+		cmd, _, err := newRoot(nil, func() {}).Find(args[:1])
+		if err != nil {
+			t.Fatal(err)
+		}
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if placeholder, _ := pflag.UnquoteUsage(f); placeholder != "file" {
+				return
+			}
+			for _, file := range []string{"missing", "empty"} {
+				if f.Name == "config" && file == "empty" { // it has no settings, which is no mistake
+					continue
+				}
+				t.Run(args[0]+"/"+f.Name+"/"+file, func(t *testing.T) {
+					got := startProcess(t, dir, nil, slices.Concat(args, []string{"--" + f.Name, file})...).wait()
+					if got.Code != cli.ExitUsage || got.Stdout != "" || !strings.Contains(got.Stderr, "--"+f.Name) {
+						t.Errorf("got %+v, want exit code 2 and the name of the flag", got)
+					}
+				})
+			}
+		})
+	}
+	if created, _ := filepath.Glob(filepath.Join(dir, "*data")); len(created) > 0 {
+		t.Errorf("the commands have created %v", created)
+	}
+}
+
+// createStore leaves the data directory of a stopped node.
+func createStore(t *testing.T, dir string, change ...func(*node.Config)) {
+	t.Helper()
+	n, err := startNode(t.Context(), dir, change...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := n.Stop(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// variableText matches what differs between two runs: times, and the ids of keys and stores.
+var variableText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\b[0-9a-f]{8,}\b`)
+
+// TestFailedStart runs the program with each kind of cause that keeps a command from starting,
+// and compares the exit code and the whole message.
+func TestFailedStart(t *testing.T) {
+	t.Parallel()
+	h, dir := startHub(t), newStartDirectory(t)
+	busy, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer busy.Close()
+	usedToken := h.newToken("edge/shop-1")
+	h.startRelay(t.TempDir(), nil, "--join-token", usedToken).waitUntilReady()
+	createStore(t, filepath.Join(dir, "encrypted"), func(c *node.Config) { c.EncryptionKeyFile = filepath.Join(dir, "keys") })
+	createStore(t, filepath.Join(dir, "damaged"))
+	replaceFile(t, filepath.Join(dir, "damaged", "raft.db"), strings.Repeat("damage", 10_000))
+	values := []string{"BUSY", busy.Addr().String(), "IN_USE", h.dataDir, "JOINED", filepath.Join(h.joinRelay(), "relay-data"), "HUB_URL", h.url(), "USED_TOKEN", usedToken}
+	expand := strings.NewReplacer(values...)
+	slices.Reverse(values)
+	abbreviate := strings.NewReplacer(values...)
+	commands := map[string][]string{
+		"server": serverArgs(), "relay": h.relayArgs(), "recover": {"recover"}, "bare-relay": {"relay"},
+		"install": {"install", "--kubeconfig", "kubeconfig", "--server", "HUB_URL"},
+	}
+
+	for _, c := range []struct {
+		line string
+		code int
+		want string
+	}{
+		{"server --no-such-flag", 2, "unknown flag: --no-such-flag\nSee `meshwright --help`."},
+		{"server --max-streams many", 2, "invalid argument \"many\" for \"--max-streams\" flag: strconv.ParseInt: parsing \"many\": invalid syntax\nSee `meshwright --help`."},
+		{"server --rest-addr 0.0.0.0:0 --log-level loud", 2, "--rest-addr: other machines could reach 0.0.0.0:0 without TLS and authentication: give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer, or accept the risk with --insecure\n--log-level: must be debug, info, warn or error, is \"loud\""},
+		{"server --rest-addr 127.0.0.1:99999", 2, `--rest-addr: "127.0.0.1:99999" is not a host:port`},
+		{"server --config text", 2, "text: yaml: line 1: did not find expected ',' or '}'"},
+		{"server --rest-cert cert.pem --rest-key other-key.pem", 2, "--rest-cert and --rest-key: tls: private key does not match public key"},
+		{"server --oidc-issuer https://login.example --oidc-audience a --oidc-jwks missing", 2, "--oidc-jwks: open missing: no such file or directory"},
+		{"server --default-cluster shop-1", 2, `--default-cluster: must be PROVIDER/CLUSTER, is "shop-1"`},
+		{"server --prometheus-url prometheus", 2, "--prometheus-url: must be a URL such as http://prometheus:9090"},
+		{"server --otlp-endpoint collector", 2, "--otlp-endpoint: must be a URL such as http://collector:4317"},
+		{"server --rest-addr BUSY", 1, "listen for REST: listen tcp BUSY: bind: address already in use"},
+		{"server --xds-addr BUSY", 1, "listen for xDS: listen tcp BUSY: bind: address already in use"},
+		{"server --xds-tls-addr BUSY --xds-cert cert.pem --xds-key key.pem", 1, "listen for xDS over TLS: listen tcp BUSY: bind: address already in use"},
+		{"server --raft-addr BUSY", 1, "open store: listen for other nodes on BUSY: listen tcp BUSY: bind: address already in use"},
+		{"server --pprof-addr BUSY", 1, "--pprof-addr: listen tcp BUSY: bind: address already in use"},
+		{"server --data-dir text", 1, "open store: create data directory: mkdir text: not a directory"},
+		{"server --data-dir IN_USE", 1, "open store: the data directory IN_USE is in use by another process: stop that one, or name another directory"},
+		{"server --data-dir damaged", 1, "open store: open log: the log is damaged: damaged/raft.db is damaged: byte 0 is not the beginning of a meta page of bolt. This node serves nothing of it. If the store has other members, start this node with an empty data directory and --replace, and it gets everything from them; if not, restore a backup into an empty one. `bbolt check damaged/raft.db` shows more"},
+		{"server --data-dir encrypted", 1, "open store: encrypted can't be read: it is encrypted with key *: name the file that holds the key by --encryption-key-file"},
+		{"server --data-dir encrypted --encryption-key-file other-keys", 1, "open store: encrypted can't be read: it is encrypted with key *, which the file of --encryption-key-file does not hold: add it there, after the others"},
+
+		{"bare-relay", 2, "--hub must name at least one hub, host:port"},
+		{"bare-relay --hub hub.example", 2, `--hub: "hub.example" must be host:port`},
+		{"bare-relay --hub hub.example:99999", 2, `--hub: "hub.example:99999" must be host:port`},
+		{"bare-relay --hub https://hub.example:15012", 2, `--hub: "https://hub.example:15012" must be host:port`},
+		{"bare-relay --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the relay has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the relay with it"},
+		{"relay --join-token a --join-token-file text", 2, "--join-token and --join-token-file can't both be given"},
+		{"relay --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure"},
+		{"relay --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
+		{"relay --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
+		{"relay --hub-ca text", 2, "--hub-ca: text holds no PEM certificate"},
+		{"relay --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
+		{"relay --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
+		{"relay --max-deletions 0", 2, "--max-deletions must be from 1 to 100 percent, is 0"},
+		{"relay --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
+		{"relay --join-token text", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one"},
+		{"relay --join-token edge/shop-1/UNKNOWN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},
+		{"relay --join-token USED_TOKEN", 1, "the hub refuses the join token: the join token was used at *, and is good for one relay: make a new one"},
+		{"relay --data-dir text", 1, "--data-dir: mkdir text: not a directory"},
+		{"relay --data-dir damaged-relay", 1, "damaged-relay/identity.pem can't be used: it is not complete: remove it, and start the relay with a new join token"},
+		{"relay --data-dir JOINED --http-addr BUSY", 1, "listen for HTTP: listen tcp BUSY: bind: address already in use"},
+		{"relay --data-dir JOINED --xds-addr BUSY", 1, "listen for xDS: listen tcp BUSY: bind: address already in use"},
+		{"relay --data-dir JOINED --xds-tls-addr BUSY --xds-cert cert.pem --xds-key key.pem", 1, "listen for xDS over TLS: listen tcp BUSY: bind: address already in use"},
+
+		{"install", 2, "accepts 1 arg(s), received 0\nSee `meshwright --help`."},
+		{"install shop-1", 2, `"shop-1" is no cluster: give PROVIDER/CLUSTER, such as edge/shop-1`},
+		{"install edge/shop-1 --channel some", 2, `--channel "some": must be bundle-only or all`},
+		{"install edge/shop-1 --interval 0s", 2, "--interval must be more than 0, is 0s"},
+		{"install edge/shop-1 --context other", 2, `--kubeconfig and --context name no Kubernetes cluster: context "other" does not exist`},
+		{"install edge/shop-1 --server hub.example", 2, `--server "hub.example": must be a URL such as http://127.0.0.1:9018`},
+		{"install edge/shop-1 --cluster-configuration text", 2, "--cluster-configuration text: yaml: line 1: did not find expected ',' or '}'"},
+		{"install edge/shop-1 --once --server http://127.0.0.1:1", 3, "no answer from http://127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused\nStart a server with `meshwright server`, or name another one with --server or MESHWRIGHT_SERVER."},
+		{"install edge/shop-1 --once", 3, "read the ConfigMap default/meshwright-installer, which says what is installed: no answer from the Kubernetes API server 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused"},
+		{"install edge/unknown --once", 1, "GET /v2/cluster-providers/edge/clusters/unknown/bundle: 404 Not Found: the cluster /v2/cluster-providers/edge/clusters/unknown does not exist\n(request id *)"},
+
+		{"recover --data-dir missing", 1, "recover missing: stat missing/raft.db: no such file or directory"},
+		{"recover --data-dir IN_USE", 1, "recover IN_USE: the data directory IN_USE is in use by another process: stop that one, or name another directory"},
+		{"recover --data-dir damaged", 1, "recover damaged: open log: the log is damaged: damaged/raft.db is damaged: byte 0 is not the beginning of a meta page of bolt. This node serves nothing of it. If the store has other members, start this node with an empty data directory and --replace, and it gets everything from them; if not, restore a backup into an empty one. `bbolt check damaged/raft.db` shows more"},
+		{"recover --data-dir encrypted", 1, "recover encrypted: encrypted can't be read: it is encrypted with key *: name the file that holds the key by --encryption-key-file"},
+		{"recover --data-dir encrypted --encryption-key-file missing", 2, "--encryption-key-file: read encryption keys: open missing: no such file or directory"},
+	} {
+		t.Run(c.line, func(t *testing.T) {
+			words := strings.Fields(c.line)
+			args := slices.Concat(commands[words[0]], words[1:])
+			for i := range args {
+				args[i] = expand.Replace(args[i])
+			}
+			got := startProcess(t, dir, nil, args...).wait()
+			message := variableText.ReplaceAllString(abbreviate.Replace(got.Stderr), "*")
+			if diff := cmp.Diff("meshwright: "+c.want+"\n", message); diff != "" || got.Code != c.code {
+				t.Errorf("exit code %d, want %d; message (-want +got):\n%s", got.Code, c.code, diff)
+			}
+		})
+	}
+}
