@@ -27,19 +27,12 @@ const (
 // WriteBackup writes a Set of this store as a backup. The backup is written from memory
 // and holds up no write. It is encrypted when the disk is.
 func (s *Store) WriteBackup(ctx context.Context, w io.Writer, set *intent.Set) error {
-	encrypted, err := s.keys.NewWriter(w)
-	if err == nil {
-		_, err = archive.WriteSet(ctx, encrypted, set.WithoutPendingRestore())
-	}
-	if err != nil {
-		return err
-	}
-	return encrypted.Close()
+	return s.keys.WriteBackup(ctx, w, set.WithoutPendingRestore())
 }
 
 // ReadBackup reads and verifies a whole backup.
 func (s *Store) ReadBackup(r io.Reader) (*intent.Set, error) {
-	decrypted, _, err := s.keys.NewReader(r)
+	decrypted, err := s.keys.OpenBackup(r)
 	if err != nil {
 		return nil, err
 	}

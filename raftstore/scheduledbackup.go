@@ -133,7 +133,7 @@ func (s *Store) writeBackupFile(ctx context.Context, path string, set *intent.Se
 	if size, err = f.Seek(0, io.SeekCurrent); err != nil {
 		return 0, err
 	}
-	decrypted, _, err := s.keys.NewReader(io.NewSectionReader(f, 0, size))
+	decrypted, err := s.keys.OpenBackup(io.NewSectionReader(f, 0, size))
 	if err == nil {
 		err = archive.VerifySet(decrypted, s.config.newestFormat)
 	}

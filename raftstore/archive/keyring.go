@@ -165,11 +165,18 @@ func (nopCloser) Close() error { return nil }
 // not encrypted.
 func (k Keyring) NewReader(r io.Reader) (content io.Reader, encrypted bool, err error) {
 	b := bufio.NewReader(r)
-	if magic, err := b.Peek(len(ageMagic)); err != nil || string(magic) != ageMagic {
-		return b, false, nil // the first Read returns the error again
+	if !isEncrypted(b) {
+		return b, false, nil
 	}
 	content, err = age.Decrypt(b, k)
 	return content, true, err
+}
+
+// isEncrypted reports whether a stream is an age file. It is not after an error, which the
+// next Read meets again.
+func isEncrypted(r *bufio.Reader) bool {
+	magic, _ := r.Peek(len(ageMagic))
+	return string(magic) == ageMagic
 }
 
 // decryptedSize returns the size of the content of an encrypted stream.

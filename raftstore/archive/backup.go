@@ -1,0 +1,65 @@
+package archive
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+
+	"github.com/meshwright/meshwright/intent"
+)
+
+// WriteBackup writes a Set as a backup, which is encrypted if there is a key. The last 32
+// bytes of each backup are the SHA-256 of the others, so that a client can verify it without
+// the key. A plain stream ends like that by itself.
+func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, set *intent.Set) error {
+	sum := sha256.New()
+	content, err := k.NewWriter(io.MultiWriter(w, sum))
+	if err != nil {
+		return err
+	}
+	if _, err := WriteSet(ctx, content, set); err != nil {
+		return err
+	}
+	if err := content.Close(); err != nil || len(k) == 0 {
+		return err
+	}
+	_, err = w.Write(sum.Sum(nil))
+	return err
+}
+
+// OpenBackup returns the stream in a backup, for [ReadSet] or [VerifySet].
+func (k Keyring) OpenBackup(r io.Reader) (io.Reader, error) {
+	b := bufio.NewReaderSize(r, ageChunkSize)
+	if !isEncrypted(b) {
+		return b, nil
+	}
+	content, _, err := k.NewReader(&checksumReader{r: b, sum: sha256.New()})
+	return content, err
+}
+
+// checksumReader reads all but the last 32 bytes. It fails at the end unless these are the
+// SHA-256 of the others.
+type checksumReader struct {
+	r   *bufio.Reader
+	sum hash.Hash
+}
+
+func (c *checksumReader) Read(p []byte) (int, error) {
+	next, err := c.r.Peek(min(len(p)+sha256.Size, c.r.Size()))
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return 0, err
+	case len(next) > sha256.Size || err == nil:
+		n := copy(p, next[:len(next)-sha256.Size])
+		c.sum.Write(p[:n])
+		return c.r.Discard(n)
+	case !bytes.Equal(next, c.sum.Sum(nil)):
+		return 0, fmt.Errorf("%w: its checksum is not that of its content", errCorrupt)
+	}
+	return 0, io.EOF
+}
