@@ -39,6 +39,8 @@ var allowedImports = map[string][]string{
 	"installer": {"intent", "snapshot/resource"}, // runs in the member clusters
 	"importer":  {"installer", "intent", "relay/istiod", "snapshot/check/analysis", "snapshot/generate", "snapshot/resource"},
 
+	"deploy/image": {},
+
 	"console": {}, // speaks REST, like any other client
 
 	"orchestrator":                      {"access", "orchestrator/orchestratorpb"},

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
@@ -108,34 +107,5 @@ func TestConfigSources(t *testing.T) {
 		if wantTLS != (tls != nil) || tls != nil && tls.Mode != networking.ClientTLSSettings_SIMPLE {
 			t.Errorf("%s: the TLS settings are %v", name, tls)
 		}
-	}
-}
-
-// TestDockerfile checks that the image has the program that its first stage builds, and
-// starts it with a command that the server accepts. Nothing here can build the image.
-func TestDockerfile(t *testing.T) {
-	text := deployFile(t, "Dockerfile")
-	var entrypoint, command []string
-	for instruction, words := range map[string]*[]string{"ENTRYPOINT": &entrypoint, "CMD": &command} {
-		found := regexp.MustCompile(`(?m)^` + instruction + ` (.*)$`).FindStringSubmatch(text)
-		if found == nil {
-			t.Fatalf("there is no %s", instruction)
-		}
-		if err := json.Unmarshal([]byte(found[1]), words); err != nil {
-			t.Fatalf("%s: %v", instruction, err)
-		}
-	}
-	if want := "\nCOPY --from=build /src/bin/meshwright " + entrypoint[0] + "\n"; !strings.Contains(text, want) {
-		t.Errorf("ENTRYPOINT is %s, and the program is not copied there", entrypoint[0])
-	}
-	config, err := configure(command[1:], nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := config.Validate(); err != nil {
-		t.Error(err)
-	}
-	if want := "\nCOPY --from=build --chown=65532:65532 /data " + config.DataDir + "\n"; !strings.Contains(text, want) {
-		t.Errorf("the image has no directory %s in which the server may write", config.DataDir)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	_ "golang.org/x/crypto/x509roots/fallback" // The container image has no file of public CAs.
 
 	"github.com/meshwright/meshwright/cmd/meshwright/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/clustercmd"
