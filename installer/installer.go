@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
@@ -50,7 +51,8 @@ type Config struct {
 // Installer keeps the bundle of one cluster installed.
 type Installer struct {
 	Config
-	api *APIServer
+	api        *APIServer
+	hasApplied atomic.Bool // Run has applied a bundle to its end
 }
 
 // New returns an Installer. It sends nothing yet.
@@ -115,6 +117,9 @@ func (i *Installer) Run(ctx context.Context) {
 		results, err := i.apply(ctx, bundle, false)
 		if ctx.Err() != nil {
 			return
+		}
+		if err == nil {
+			i.hasApplied.Store(true)
 		}
 		pause := i.Interval
 		switch {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
+	"net/http"
 	"os"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/sync/errgroup"
 	"golang.org/x/term"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/yaml"
@@ -36,6 +39,7 @@ type installOptions struct {
 	kubeconfig    string // file
 	context       string
 	namespace     string
+	httpAddr      string
 	interval      time.Duration
 	once          bool
 	dryRun        bool
@@ -78,8 +82,7 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
-			i.Run(cmd.Context())
-			return nil
+			return o.run(cmd.Context(), i)
 		},
 	}
 	cmd.Flags().SortFlags = false
@@ -98,6 +101,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.StringVar(&o.context, "context", "", "The `context` of the kubeconfig.")
 	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which says what is installed. The default is that of the context or the pod.")
 	flags.DurationVar(&o.interval, "interval", 10*time.Minute, "How often to apply everything again, which repairs changes by others.")
+	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` of /healthz and /readyz, for the probes of a pod. By default there is none, and never with --once or --dry-run.")
 	flags.BoolVar(&o.once, "once", false, "Install the objects once, and print what has changed. The exit code is 0 only if all of them are installed.")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Print what would change, and change nothing. The API server checks each object.")
 	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
@@ -136,6 +140,31 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 		Cluster: path.ClusterName(), Kubernetes: config, Namespace: namespace, Interval: o.interval,
 		ForceConflicts: o.forceConflicts, AcceptNewSource: o.acceptNewSource,
 	}, nil
+}
+
+// run keeps the bundle installed, and answers probes, until ctx ends.
+func (o *installOptions) run(ctx context.Context, i *installer.Installer) error {
+	if o.httpAddr == "" {
+		i.Run(ctx)
+		return nil
+	}
+	listener, err := net.Listen("tcp", o.httpAddr)
+	if err != nil {
+		return fmt.Errorf("--http-addr: %w", err)
+	}
+	server := &http.Server{Handler: i.Probes(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second}
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		i.Run(ctx)
+		return server.Close()
+	})
+	group.Go(func() error {
+		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			return fmt.Errorf("--http-addr: %w", err)
+		}
+		return nil
+	})
+	return group.Wait()
 }
 
 // installOnce installs the bundle once, or prints what that would change.
