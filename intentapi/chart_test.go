@@ -119,7 +119,7 @@ func TestChart(t *testing.T) {
 func TestChartWithHelm(t *testing.T) {
 	helm, err := exec.LookPath("helm")
 	if err != nil {
-		t.Skip("helm is not on the PATH")
+		t.Skip("helm is not on the PATH: make test-kubernetes runs this test")
 	}
 	s := start(t)
 	s.fleet()

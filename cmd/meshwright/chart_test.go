@@ -2,11 +2,18 @@ package main
 
 import (
 	"errors"
+	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/pflag"
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
 	networking "k8s.io/api/networking/v1"
@@ -19,15 +26,16 @@ import (
 
 // These are the folders of Helm charts.
 const (
-	chart      = "../../deploy/helm/meshwright"
-	relayChart = "../../deploy/helm/meshwright-relay"
+	chart          = "../../deploy/helm/meshwright"
+	relayChart     = "../../deploy/helm/meshwright-relay"
+	installerChart = "../../deploy/helm/meshwright-installer"
 )
 
 // runHelm runs Helm with values for the chart, and returns what it prints.
 func runHelm(t *testing.T, values string, args ...string) (string, error) {
 	t.Helper()
 	if _, err := exec.LookPath("helm"); err != nil {
-		t.Skip("helm is not on PATH: install it to check the chart")
+		t.Skip("helm is not on PATH: make test-kubernetes runs this test")
 	}
 	out, err := exec.CommandContext(t.Context(), "helm", append(args, "--namespace", "hub", "--values", writeFile(t, values))...).CombinedOutput()
 	return string(out), err
@@ -149,7 +157,7 @@ hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
 certificate: relay
 clusters: [edge/shop-2, edge/shop-3]
-extraArgs: [--max-deletions=80]`,
+settings: { max-deletions: 80 }`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod := renderChart(t, relayChart, values).deployment.Spec.Template
@@ -172,9 +180,15 @@ extraArgs: [--max-deletions=80]`,
 // TestChartRefusals checks that the chart refuses values with which no server would start.
 func TestChartRefusals(t *testing.T) {
 	for values, want := range map[string]string{
-		"replicas: 2":                 "replicas",
-		"replica: 3":                  "replica",
-		"tls: { certManager: false }": "tls.members must name a Secret",
+		"replicas: 2":                                        "replicas",
+		"settings: { log-levl: debug }":                      "log-levl",
+		"settings: { max-streams: many }":                    "max-streams",
+		"settings: { backup-interval: 24 }":                  "backup-interval",
+		"settings: { log-level: loud }":                      "log-level",
+		"image: { tag: 1.10 }":                               "tag",
+		"serviceAccount: { create: false }":                  "serviceAccount.name must name a ServiceAccount",
+		"replica: 3":                                         "replica",
+		"tls: { certManager: false }":                        "tls.members must name a Secret",
 		"tls: { certManager: false, members: a, server: b }": "callers need credentials",
 		"xds: { plaintext: true, requireCredentials: true }": "credentials need TLS",
 	} {
@@ -184,9 +198,107 @@ func TestChartRefusals(t *testing.T) {
 	}
 }
 
-// TestChartLint checks the chart with Helm's own linter.
-func TestChartLint(t *testing.T) {
-	if out, err := runHelm(t, "{}", "lint", "--strict", chart); err != nil {
-		t.Errorf("helm lint: %v\n%s", err, out)
+// TestChartValues checks that the values which all charts have reach their pods, also those
+// that Helm reads as numbers.
+func TestChartValues(t *testing.T) {
+	digest := "sha256:" + strings.Repeat("a", 64)
+	common := `
+image: { repository: registry.example/meshwright, tag: 20261225, pullPolicy: Never, digest: "` + digest + `" }
+env: [{ name: GOMAXPROCS, value: 2 }]
+podLabels: { version: 1, app.kubernetes.io/name: other }
+podAnnotations: { example.com/scrape: true }
+nodeSelector: { fast: true }
+podSecurityContext: { runAsUser: null, fsGroup: 1000 }
+securityContext: { readOnlyRootFilesystem: false }
+serviceAccount: { create: false, name: own }
+`
+	for folder, required := range map[string]string{chart: "", relayChart: "hubs: ['hub.example:15012']", installerChart: "cluster: edge/shop-1\nserver: https://hub.example"} {
+		r := renderChart(t, folder, common+required)
+		pod := r.deployment.Spec.Template
+		if folder == chart {
+			pod = r.statefulSet.Spec.Template
+		}
+		container := pod.Spec.Containers[0]
+		got := []any{
+			container.Image, container.ImagePullPolicy, container.Env[len(container.Env)-1],
+			pod.Labels["version"], pod.Labels["app.kubernetes.io/name"], pod.Annotations["example.com/scrape"], pod.Spec.NodeSelector["fast"],
+			pod.Spec.SecurityContext.RunAsUser, *pod.Spec.SecurityContext.FSGroup, *container.SecurityContext.ReadOnlyRootFilesystem, pod.Spec.ServiceAccountName,
+		}
+		want := []any{
+			"registry.example/meshwright:20261225@" + digest, core.PullNever,
+			core.EnvVar{Name: "GOMAXPROCS", Value: "2"},
+			"1", filepath.Base(folder), "true", "true",
+			(*int64)(nil), int64(1000), false, "own",
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", folder, diff)
+		}
 	}
+}
+
+// TestChartCopies checks that all charts have the same templates for their common values.
+func TestChartCopies(t *testing.T) {
+	for _, name := range []string{"meshwright-relay", "meshwright-installer"} {
+		if diff := cmp.Diff(deployFile(t, "helm/meshwright/templates/_pod.tpl"), deployFile(t, "helm/"+name+"/templates/_pod.tpl")); diff != "" {
+			t.Errorf("_pod.tpl of %s differs from that of the server's chart:\n%s", name, diff)
+		}
+	}
+}
+
+// settingsSchema matches the property settings in a values.schema.json.
+var settingsSchema = regexp.MustCompile(`(?ms)^    "settings": \{$.*?^    \}`)
+
+// TestChartSettings checks that each chart's schema has the flags of its command, so that Helm
+// refuses a wrong setting before it replaces a pod. With -update it writes the schemas.
+func TestChartSettings(t *testing.T) {
+	for folder, name := range map[string]string{chart: "server", relayChart: "relay", installerChart: "install"} {
+		command, _, err := newRoot(nil, func() {}).Find([]string{name})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var properties []string
+		command.Flags().VisitAll(func(f *pflag.Flag) {
+			// With these, the command would read another file of settings, or would end at once.
+			if !slices.Contains([]string{"config", "help", "once", "dry-run"}, f.Name) {
+				properties = append(properties, fmt.Sprintf("        %q: %s", f.Name, flagSchema(t, f)))
+			}
+		})
+		want := `    "settings": {
+      "$comment": "go test ./cmd/meshwright -run TestChartSettings -update writes this property.",
+      "type": "object",
+      "additionalProperties": false,
+      "properties": {
+` + strings.Join(properties, ",\n") + "\n      }\n    }"
+		file := filepath.Join(folder, "values.schema.json")
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if *update {
+			if err := os.WriteFile(file, settingsSchema.ReplaceAllLiteral(text, []byte(want)), 0o644); err != nil {
+				t.Fatal(err)
+			}
+		} else if diff := cmp.Diff(want, string(settingsSchema.Find(text))); diff != "" {
+			t.Errorf("%s differs from the flags: run this test with -update (-want +got):\n%s", file, diff)
+		}
+	}
+}
+
+// flagSchema returns the JSON Schema of a flag's values.
+func flagSchema(t *testing.T, f *pflag.Flag) string {
+	if f.Name == "log-level" {
+		return `{ "enum": ["debug", "info", "warn", "error"] }`
+	}
+	switch f.Value.Type() {
+	case "string", "stringSlice":
+		return `{ "type": ["string", "integer", "array"] }`
+	case "int":
+		return `{ "type": "integer" }`
+	case "bool":
+		return `{ "type": "boolean" }`
+	case "duration":
+		return `{ "type": "string", "pattern": "^([0-9.]+(ns|us|ms|s|m|h))+$" }`
+	}
+	t.Fatalf("--%s has the type %s, for which there is no schema yet", f.Name, f.Value.Type())
+	return ""
 }

@@ -25,7 +25,7 @@ var chartInstallations = map[string][]struct{ values, want string }{
 		{"{}", `Certificate/meshwright-admin Certificate/meshwright-ca Certificate/meshwright-members Certificate/meshwright-members-ca
 			Certificate/meshwright-metrics Certificate/meshwright-server ConfigMap/meshwright Issuer/meshwright-ca Issuer/meshwright-members-ca
 			Issuer/meshwright-selfsigned NetworkPolicy/meshwright PodDisruptionBudget/meshwright Service/meshwright Service/meshwright-members
-			Service/meshwright-xds StatefulSet/meshwright`},
+			Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright`},
 		{`
 replicas: 5
 tls: { certManager: false, members: members, server: server, clients: clients }
@@ -45,10 +45,10 @@ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { no
 priorityClassName: high
 volumes: [{ name: backup, emptyDir: {} }]
 volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright NetworkPolicy/meshwright PodDisruptionBudget/meshwright PrometheusRule/meshwright
-			Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceMonitor/meshwright StatefulSet/meshwright`},
+			Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright ServiceMonitor/meshwright StatefulSet/meshwright`},
 		{
 			"{ replicas: 1, networkPolicy: { enabled: false }, tls: { certManager: false, members: a, server: b, clients: c }, settings: { admin: alice } }",
-			"ConfigMap/meshwright Service/meshwright Service/meshwright-members Service/meshwright-xds StatefulSet/meshwright",
+			"ConfigMap/meshwright Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright",
 		},
 	},
 	"meshwright-installer": {
@@ -58,7 +58,7 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 			ConfigMap/meshwright-installer-cluster Deployment/meshwright-installer Role/meshwright-installer RoleBinding/meshwright-installer ServiceAccount/meshwright-installer`},
 	},
 	"meshwright-relay": {
-		{"{ hubs: ['hub.example:15012'], joinToken: token }", "Deployment/meshwright-relay NetworkPolicy/meshwright-relay PersistentVolumeClaim/meshwright-relay Service/meshwright-relay"},
+		{"{ hubs: ['hub.example:15012'], joinToken: token }", "Deployment/meshwright-relay NetworkPolicy/meshwright-relay PersistentVolumeClaim/meshwright-relay Service/meshwright-relay ServiceAccount/meshwright-relay"},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
@@ -69,22 +69,20 @@ service: { type: LoadBalancer, annotations: { example.com/pool: edges } }
 networkPolicy: { xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }], http: [{ namespaceSelector: { matchLabels: { team: monitoring } } }] }
 serviceMonitor: { enabled: true, labels: { release: prometheus } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }
-extraArgs: [--log-level=debug]`, `Deployment/meshwright-relay NetworkPolicy/meshwright-relay PrometheusRule/meshwright-relay Service/meshwright-relay
-			Service/meshwright-relay-metrics ServiceMonitor/meshwright-relay`},
+settings: { log-level: debug }`, `Deployment/meshwright-relay NetworkPolicy/meshwright-relay PrometheusRule/meshwright-relay Service/meshwright-relay
+			Service/meshwright-relay-metrics ServiceAccount/meshwright-relay ServiceMonitor/meshwright-relay`},
 		// The volume was kept, and belongs to the relay again.
-		{"{ hubs: ['hub.example:15012'], networkPolicy: { enabled: false } }", "Deployment/meshwright-relay PersistentVolumeClaim/meshwright-relay Service/meshwright-relay"},
+		{"{ hubs: ['hub.example:15012'], networkPolicy: { enabled: false } }", "Deployment/meshwright-relay PersistentVolumeClaim/meshwright-relay Service/meshwright-relay ServiceAccount/meshwright-relay"},
 	},
 }
 
-// TestCharts checks each Helm chart in deploy/helm with helm lint and kubeconform, installs it,
+// TestCharts checks each Helm chart in deploy/helm with helm lint, installs it,
 // and upgrades it to other values. Then it applies the Kustomize base, which has the objects of the
-// server's chart. The API server checks each object as for real pods; there are none, because
-// nothing runs them.
+// server's chart. The API server checks each object as for real pods; TestPods runs them.
 func TestCharts(t *testing.T) {
 	t.Parallel()
 	c := Start(t)
 	c.InstallCRDs(t, chartCRDs...)
-	schemas := c.writeSchemas(t, "Certificate", "Issuer", "ServiceMonitor", "PrometheusRule")
 	folders, err := os.ReadDir(deployFile(t, "helm"))
 	if err != nil {
 		t.Fatal(err)
@@ -100,9 +98,9 @@ func TestCharts(t *testing.T) {
 			if out := c.Helm(t, "lint", "--strict", chart, "--values", values); strings.Contains(out, "WARN") {
 				t.Errorf("helm lint:\n%s", out)
 			}
-			checkSchemas(t, schemas, c.Helm(t, "template", name, chart, "--namespace", name, "--values", values))
 			c.Helm(t, "upgrade", "--install", name, chart, "--namespace", name, "--create-namespace", "--values", values)
 			manifest := c.Helm(t, "get", "manifest", name, "--namespace", name)
+			c.Kubectl(t, manifest, "apply", "--namespace", name, "--server-side", "--dry-run=server", "--validate=strict", "-f", "-")
 			got := strings.Fields(c.Kubectl(t, manifest, "get", "--namespace", name, "-f", "-",
 				"-o", `go-template={{range .items}}{{.kind}}/{{.metadata.name}} {{end}}`))
 			slices.Sort(got)

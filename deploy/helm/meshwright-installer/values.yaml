@@ -4,7 +4,7 @@ cluster: ""
 # The URL of Meshwright's REST API, such as https://meshwright.example:9018.
 server: ""
 # Secret with ca.crt, the authority that has issued the server's certificate. By default the
-# system's authorities count, of which the image has none.
+# public authorities count.
 serverCA: ""
 
 # Secret with signing.pub, the public key of the server's `signing-key-file`. The installer then
@@ -35,19 +35,45 @@ clusterConfiguration: {}
 #  region: eu-west
 #  gateways: [{ name: eastwestgateway, role: eastwest, addresses: [192.0.2.10] }]
 
-# More flags: `meshwright install --help` lists them.
-extraArgs: []
-#  - --force-conflicts
+# More settings of the installer, by the names of its flags: `meshwright install --help` lists
+# them. They win over those that the chart makes.
+settings: {}
+#  force-conflicts: true
 
 image:
-  repository: meshwright
-  tag: latest
+  repository: localhost/meshwright # the name that `make image` gives it
+  tag: "" # the default is the chart's appVersion
+  digest: "" # sha256:…, which wins over the tag
+  pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
 imagePullSecrets: []
 
 resources:
   requests: { cpu: 10m, memory: 64Mi }
   limits: { memory: 512Mi }
 
+# More environment variables, as `env` of a container has them.
+env: []
+
+serviceAccount:
+  create: true
+  name: "" # the default is the name of the chart's other objects
+  annotations: {}
+
+# These meet the restricted Pod Security Standard. Where the cluster assigns user IDs, as
+# OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+
+podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []

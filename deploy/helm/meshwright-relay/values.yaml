@@ -49,19 +49,45 @@ prometheusRule:
   enabled: false
   labels: {}
 
-# More flags: `meshwright relay --help` lists them.
-extraArgs: []
-#  - --max-deletions=80
+# More settings of the relay, by the names of its flags: `meshwright relay --help` lists them.
+# They win over those that the chart makes.
+settings: {}
+#  max-deletions: 80
 
 image:
-  repository: meshwright
-  tag: latest
+  repository: localhost/meshwright # the name that `make image` gives it
+  tag: "" # the default is the chart's appVersion
+  digest: "" # sha256:…, which wins over the tag
+  pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
 imagePullSecrets: []
 
 resources:
   requests: { cpu: 10m, memory: 64Mi }
   limits: { memory: 512Mi }
 
+# More environment variables, as `env` of a container has them.
+env: []
+
+serviceAccount:
+  create: true
+  name: "" # the default is the name of the chart's other objects
+  annotations: {}
+
+# These meet the restricted Pod Security Standard. Where the cluster assigns user IDs, as
+# OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+
+podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []

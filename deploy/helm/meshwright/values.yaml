@@ -3,8 +3,10 @@
 replicas: 3
 
 image:
-  repository: meshwright
-  tag: latest
+  repository: localhost/meshwright # the name that `make image` gives it
+  tag: "" # the default is the chart's appVersion
+  digest: "" # sha256:…, which wins over the tag
+  pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
 imagePullSecrets: []
 
 # More settings of the server, by the names of its flags: `meshwright server --help` lists
@@ -25,11 +27,19 @@ tls:
   # Secret with ca.crt, the authority that issues certificates to people and clusters. Name
   # who may do everything in settings.admin.
   clients: ""
-  # The host names that istiods dial. cert-manager's certificate is for them, too.
+  # The host names by which callers outside the cluster reach REST and xDS. cert-manager's
+  # certificate is for them, too.
   hosts: []
 
 # Secret whose entry `keys` has the keys that encrypt the data on the disks.
 encryptionKeys: ""
+
+rest:
+  # With the type LoadBalancer or NodePort, callers outside the cluster reach the REST API. The
+  # nodes end TLS themselves, because they read client certificates.
+  service:
+    type: ClusterIP
+    annotations: {}
 
 xds:
   # Serve only clusters with a certificate or a token. A relay has one, a stock istiod can't.
@@ -48,7 +58,7 @@ storage:
   className: "" # the default is the cluster's
 
 resources:
-  requests: { cpu: 500m, memory: 1Gi }
+  requests: { cpu: 250m, memory: 1Gi }
   limits: { memory: 4Gi }
 
 # Who may reach the nodes, as `from` of a NetworkPolicy has it. An empty list allows everybody.
@@ -69,11 +79,40 @@ prometheusRule:
   enabled: false
   labels: {}
 
+# More environment variables, as `env` of a container has them.
+env: []
+
+serviceAccount:
+  create: true
+  name: "" # the default is the name of the chart's other objects
+  annotations: {}
+
+# These meet the restricted Pod Security Standard. Where the cluster assigns user IDs, as
+# OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+
+podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []
 affinity: {}
 priorityClassName: ""
+
+# After the loss of a majority, as in docs/deployment.md. With the name of a pod, all nodes
+# stop, and `meshwright recover` runs on the volume of that pod.
+recovery:
+  pod: ""
+  confirm: false # without it, the command changes nothing
 
 # Added to each pod, for example for `backup-dir`.
 volumes: []

@@ -2,8 +2,8 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "installer.name" $ }}-cluster # the installer itself makes meshwright-installer
-  labels: {{- include "installer.labels" $ | nindent 4 }}
+  name: {{ include "meshwright-installer.name" $ }}-cluster # the installer itself makes meshwright-installer
+  labels: {{- include "meshwright.labels" $ | nindent 4 }}
 data:
   cluster.yaml: |
     spec: {{- toYaml . | nindent 6 }}

@@ -1,4 +1,4 @@
-{{- $name := include "installer.name" . }}
+{{- $name := include "meshwright-installer.name" . }}
 {{- $credentials := .Values.credentials }}
 {{- $given := compact (list $credentials.certificate $credentials.token $credentials.serviceAccountAudience) }}
 {{- if gt (len $given) 1 }}{{ fail "credentials has more than one: Meshwright takes only one of them" }}{{ end }}
@@ -6,33 +6,24 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}
-  labels: {{- include "installer.labels" . | nindent 4 }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
 spec:
   replicas: 1
   strategy: { type: Recreate } # two installers would do the same work
   selector:
-    matchLabels: {{- include "installer.selector" . | nindent 6 }}
+    matchLabels: {{- include "meshwright.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "installer.selector" . | nindent 8 }}
+      labels: {{- include "meshwright.podLabels" . | nindent 8 }}
       {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
+      annotations: {{- include "meshwright.strings" . | nindent 8 }}
       {{- end }}
     spec:
-      serviceAccountName: {{ $name }}
-      enableServiceLinks: false
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: { type: RuntimeDefault }
+      automountServiceAccountToken: true
+      {{- include "meshwright.pod" . | nindent 6 }}
       containers:
         - name: installer
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+          {{- include "meshwright.container" . | nindent 10 }}
           args:
             - install
             - {{ .Values.cluster | quote }}
@@ -53,12 +44,21 @@ spec:
             {{- if .Values.clusterConfiguration }}
             - --cluster-configuration=/etc/meshwright/cluster/cluster.yaml
             {{- end }}
-            {{- with .Values.extraArgs }}{{ toYaml . | nindent 12 }}{{ end }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+            - --http-addr=:15020
+            {{- include "meshwright.flags" .Values.settings | indent 12 }}
+          {{- if .Values.env }}
+          env: {{- include "meshwright.env" . | indent 12 }}
+          {{- end }}
+          ports:
+            - { name: http, containerPort: 15020 }
+          livenessProbe:
+            httpGet: { path: /healthz, port: http }
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 5
           {{- if or .Values.serverCA .Values.verifyKey $given .Values.clusterConfiguration }}
           volumeMounts:
             {{- if .Values.serverCA }}
@@ -102,15 +102,6 @@ spec:
           configMap: { name: {{ $name }}-cluster }
         {{- end }}
       {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
       {{- with .Values.affinity }}
       affinity: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
       {{- end }}

@@ -1,18 +1,12 @@
-{{- $name := include "installer.name" . }}
+{{- $name := include "meshwright-installer.name" . }}
 {{- /* ClusterRoles have no namespace, so their names do. */}}
 {{- $global := printf "%s-%s" .Release.Namespace $name }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ $name }}
-  labels: {{- include "installer.labels" . | nindent 4 }}
----
 # The kinds that bundles have, and no others.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $global }}
-  labels: {{- include "installer.labels" . | nindent 4 }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
 rules:
   - apiGroups: [""]
     resources: [namespaces] # are never deleted
@@ -58,16 +52,16 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ $global }}
-  labels: {{- include "installer.labels" . | nindent 4 }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $global }} }
-subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ include "meshwright.serviceAccountName" . }}, namespace: {{ .Release.Namespace }} }]
 ---
 # The ConfigMap that says what is installed.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
-  labels: {{- include "installer.labels" . | nindent 4 }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -81,6 +75,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}
-  labels: {{- include "installer.labels" . | nindent 4 }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
-subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+subjects: [{ kind: ServiceAccount, name: {{ include "meshwright.serviceAccountName" . }}, namespace: {{ .Release.Namespace }} }]

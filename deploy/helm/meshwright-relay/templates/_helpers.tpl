@@ -1,20 +1,23 @@
-{{- define "relay.name" -}}
+{{- define "meshwright-relay.name" -}}
 {{- if contains "relay" .Release.Name }}{{ .Release.Name | trunc 53 | trimSuffix "-" }}{{ else }}{{ .Release.Name | trunc 36 | trimSuffix "-" }}-meshwright-relay{{ end }}
 {{- end }}
 
-{{- define "relay.selector" -}}
-app.kubernetes.io/name: meshwright-relay
-app.kubernetes.io/instance: {{ .Release.Name }}
-{{- end }}
-
-{{- define "relay.labels" -}}
-{{ include "relay.selector" . }}
-app.kubernetes.io/version: {{ .Values.image.tag | trunc 63 | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
-{{- end }}
-
 {{- /* The port for istiods, which is also its name. */}}
-{{- define "relay.port" -}}
+{{- define "meshwright-relay.port" -}}
 {{ if .Values.certificate }}{ name: xds-tls, port: 15012 }{{ else }}{ name: xds, port: 15010 }{{ end }}
+{{- end }}
+
+{{- /* The relay's settings, by the names of its flags. */}}
+{{- define "meshwright-relay.settings" -}}
+{{- /* The relay is insecure because the NetworkPolicy says who may reach its ports. */}}
+{{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" true }}
+{{- if .Values.hubCA }}{{ $_ := set $s "hub-ca" "/etc/meshwright/hub/ca.crt" }}{{ end }}
+{{- if .Values.certificate }}
+{{- $_ := merge $s (dict "xds-tls-addr" ":15012" "xds-cert" "/etc/meshwright/certificate/tls.crt" "xds-key" "/etc/meshwright/certificate/tls.key") }}
+{{- else }}
+{{- $_ := set $s "xds-addr" ":15010" }}
+{{- end }}
+{{- with .Values.istiods }}{{ $_ := merge $s (dict "istiod" . "istiod-token-file" "/etc/meshwright/istiod/token") }}{{ end }}
+{{- with .Values.clusters }}{{ $_ := set $s "clusters" . }}{{ end }}
+{{- mergeOverwrite $s .Values.settings | toYaml }}
 {{- end }}

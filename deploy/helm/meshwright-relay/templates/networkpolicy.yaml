@@ -2,14 +2,14 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "relay.name" . }}
-  labels: {{- include "relay.labels" . | nindent 4 }}
+  name: {{ include "meshwright-relay.name" . }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
 spec:
   podSelector:
-    matchLabels: {{- include "relay.selector" . | nindent 6 }}
+    matchLabels: {{- include "meshwright.selector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports: [{ port: {{ (include "relay.port" . | fromYaml).name }} }]
+    - ports: [{ port: {{ (include "meshwright-relay.port" . | fromYaml).name }} }]
       {{- with .Values.networkPolicy.xds }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}

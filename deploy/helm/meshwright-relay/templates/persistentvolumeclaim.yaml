@@ -2,8 +2,8 @@
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: {{ include "relay.name" . }}
-  labels: {{- include "relay.labels" . | nindent 4 }}
+  name: {{ include "meshwright-relay.name" . }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep # a relay that is installed again goes on with its certificate
 spec:

@@ -2,12 +2,12 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "relay.name" . }}
-  labels: {{- merge (include "relay.labels" . | fromYaml) .Values.serviceMonitor.labels | toYaml | nindent 4 }}
+  name: {{ include "meshwright-relay.name" . }}
+  labels: {{- include "meshwright.strings" (merge (include "meshwright.labels" . | fromYaml) .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   selector:
     matchLabels:
-      {{- include "relay.selector" . | nindent 6 }}
+      {{- include "meshwright.selector" . | nindent 6 }}
       app.kubernetes.io/component: metrics
   endpoints:
     - { port: http }

@@ -1,20 +1,20 @@
-{{- $name := include "relay.name" . }}
-{{- $port := include "relay.port" . | fromYaml }}
+{{- $name := include "meshwright-relay.name" . }}
+{{- $port := include "meshwright-relay.port" . | fromYaml }}
 # For istiods, and for the relays of other clusters.
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
-  labels: {{- include "relay.labels" . | nindent 4 }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
   {{- with .Values.service.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations: {{- include "meshwright.strings" . | nindent 4 }}
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
   {{- if ne .Values.service.type "ClusterIP" }}
   externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs
   {{- end }}
-  selector: {{- include "relay.selector" . | nindent 4 }}
+  selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: {{ $port.name }}, port: {{ $port.port }}, targetPort: {{ $port.name }} }
 {{- if .Values.serviceMonitor.enabled }}
@@ -25,12 +25,12 @@ kind: Service
 metadata:
   name: {{ $name }}-metrics
   labels:
-    {{- include "relay.labels" . | nindent 4 }}
+    {{- include "meshwright.labels" . | nindent 4 }}
     app.kubernetes.io/component: metrics
 spec:
   clusterIP: None
   publishNotReadyAddresses: true # an alert says when the relay does not become ready
-  selector: {{- include "relay.selector" . | nindent 4 }}
+  selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: http, port: 15020, targetPort: http }
 {{- end }}

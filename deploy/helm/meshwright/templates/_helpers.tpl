@@ -2,18 +2,6 @@
 {{- if contains "meshwright" .Release.Name }}{{ .Release.Name | trunc 40 | trimSuffix "-" }}{{ else }}{{ .Release.Name | trunc 29 | trimSuffix "-" }}-meshwright{{ end }}
 {{- end }}
 
-{{- define "meshwright.selector" -}}
-app.kubernetes.io/name: meshwright
-app.kubernetes.io/instance: {{ .Release.Name }}
-{{- end }}
-
-{{- define "meshwright.labels" -}}
-{{ include "meshwright.selector" . }}
-app.kubernetes.io/version: {{ .Values.image.tag | trunc 63 | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
-{{- end }}
-
 {{- /* The DNS domain in which each pod has its name, ready or not. */}}
 {{- define "meshwright.members" -}}
 {{ include "meshwright.name" . }}-members.{{ .Release.Namespace }}.svc

@@ -3,7 +3,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ include "meshwright.name" . }}
-  labels: {{- merge (include "meshwright.labels" . | fromYaml) .Values.prometheusRule.labels | toYaml | nindent 4 }}
+  labels: {{- include "meshwright.strings" (merge (include "meshwright.labels" . | fromYaml) .Values.prometheusRule.labels) | nindent 4 }}
 spec:
   {{- .Files.Get "rules.yaml" | nindent 2 }}
 {{- end }}

@@ -5,7 +5,14 @@ kind: Service
 metadata:
   name: {{ $name }}
   labels: {{- include "meshwright.labels" . | nindent 4 }}
+  {{- with .Values.rest.service.annotations }}
+  annotations: {{- include "meshwright.strings" . | nindent 4 }}
+  {{- end }}
 spec:
+  type: {{ .Values.rest.service.type }}
+  {{- if ne .Values.rest.service.type "ClusterIP" }}
+  externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs
+  {{- end }}
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: rest, port: 9018, targetPort: rest, appProtocol: https }
@@ -17,7 +24,7 @@ metadata:
   name: {{ $name }}-xds
   labels: {{- include "meshwright.labels" . | nindent 4 }}
   {{- with .Values.xds.service.annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
+  annotations: {{- include "meshwright.strings" . | nindent 4 }}
   {{- end }}
 spec:
   type: {{ .Values.xds.service.type }}

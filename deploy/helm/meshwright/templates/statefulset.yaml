@@ -6,7 +6,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "meshwright.labels" . | nindent 4 }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if .Values.recovery.pod }}0{{ else }}{{ .Values.replicas }}{{ end }}
   serviceName: {{ $name }}-members
   # New nodes make a store together, so none is ready before the others run. Updates still
   # replace one pod after the other, each when the one before is ready.
@@ -16,29 +16,19 @@ spec:
     matchLabels: {{- include "meshwright.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "meshwright.selector" . | nindent 8 }}
+      labels: {{- include "meshwright.podLabels" . | nindent 8 }}
       annotations:
         checksum/settings: {{ include "meshwright.settings" . | sha256sum }}
-        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- with .Values.podAnnotations }}{{ include "meshwright.strings" . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
-      enableServiceLinks: false
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+      {{- include "meshwright.pod" . | nindent 6 }}
       # preStop takes 5 s. Then the node hands leadership over and stops, which takes a second,
       # or some more when its disk does not answer.
       terminationGracePeriodSeconds: 60
       containers:
         - name: server
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
+          {{- include "meshwright.container" . | nindent 10 }}
           args:
             - server
             - --config=/etc/meshwright/settings/server.yaml
@@ -46,6 +36,7 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            {{- include "meshwright.env" . | indent 12 }}
           ports:
             - { name: rest, containerPort: 9018 }
             - { name: raft, containerPort: 9019 }
@@ -69,11 +60,6 @@ spec:
           lifecycle:
             preStop:
               sleep: { seconds: 5 } # Services stop sending new connections meanwhile
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/meshwright }
             - { name: settings, mountPath: /etc/meshwright/settings, readOnly: true }
@@ -116,17 +102,8 @@ spec:
           labelSelector:
             matchLabels: {{- include "meshwright.selector" $ | nindent 14 }}
         {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
-      {{- end }}
       {{- with .Values.affinity }}
       affinity: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
       {{- end }}
   volumeClaimTemplates:
     - metadata:
