@@ -9,7 +9,12 @@ VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo unknown)
 export CGO_ENABLED := 0
 export GOFLAGS     := -trimpath -buildvcs=false -tags=nomsgpack
 
+# The tests take programs from the PATH. Those that it lacks are installed or built in bin.
+export PATH := $(PATH):$(BIN):$(BIN)/conda/bin
+
+IMAGE   ?= localhost/meshwright:$(shell sed -n 's/^appVersion: //p' deploy/helm/meshwright/Chart.yaml)
 GOBUILD := go build -ldflags='-s -w -X main.version=$(VERSION)'
+PACK    := GOOS= GOARCH= go run ./deploy/image
 
 # With TEST_RESULTS, a folder, the targets that CI calls record their results there for check-results.
 # They must run tests with GOTEST or GOTEST_VERBOSE.
@@ -26,7 +31,7 @@ DURATION  ?= 30m
 HISTORIES ?= 1000
 KILLS     ?= 500
 
-TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod TEST_KUBERNETES=$(BIN) $(GOTEST)
+TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod $(GOTEST)
 TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) $(MANUAL) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
 TEST_FAULTS = cd test && TEST_MESHWRIGHT=$(BINARY) $(GOTEST_VERBOSE) -count=1 -timeout=0 ./faults
 TEST_STORE  = GOGC=400 $(GOTEST_VERBOSE) -count=1 -timeout=0 ./raftstore
@@ -40,6 +45,11 @@ help:
 .PHONY: build
 build: ## Build bin/meshwright.
 	$(GOBUILD) -o $(BINARY) ./cmd/meshwright
+
+.PHONY: image
+image: ## Build the container image IMAGE into bin/image.tar. GOARCH names another processor.
+	GOOS=linux $(GOBUILD) -o $(BIN)/linux/meshwright ./cmd/meshwright
+	$(PACK) -name $(IMAGE) -o bin/image.tar $(BIN)/linux/meshwright
 
 .PHONY: run
 run: build ## Start a node with an example, and say what to try. Ctrl-C stops it.
@@ -86,13 +96,14 @@ diagrams: ## Draw the diagrams of the documentation again. This needs Graphviz.
 build-istiod: ## Build the istiod that the tests use (10 CPU minutes the first time).
 	cd test && go build -ldflags='-s -w' -o $(BIN)/istiod istio.io/istio/pilot/cmd/pilot-discovery
 
-.PHONY: build-kubernetes
-build-kubernetes: ## Build the Kubernetes API server, etcd, kubectl, Helm and kubeconform that the tests use (15 CPU minutes the first time).
-	cd test/kubernetes/binaries && version=$$(go list -m -f '{{.Version}}' k8s.io/kubernetes) && \
-	  go build -ldflags="-s -w -X k8s.io/component-base/version.gitVersion=$$version" -o $(BIN)/ \
-	    k8s.io/kubernetes/cmd/kube-apiserver k8s.io/kubernetes/cmd/kubectl helm.sh/helm/v4/cmd/helm && \
-	  go build -ldflags='-s -w' -o $(BIN)/etcd go.etcd.io/etcd/server/v3 && \
-	  go build -ldflags='-s -w' -o $(BIN)/ github.com/yannh/kubeconform/cmd/kubeconform
+.PHONY: install-kubernetes
+install-kubernetes:
+	@./test/install.sh conda $(BIN)/conda etcd=etcd=3.4.16 coredns=coredns=1.8.4 helm=kubernetes-helm=4.2.0 kubectl=kubernetes-client=1.34.3 \
+	  kube-apiserver=kubernetes-server=1.34.3 kubelet=kubernetes-node=1.34.3
+
+.PHONY: install-containerd
+install-containerd:
+	@./test/install.sh apt containerd runc /usr/lib/cni/bridge=containernetworking-plugins iptables ip=iproute2 openssl
 
 .PHONY: build-telemetry
 build-telemetry: ## Build the Jaeger and the collector that the tests use (3 CPU minutes the first time).
@@ -101,17 +112,12 @@ build-telemetry: ## Build the Jaeger and the collector that the tests use (3 CPU
 
 .PHONY: install-prometheus
 install-prometheus:
-	@command -v prometheus >/dev/null && command -v promtool >/dev/null || { test "$$(id -u)" = 0 && command -v apt-get >/dev/null && \
-	  { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Acquire::Retries=3 prometheus >/dev/null; }; } || \
-	  { echo 'Prometheus and promtool are missing, and could not be installed: on Debian, run apt-get install --no-install-recommends prometheus as root'; exit 1; }
+	@./test/install.sh apt prometheus promtool=prometheus
 
 # Node.js brings npm, which gets axe-core, the accessibility checker.
 .PHONY: install-chromium
 install-chromium:
-	@command -v chromium >/dev/null && command -v npm >/dev/null || { test "$$(id -u)" = 0 && command -v apt-get >/dev/null && \
-	  { apt-get update -qq && packages=$$(command -v npm >/dev/null || echo npm) && \
-	    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o Acquire::Retries=3 chromium fonts-dejavu-core $$packages >/dev/null; }; } || \
-	  { echo 'Chromium or npm is missing, and could not be installed: on Debian, run apt-get install --no-install-recommends chromium fonts-dejavu-core npm as root'; exit 1; }
+	@./test/install.sh apt chromium /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf=fonts-dejavu-core npm
 	cd test/console && npm ci --silent --no-audit --no-fund
 
 .PHONY: test-console
@@ -125,22 +131,30 @@ screenshots: build install-chromium ## Take the pictures of the web console in d
 	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
 .PHONY: e2e
-e2e: build build-istiod build-telemetry test-alerts test-kubernetes test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to a Kubernetes API server.
-	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /faults -e /kubernetes)
+e2e: build build-istiod build-telemetry test-alerts test-kubernetes test-pods test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to real pods.
+	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /faults -e /kubernetes -e /pods)
 	$(GOTEST) -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
 
 .PHONY: test-kubernetes
-test-kubernetes: build build-istiod build-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
+test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m ./kubernetes
+	$(GOTEST) -count=1 -run Chart ./cmd/meshwright ./intentapi
+
+.PHONY: test-pods
+test-pods: build build-istiod install-kubernetes install-containerd ## Run the image and the charts as real pods, by the commands of the documentation. This needs root.
+	cd test && go build -o $(BIN)/pause ./pods/pause
+	$(PACK) -name localhost/pause:1 -o $(BIN)/pause.tar $(BIN)/pause
+	$(PACK) -name registry.example/istio/pilot:1.31.0 -o $(BIN)/istiod.tar $(BIN)/istiod
+	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=40m ./pods
 
 .PHONY: test-flux
-test-flux: build build-kubernetes ## Have Flux install a bundle from the OCI registry. Its first build takes 6 CPU minutes.
+test-flux: build install-kubernetes ## Have Flux install a bundle from the OCI registry. Its first build takes 6 CPU minutes.
 	cd test/kubernetes/flux && go build -ldflags='-s -w' -o $(BIN)/ github.com/fluxcd/kustomize-controller
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestFlux$$' ./kubernetes
 
 .PHONY: test-emco
-test-emco: build-kubernetes ## Test the contract with EMCO's orchestrator with a real etcd.
-	TEST_ETCD=$(BIN)/etcd $(GOTEST) -count=1 ./orchestrator/emco
+test-emco: install-kubernetes ## Test the contract with EMCO's orchestrator with a real etcd.
+	TEST_ETCD=etcd $(GOTEST) -count=1 ./orchestrator/emco
 
 .PHONY: test-faults
 test-faults: build ## Kill, stop and disconnect real nodes, and break their disks (4 minutes).
@@ -209,7 +223,7 @@ bench-restart: ## Measure the time and memory of a start with a million intents.
 	go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./node ./snapshot
 
 .PHONY: bench-peers
-bench-peers: build build-istiod build-kubernetes ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
+bench-peers: build build-istiod ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
 	$(TEST_BENCH) -run '^Test$(or $(PART),B)' -name peers
 
 .PHONY: bench-capacity

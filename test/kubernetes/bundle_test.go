@@ -5,12 +5,12 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/docs/doctest"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/wait"
@@ -23,7 +23,7 @@ func TestKubectl(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
-	runDocumented(t, node, c, "kubectl")
+	runDocumented(t, node, c)
 	fromCluster := istiod.Start(t, istiod.Config{Kubeconfig: c.Kubeconfig, Env: []string{"PILOT_ENABLE_GATEWAY_API=false", "PILOT_ENABLE_IP_AUTOALLOCATE=false"}})
 	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
 	overXDS := istiod.Start(t, istiod.Config{ConfigSource: node.XDSAddr(2)})
@@ -53,7 +53,7 @@ func TestHelm(t *testing.T) {
 	t.Parallel()
 	node, c := meshwright.Start(t), Start(t)
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
-	runDocumented(t, node, c, "Helm")
+	runDocumented(t, node, c)
 	installed := &checker{cluster: c, selector: "app.kubernetes.io/managed-by=Helm"}
 	for i, golden := range goldenCases(t) {
 		golden.store(t, node)
@@ -74,26 +74,18 @@ func TestHelm(t *testing.T) {
 	installed.check(t, "after helm uninstall", nil)
 }
 
-// runDocumented runs the commands in a section of docs/gitops.md with the example fleet. What
+// runDocumented runs the test's commands in docs/gitops.md with the example fleet. What
 // they install stays in the cluster, and the fleet is deleted.
-func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster, section string) {
+func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	t.Helper()
-	page, err := os.ReadFile(deployFile(t, "../docs/gitops.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, _ := strings.Cut(string(page), "\n## "+section+"\n")
-	text, _, _ = strings.Cut(text, "\n## ")
-	script := "set -euxo pipefail\n"
-	for _, command := range regexp.MustCompile(`(?m)^\$ (.*)$`).FindAllStringSubmatch(text, -1) {
-		script += strings.ReplaceAll(command[1], "http://127.0.0.1:9018", node.URL()) + "\n"
-	}
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
-	cmd := c.Command(t, "kubectl") // for its environment
-	cmd.Path, cmd.Args, cmd.Dir = "/bin/bash", []string{"bash", "-c", script}, deployFile(t, "..")
-	cmd.Env = append(cmd.Env, "MESHWRIGHT_SERVER="+node.URL(),
-		"PATH="+filepath.Dir(binary(t, "kubectl"))+":"+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"))
-	run(t, cmd, "")
+	s := doctest.NewSession(t, doctest.Config{Env: append(c.environment(),
+		"MESHWRIGHT_SERVER="+node.URL(), "PATH="+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"))})
+	s.Exec(t, "set -o pipefail")
+	s.Replace("127.0.0.1:9018", strings.TrimPrefix(node.URL(), "http://"))
+	for _, block := range doctest.Blocks(t, "docs/gitops.md") {
+		s.Run(t, block.Commands...)
+	}
 	node.Run(t, "", "delete", "--cascade", "projects/shop/composite-apps/store/v1/deployment-intent-groups/prod")
 	for _, cluster := range []string{"shop-1", "shop-2"} {
 		node.Delete(t, "/v2/cluster-providers/edge/clusters/"+cluster)

@@ -104,9 +104,16 @@ func (c *Cluster) Command(t testing.TB, name string, args ...string) *exec.Cmd {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), binary(t, name), args...)
 	cmd.Dir = c.dir
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+c.Kubeconfig, "HOME="+c.dir, "KUBECACHEDIR="+c.file("cache"),
-		"KUBECTL_APPLYSET=true", "HELM_CACHE_HOME="+c.file("helm/cache"), "HELM_CONFIG_HOME="+c.file("helm/config"), "HELM_DATA_HOME="+c.file("helm/data"))
+	cmd.Env = append(append(os.Environ(), "KUBECTL_APPLYSET=true"), c.environment()...)
 	return cmd
+}
+
+// environment returns the variables with which kubectl and helm act as the administrator.
+func (c *Cluster) environment() []string {
+	return []string{
+		"KUBECONFIG=" + c.Kubeconfig, "HOME=" + c.dir, "KUBECACHEDIR=" + c.file("cache"),
+		"HELM_CACHE_HOME=" + c.file("helm/cache"), "HELM_CONFIG_HOME=" + c.file("helm/config"), "HELM_DATA_HOME=" + c.file("helm/data"),
+	}
 }
 
 func run(t testing.TB, cmd *exec.Cmd, stdin string) string {

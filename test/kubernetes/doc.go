@@ -11,7 +11,5 @@
 // stays, and a service account gets its tokens from "kubectl create token". Everything
 // listens on loopback.
 //
-// "make build-kubernetes" builds etcd, kube-apiserver, kubectl, helm and kubeconform into
-// the folder bin of the repository. The variable TEST_KUBERNETES names another folder. Their
-// versions are in the folder binaries, which is a module of its own.
+// The programs come from the PATH. Package pods has a cluster with a node.
 package kubernetes

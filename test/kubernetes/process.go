@@ -14,16 +14,9 @@ import (
 // binary returns the path of one of the binaries that the package runs.
 func binary(t testing.TB, name string) string {
 	t.Helper()
-	dir := os.Getenv("TEST_KUBERNETES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "bin")
-	}
-	path, err := filepath.Abs(filepath.Join(dir, name))
+	path, err := exec.LookPath(name)
 	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(path); err != nil {
-		t.Fatalf("%v: build it with make build-kubernetes", err)
+		t.Fatalf("%v: `make test-kubernetes` installs it, and runs these tests with it", err)
 	}
 	return path
 }

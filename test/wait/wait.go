@@ -23,7 +23,13 @@ func Until(t testing.TB, what string, check func() error) {
 // Within is like Until, with another limit.
 func Within(t testing.TB, limit time.Duration, what string, check func() error) {
 	t.Helper()
-	if err := poll(t, limit, check); err != nil {
+	Every(t, interval, limit, what, check)
+}
+
+// Every is like Within, with a pause between two checks. It is for checks that cost much.
+func Every(t testing.TB, pause, limit time.Duration, what string, check func() error) {
+	t.Helper()
+	if err := poll(t, pause, limit, check); err != nil {
 		t.Fatalf("waiting %v for %s: %v", limit, what, err)
 	}
 }
@@ -49,9 +55,9 @@ func Holds(t testing.TB, d time.Duration, what string, check func() error) {
 
 // poll calls check until it returns nil. At the limit, or when the test ends, it
 // returns the last error.
-func poll(t testing.TB, limit time.Duration, check func() error) error {
+func poll(t testing.TB, pause, limit time.Duration, check func() error) error {
 	end := time.After(limit)
-	tick := time.NewTicker(interval)
+	tick := time.NewTicker(pause)
 	defer tick.Stop()
 	for {
 		err := check()

@@ -1,0 +1,106 @@
+package pods
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const cgroupRoot = "/sys/fs/cgroup"
+
+// cgroup is the node's directory in one hierarchy, and that of this process.
+type cgroup struct{ node, own string }
+
+// cgroups has one cgroup under cgroup v2, and one for each hierarchy under cgroup v1.
+type cgroups []cgroup
+
+// createCgroups creates the node's cgroups. After an error it returns those that exist.
+func createCgroups(name string) (groups cgroups, err error) {
+	text, err := os.ReadFile("/proc/self/cgroup")
+	if err != nil {
+		return nil, err
+	}
+	lines := strings.Fields(string(text))
+	for _, line := range lines {
+		fields := strings.SplitN(line, ":", 3)
+		controllers, path := strings.TrimPrefix(fields[1], "name="), fields[2]
+		// The node is below this process, whose limits then hold for it, too.
+		g := cgroup{own: filepath.Join(cgroupRoot, controllers, path), node: filepath.Join(cgroupRoot, controllers, path, name)}
+		switch {
+		case len(lines) == 1: // Under v2 a cgroup with processes can't give controllers to its children.
+			g.node = filepath.Join(cgroupRoot, name)
+		case controllers == "": // The unified hierarchy beside v1 has no controllers.
+			continue
+		}
+		if err := os.Mkdir(g.node, 0o755); err != nil {
+			return groups, err
+		}
+		groups = append(groups, g)
+		if controllers == "cpuset" {
+			if err := errors.Join(g.inherit("cpuset.cpus"), g.inherit("cpuset.mems")); err != nil {
+				return groups, err
+			}
+		}
+	}
+	return groups, nil
+}
+
+// inherit copies a setting to the node.
+func (g cgroup) inherit(file string) error {
+	value, err := os.ReadFile(filepath.Join(g.own, file))
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(g.node, file), value, 0)
+}
+
+// runInside calls f while this process is in the node's cgroups.
+func (groups cgroups) runInside(f func() error) (err error) {
+	enter := func(dir string) error {
+		return os.WriteFile(filepath.Join(dir, "cgroup.procs"), []byte(strconv.Itoa(os.Getpid())), 0)
+	}
+	for _, g := range groups {
+		if err := enter(g.node); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, enter(g.own)) }()
+	}
+	return f()
+}
+
+// remove removes the node's cgroups with those of its pods. Their processes must have ended.
+func (groups cgroups) remove() (err error) {
+	var dirs []string
+	for _, g := range groups {
+		err = errors.Join(err, filepath.WalkDir(g.node, func(path string, entry fs.DirEntry, err error) error {
+			if err == nil && entry.IsDir() {
+				dirs = append(dirs, path)
+			}
+			return err
+		}))
+	}
+	for _, dir := range slices.Backward(dirs) {
+		err = errors.Join(err, os.Remove(dir))
+	}
+	return err
+}
+
+// cgroupScript mounts the node's cgroups inside its namespaces.
+const cgroupScript = `
+if [ $(wc -l </proc/self/cgroup) = 1 ]; then
+  mount -t cgroup2 cgroup2 /sys/fs/cgroup
+  mkdir /sys/fs/cgroup/init
+  for pid in 1 $$; do echo $pid >/sys/fs/cgroup/init/cgroup.procs; done
+  for controller in $(</sys/fs/cgroup/cgroup.controllers); do echo +$controller >/sys/fs/cgroup/cgroup.subtree_control; done
+else
+  mount -t tmpfs tmpfs /sys/fs/cgroup
+  for controllers in $(cut -d: -f2 /proc/self/cgroup); do
+    mkdir /sys/fs/cgroup/${controllers#name=}
+    mount -t cgroup -o ${controllers/#name=/none,name=} cgroup /sys/fs/cgroup/${controllers#name=}
+  done
+fi
+`

@@ -1,0 +1,12 @@
+apiVersion: v1
+kind: Config
+current-context: node
+contexts:
+  - name: node
+    context: { cluster: node, user: administrator }
+clusters:
+  - name: node
+    cluster: { server: "https://{{.NodeIP}}:6443", certificate-authority: "{{.Dir}}/certificates/apiserver.crt" }
+users:
+  - name: administrator
+    user: { token: "{{.Token}}" }

@@ -1,0 +1,308 @@
+package pods
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/test/wait"
+)
+
+func TestMain(m *testing.M) { os.Exit(Main(m)) }
+
+// TestPods follows the documentation on a real Kubernetes, which is both the hub's cluster
+// and the member cluster edge/shop-1. Each step builds on the previous ones.
+func TestPods(t *testing.T) {
+	s := newSite(t)
+	for _, step := range []struct {
+		name string
+		run  func(*testing.T)
+	}{
+		{"Image", s.importImage},
+		{"Hub", s.installHub},
+		{"Relay", s.installRelay},
+		{"Installer", s.installInstaller},
+		{"HandOver", s.handOver},
+		{"LeaderDeleted", s.deleteLeader},
+		{"Upgrade", s.upgrade},
+		{"MemberCutOff", s.cutOffMember},
+		{"LostVolume", s.loseVolume},
+		{"LostMajority", s.loseMajority},
+		{"OneNode", s.shrink},
+		{"ScaledBeforeTheFirstNode", s.scaleEarly},
+	} {
+		if !t.Run(step.name, step.run) {
+			return
+		}
+	}
+}
+
+// site is the node, with the terminal of somebody who reads the documentation.
+type site struct {
+	*Node
+	repository string
+	shell      *doctest.Session
+	blocks     []*doctest.Block
+	writer     *writer
+	digest     string // of the image
+}
+
+func newSite(t *testing.T) *site {
+	s := &site{repository: doctest.Repository(t)}
+	for _, page := range []string{"deployment", "relay", "installer", "import", "gitops"} {
+		s.blocks = append(s.blocks, doctest.Blocks(t, "docs/"+page+".md")...)
+	}
+	istio, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "istio.io/istio").Output()
+	if err != nil {
+		t.Fatalf("find Istio's charts: %v", err)
+	}
+	bin := filepath.Join(s.repository, "bin")
+	s.Node = StartNode(t, filepath.Join(bin, "pause.tar"), map[string]string{
+		"meshwright.example":     "meshwright.meshwright.svc",
+		"xds.meshwright.example": "meshwright-xds.meshwright.svc",
+	})
+	s.Run(t, "ctr --namespace k8s.io images import "+filepath.Join(bin, "istiod.tar"))
+	s.shell = doctest.NewSession(t, doctest.Config{
+		Timeout: patience,
+		Env:     []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "ISTIO=" + strings.TrimSpace(string(istio))},
+	})
+	s.shell.Exec(t, "set -o pipefail; ln -s "+bin+" bin")
+	return s
+}
+
+// block returns the one block of the documentation that has a text.
+func (s *site) block(t *testing.T, text string) *doctest.Block {
+	t.Helper()
+	found := slices.DeleteFunc(slices.Clone(s.blocks), func(b *doctest.Block) bool { return !strings.Contains(b.Content(), text) })
+	if len(found) != 1 {
+		t.Fatalf("the blocks with %q are %v, want one", text, found)
+	}
+	return found[0]
+}
+
+// follow runs the commands of the block that has a text.
+func (s *site) follow(t *testing.T, text string) {
+	t.Helper()
+	s.shell.Run(t, s.block(t, text).Commands...)
+}
+
+// await repeats a command of the terminal until it succeeds and its output matches a pattern.
+func (s *site) await(t *testing.T, command, pattern string) (output string) {
+	t.Helper()
+	wait.Every(t, time.Second, patience, command+" to print "+pattern, func() error {
+		var code int
+		if output, code = s.shell.Try(t, command); code != 0 || !regexp.MustCompile(pattern).MatchString(output) {
+			return fmt.Errorf("exit code %d:\n%s", code, output)
+		}
+		return nil
+	})
+	return output
+}
+
+// awaitMembers waits until the store has a number of voters and their pods are ready. It
+// returns the pod of the leader.
+func (s *site) awaitMembers(t *testing.T, count int) (leader string) {
+	t.Helper()
+	table := s.await(t, "meshwright members", fmt.Sprintf(`^ADDRESS.*\n(\S+ +voter +(leader|ready) .*\n){%d}$`, count))
+	s.await(t, "kubectl -n meshwright get pods --no-headers", fmt.Sprintf(`^(meshwright-\d +1/1 +Running .*\n){%d}$`, count))
+	found := regexp.MustCompile(`(?m)^(meshwright-\d)\S+ +voter +leader`).FindStringSubmatch(table)
+	if found == nil {
+		t.Fatalf("no member leads:\n%s", table)
+	}
+	return found[1]
+}
+
+func (s *site) importImage(t *testing.T) {
+	s.shell.Exec(t, "cd "+s.repository)
+	s.follow(t, "make --silent image")
+	s.follow(t, "images import")
+	s.shell.Exec(t, "cd "+s.shell.Dir)
+	s.digest = regexp.MustCompile(`meshwright@(\S+)`).FindStringSubmatch(s.Run(t, "ctr --namespace k8s.io images list --quiet"))[1]
+}
+
+func (s *site) installHub(t *testing.T) {
+	s.follow(t, "create secret tls server")
+	s.shell.Save(t, "values.yaml", s.block(t, "# values.yaml").Content())
+	s.follow(t, "helm install meshwright ")
+	s.follow(t, "export MESHWRIGHT_SERVER")
+	s.awaitMembers(t, 3)
+	s.writer = newWriter(t, s.shell.Dir)
+
+	// A load balancer sends callers to the Service's node port.
+	port := s.Run(t, "kubectl -n meshwright get service meshwright -o jsonpath='{.spec.ports[0].nodePort}'")
+	s.shell.Exec(t, "openssl s_client -verify_return_error -CAfile ca.crt -verify_hostname meshwright.example -connect "+nodeIP+":"+port)
+	// The root file system is read-only, also for these.
+	s.shell.Exec(t, "meshwright backup -o first.backup && meshwright restore --dry-run first.backup")
+}
+
+// istiodConfig prints the configuration that the istiod pod uses.
+const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
+
+func (s *site) installRelay(t *testing.T) {
+	s.follow(t, "helm install relay")
+	s.follow(t, "helm install istiod")
+	s.await(t, istiodConfig, `catalog\.shop\.global`)
+	s.allowPath(t, "/first")
+}
+
+// allowPath applies an intent, and waits until istiod uses it.
+func (s *site) allowPath(t *testing.T, path string) {
+	t.Helper()
+	s.shell.Exec(t, "sed 's|\"/items\"|\""+path+"\"|' deploy/example/fleet.yaml | meshwright apply -f -")
+	s.await(t, istiodConfig, `"`+path+`"`)
+}
+
+func (s *site) installInstaller(t *testing.T) {
+	s.follow(t, "install edge/shop-1 --dry-run")
+	s.follow(t, "helm install installer")
+	s.follow(t, "applyset")
+	s.await(t, "meshwright status edge/shop-1", `Applied`)
+
+	// An installer that gets no bundle is alive, and not ready.
+	s.shell.Exec(t, `helm install refused deploy/helm/meshwright-installer --namespace meshwright-installer --set cluster=edge/shop-2 \
+		--set server=https://meshwright.example:9018,serverCA=meshwright-ca,credentials.certificate=credentials \
+		--set image.repository=registry.example/meshwright,image.tag=1`)
+	s.await(t, "kubectl -n meshwright-installer events --types=Warning", `Readiness probe failed.*503.*`)
+	s.await(t, "kubectl -n meshwright-installer get pods -l app.kubernetes.io/instance=refused", `0/1 +Running +0 `)
+	s.shell.Exec(t, "helm uninstall refused --namespace meshwright-installer")
+}
+
+func (s *site) handOver(t *testing.T) {
+	s.shell.Save(t, "mesh.yaml", `
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: { name: reviews, namespace: books }
+spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
+	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright import edge/shop-1")
+	s.shell.Exec(t, "meshwright wait projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1 --timeout 3m")
+	commands := s.block(t, "import hand-over").Commands
+	s.shell.Run(t, commands[0])
+	s.await(t, "true </dev/tcp/127.0.0.1/15014", "")
+	s.shell.Run(t, commands[1:]...)
+	s.shell.Exec(t, "kill $! && wait; true")
+	s.await(t, "kubectl -n books get virtualservices", "No resources found")
+	s.await(t, istiodConfig, `reviews\.books`)
+}
+
+func (s *site) deleteLeader(t *testing.T) {
+	leader := s.awaitMembers(t, 3)
+	s.writer.during(t, func() {
+		s.Run(t, "kubectl -n meshwright delete pod "+leader)
+		s.awaitMembers(t, 3)
+	})
+}
+
+// upgrade replaces all pods. The new ones have the image by its digest, and accept the
+// tokens of the cluster's service accounts.
+func (s *site) upgrade(t *testing.T) {
+	const helmUpgrade = "helm upgrade meshwright deploy/helm/meshwright --namespace meshwright --reset-then-reuse-values "
+	if out, code := s.shell.Try(t, helmUpgrade+"--set settings.rate-limt=500"); code == 0 || !strings.Contains(out, "rate-limt") {
+		t.Fatalf("an upgrade with a misspelled setting ends with %d:\n%s", code, out)
+	}
+	const issuer = "https://kubernetes.default.svc.cluster.local"
+	s.shell.Exec(t, "kubectl get --raw /openid/v1/jwks >jwks && kubectl -n meshwright create configmap issuer --from-file=jwks")
+	s.shell.Save(t, "upgrade.yaml", `
+image: { tag: unknown, digest: "`+s.digest+`" }
+settings: { oidc-issuer: "`+issuer+`", oidc-audience: meshwright, oidc-jwks: /etc/issuer/jwks }
+volumes: [{ name: issuer, configMap: { name: issuer } }]
+volumeMounts: [{ name: issuer, mountPath: /etc/issuer }]`)
+	s.writer.during(t, func() {
+		s.shell.Exec(t, helmUpgrade+"--values upgrade.yaml")
+		s.follow(t, "settings.rate-limit")
+		s.awaitMembers(t, 3)
+	})
+	s.shell.Exec(t, `echo '{ anchor: /v2/role-bindings/registry, spec: { role: installer, cluster: edge/shop-1,
+		subjects: [{ user: "`+issuer+`#system:serviceaccount:default:default" }] } }' | meshwright apply -f -`)
+	s.shell.Exec(t, "kubectl create token default --audience meshwright >token; export SSL_CERT_FILE=$PWD/ca.crt")
+	s.follow(t, "helm registry login")
+	s.shell.Exec(t, "helm pull oci://meshwright.example:9018/bundles/edge/shop-1 && unset SSL_CERT_FILE")
+}
+
+// cutOffMember drops the packets between a follower and the other members.
+func (s *site) cutOffMember(t *testing.T) {
+	pod, healthy := "meshwright-1", "meshwright-2"
+	if s.awaitMembers(t, 3) == pod {
+		pod, healthy = healthy, pod
+	}
+	address := s.Run(t, "kubectl -n meshwright get pod "+pod+" -o jsonpath='{.status.podIP}'")
+	firewall := "iptables %[1]s FORWARD -s %[2]s -p tcp --dport 9019 -j DROP; iptables %[1]s FORWARD -d %[2]s -p tcp --dport 9019 -j DROP"
+	s.Run(t, fmt.Sprintf(firewall, "--insert", address))
+
+	// The rules of kube-proxy have a comment for each endpoint that gets connections.
+	s.Await(t, "rules=$(iptables-save -t nat); [[ $rules != *'meshwright/meshwright:rest -> "+address+":'* ]]")
+	s.Run(t, "rules=$(iptables-save -t nat); [[ $rules = *'meshwright/meshwright-xds:xds-tls -> "+address+":'* ]]")
+	for range 30 {
+		if err := s.writer.write(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.await(t, fmt.Sprintf(`! echo '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": %q}}' |
+		kubectl create --raw '/api/v1/namespaces/meshwright/pods/%[1]s/eviction?dryRun=All' -f -`, healthy), "disruption budget")
+
+	s.Run(t, fmt.Sprintf(firewall, "--delete", address))
+	s.awaitMembers(t, 3)
+	s.writer.check(t)
+}
+
+func (s *site) loseVolume(t *testing.T) {
+	s.writer.during(t, func() {
+		s.follow(t, "delete pod meshwright-0")
+		s.awaitMembers(t, 3)
+	})
+}
+
+// loseMajority recovers from one volume. While no hub runs, the relay and istiod restart together.
+func (s *site) loseMajority(t *testing.T) {
+	s.await(t, "meshwright members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
+	s.Run(t, `kubectl -n meshwright delete persistentvolumeclaim data-meshwright-{1,2} --wait=false
+		kubectl -n meshwright delete pod meshwright-{1,2}`)
+	s.await(t, "kubectl -n meshwright get pods --no-headers", `^(meshwright-\d +0/1 +Running .*\n){3}$`)
+	s.follow(t, "recovery.pod=meshwright-0")
+
+	s.Run(t, "kubectl -n istio-system delete pods --all")
+	s.Await(t, "kubectl -n istio-system wait pods --all --for=condition=Ready && test $(kubectl -n istio-system get pods -o name | wc -l) = 2")
+	s.await(t, istiodConfig, `"/first"`)
+
+	s.follow(t, "recovery.confirm=true")
+	s.awaitMembers(t, 3)
+	s.writer.check(t)
+	s.allowPath(t, "/second")
+}
+
+func (s *site) shrink(t *testing.T) {
+	s.follow(t, "--set replicas=1")
+	s.awaitMembers(t, 1)
+	s.writer.check(t)
+}
+
+// scaleEarly installs one node whose volume is late, and scales to three behind Helm's back.
+// The two other pods must not start stores of their own, and join after an upgrade.
+func (s *site) scaleEarly(t *testing.T) {
+	s.shell.Exec(t, "helm uninstall meshwright --namespace meshwright && kubectl -n meshwright delete persistentvolumeclaim --all")
+	s.Run(t, `kubectl -n meshwright create -f - <<EOF
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data-meshwright-0 }
+spec: { storageClassName: late, accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
+EOF`)
+	s.shell.Exec(t, `helm install meshwright deploy/helm/meshwright --namespace meshwright --values values.yaml \
+		--set image.repository=registry.example/meshwright,image.tag=1,replicas=1`)
+	s.Run(t, "kubectl -n meshwright scale statefulset meshwright --replicas=3")
+	for _, pod := range []string{"meshwright-1", "meshwright-2"} {
+		s.await(t, "kubectl -n meshwright logs "+pod, "--join: must have this node's address")
+	}
+	s.AddVolumes(t, "late", 1)
+	s.await(t, "meshwright members", `^ADDRESS.*\nmeshwright-0\S+ +voter +leader .*\n$`)
+	s.writer = newWriter(t, s.shell.Dir)
+	s.writer.during(t, func() {
+		s.follow(t, "--set replicas=3")
+		s.awaitMembers(t, 3)
+	})
+}

@@ -1,0 +1,110 @@
+package pods
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/wait"
+)
+
+const groupsURL = "https://meshwright.example:9018/v2/projects/load/composite-apps/load/v1/deployment-intent-groups"
+
+// writer creates objects through the REST Service, and remembers those that were acknowledged.
+type writer struct {
+	client       *http.Client
+	count        int
+	acknowledged []string
+}
+
+// newWriter returns a writer with the admin's certificate from a directory. Each request has
+// a connection of its own, for which the Service chooses a pod.
+func newWriter(t *testing.T, dir string) *writer {
+	t.Helper()
+	certificate, err := tls.LoadX509KeyPair(filepath.Join(dir, "admin.crt"), filepath.Join(dir, "admin.key"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ca, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: []tls.Certificate{certificate}}
+	config.RootCAs.AppendCertsFromPEM(ca)
+	return &writer{client: &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{TLSClientConfig: config, DisableKeepAlives: true}}}
+}
+
+func (w *writer) send(method, url, body string) (answer string, err error) {
+	request, err := http.NewRequest(method, url, strings.NewReader(body))
+	if err != nil {
+		return "", err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	response, err := w.client.Do(request)
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode >= 300 {
+		err = fmt.Errorf("%s %s: %s: %s", method, url, response.Status, text)
+	}
+	return string(text), err
+}
+
+// write creates one object.
+func (w *writer) write() error {
+	w.count++
+	name := fmt.Sprint("group-", w.count)
+	_, err := w.send(http.MethodPost, groupsURL, fmt.Sprintf(`{"metadata": {"name": %q}, "spec": {"namespace": "load"}}`, name))
+	if err == nil {
+		w.acknowledged = append(w.acknowledged, name)
+	}
+	return err
+}
+
+// during writes while f runs, and then checks that no acknowledged write is lost.
+func (w *writer) during(t *testing.T, f func()) {
+	t.Helper()
+	count, acknowledged := w.count, len(w.acknowledged)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for tick := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-tick {
+			_ = w.write() // A write may fail while a pod goes. It is counted below.
+		}
+	}()
+	f()
+	cancel()
+	<-done
+	t.Logf("%d of %d writes were acknowledged", len(w.acknowledged)-acknowledged, w.count-count)
+	if len(w.acknowledged) == acknowledged {
+		t.Error("no write was acknowledged")
+	}
+	w.check(t)
+}
+
+// check fails the test unless the store takes a write, and has all acknowledged objects.
+func (w *writer) check(t *testing.T) {
+	t.Helper()
+	wait.Every(t, time.Second, patience, "a write to be acknowledged", w.write)
+	list, err := w.send(http.MethodGet, groupsURL+"?limit=10000", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range w.acknowledged {
+		if !strings.Contains(list, `"name":"`+name+`"`) {
+			t.Fatalf("%s was acknowledged, and is lost", name)
+		}
+	}
+}
