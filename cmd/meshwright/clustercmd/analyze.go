@@ -26,7 +26,7 @@ the cluster as well, if you can: without them, nobody can say which of their hos
 If there are errors, and not only warnings, the exit code is 79, like that of istioctl.`
 
 func newAnalyze(conn *cli.Connection) *cobra.Command {
-	var files []string
+	var files documents.Input
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:   "analyze [PROVIDER/CLUSTER | -f FILE]",
@@ -41,10 +41,10 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 			var found findings
 			var err error
 			switch {
-			case len(files) > 0 && len(args) > 0:
+			case len(files.Names) > 0 && len(args) > 0:
 				return cli.Usagef("give a cluster or files, not both: apply --dry-run tells what is wrong with new objects on a cluster")
-			case len(files) > 0:
-				found, err = analyzeFiles(files, cmd.InOrStdin())
+			case len(files.Names) > 0:
+				found, err = analyzeFiles(cmd, files)
 			default:
 				found, err = getFindings(cmd, conn, args)
 			}
@@ -57,7 +57,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 			return found.err()
 		},
 	}
-	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Repeat it for several.")
+	cli.AddInputFlags(cmd, &files)
 	cli.AddOutputFlag(cmd, &f, "How to print.")
 	return conn.AddTo(cmd)
 }
@@ -106,10 +106,10 @@ func getFindings(cmd *cobra.Command, conn *cli.Connection, args []string) (findi
 }
 
 // analyzeFiles analyzes the Kubernetes objects in files.
-func analyzeFiles(names []string, stdin io.Reader) (findings, error) {
-	manifests, err := documents.ReadManifests(names, stdin)
+func analyzeFiles(cmd *cobra.Command, files documents.Input) (findings, error) {
+	manifests, err := readManifests(cmd, files)
 	if err != nil {
-		return findings{}, cli.Usagef("%w", err)
+		return findings{}, err
 	}
 	var objects []resource.Config
 	hasServices := false

@@ -188,9 +188,9 @@ func newTakeBack(conn *cli.Connection) *cobra.Command {
 			if backup == "" {
 				return cli.Usagef("--backup is required")
 			}
-			objects, err := documents.ReadManifests([]string{backup}, nil)
+			objects, err := readManifests(cmd, documents.Input{Names: []string{backup}})
 			if err != nil {
-				return cli.Usagef("%w", err)
+				return err
 			}
 			server, err := kubernetes.open()
 			if err != nil {

@@ -31,7 +31,7 @@ it is. Those in its API server stay too, until you hand them over.
 An object that can't be taken is listed with the reason, and stays in the cluster.`
 
 func newImport(conn *cli.Connection) *cobra.Command {
-	var files []string
+	var files documents.Input
 	var kubernetes kubernetesFlags
 	i := importCommand{format: cli.FormatTable}
 	cmd := &cobra.Command{
@@ -44,10 +44,10 @@ func newImport(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(files) > 0 {
+			if len(files.Names) > 0 {
 				var err error
-				if i.objects, err = documents.ReadManifests(files, cmd.InOrStdin()); err != nil {
-					return cli.Usagef("%w", err)
+				if i.objects, err = readManifests(cmd, files); err != nil {
+					return err
 				}
 			} else if server, err := kubernetes.open(); err != nil {
 				return err
@@ -60,7 +60,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 			return i.run(cmd.Context())
 		},
 	}
-	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Repeat it for several. The default is the cluster's API server.")
+	cli.AddInputFlags(cmd, &files)
 	kubernetes.addTo(cmd)
 	cmd.Flags().StringVar(&i.intents, "intents", "", "Write intents to this `file` for objects that they would generate all the same, and leave these objects out. Apply the file instead.")
 	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Change nothing, and show what would become of each object.")

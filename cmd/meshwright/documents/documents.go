@@ -6,10 +6,10 @@
 package documents
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -26,6 +26,29 @@ type Documents struct {
 	Objects []Document
 	Skipped []Skipped
 	Implied int // documents of EMCO that need no object, because others say the same
+
+	Omissions  []Omission
+	EmptyFiles []string // have not even a comment
+}
+
+// CheckComplete returns an error if the input may describe more objects than Objects has.
+// A prune would delete these objects.
+func (d Documents) CheckComplete() error {
+	if len(d.Omissions) > 0 {
+		return fmt.Errorf("%s is skipped, and may describe objects: %s", d.Omissions[0].Path, d.Omissions[0].Reason)
+	}
+	if len(d.EmptyFiles) > 0 {
+		return fmt.Errorf("%s is empty, as after a failed command: remove it, or write a comment into it", d.EmptyFiles[0])
+	}
+	for _, s := range d.Skipped {
+		if s.path != "" {
+			return fmt.Errorf("%s is skipped, and describes %s: correct or remove the document", s.Place, s.path)
+		}
+	}
+	if len(d.Objects) == 0 {
+		return errors.New("no document describes an object: to delete a whole set, use `meshwright delete`")
+	}
+	return nil
 }
 
 // Document describes one object.
@@ -58,14 +81,20 @@ type Skipped struct {
 	path intent.Path // of an object that others may be below, or ""
 }
 
-// Read reads files, directories and, for "-", stdin. With a file of values they
+// Read reads the documents of an input. With a file of values the files
 // are templates. The error names everything that is wrong, each with its place.
-func Read(names []string, stdin io.Reader, valuesFile string) (Documents, error) {
-	files, err := readFiles(names, stdin)
+func Read(in Input, valuesFile string) (Documents, error) {
+	files, omissions, err := in.read(documentKey)
 	if err != nil {
 		return Documents{}, err
 	}
 	files = slices.DeleteFunc(files, func(f file) bool { return valuesFile != "" && filepath.Clean(f.name) == filepath.Clean(valuesFile) })
+	var emptyFiles []string
+	for _, f := range files {
+		if len(bytes.TrimSpace(f.data)) == 0 {
+			emptyFiles = append(emptyFiles, f.name)
+		}
+	}
 	if valuesFile != "" {
 		if files, err = executeTemplates(files, valuesFile); err != nil {
 			return Documents{}, err
@@ -73,8 +102,9 @@ func Read(names []string, stdin io.Reader, valuesFile string) (Documents, error)
 	}
 	docs, err := parseFiles(files)
 	if err == nil && len(docs.Objects)+len(docs.Skipped)+docs.Implied == 0 {
-		err = fmt.Errorf("%s: there is no document in it", strings.Join(names, ", "))
+		err = fmt.Errorf("%s: there is no document in it", strings.Join(in.Names, ", "))
 	}
+	docs.Omissions, docs.EmptyFiles = omissions, emptyFiles
 	return docs, err
 }
 

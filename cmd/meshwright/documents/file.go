@@ -3,10 +3,7 @@ package documents
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"text/template"
 
@@ -19,60 +16,6 @@ import (
 type file struct {
 	name string // as messages name it
 	data []byte
-}
-
-// readFiles reads what the values of -f name, in their order: a file, the files of
-// a directory, or "-" for stdin.
-func readFiles(names []string, stdin io.Reader) ([]file, error) {
-	var out []file
-	for _, name := range names {
-		if name == "-" {
-			data, err := io.ReadAll(stdin)
-			if err != nil {
-				return nil, fmt.Errorf("read standard input: %w", err)
-			}
-			out = append(out, file{name: "(stdin)", data: data})
-			continue
-		}
-		paths, err := listFiles(name)
-		if err != nil {
-			return nil, err
-		}
-		for _, path := range paths {
-			data, err := os.ReadFile(path)
-			if err != nil {
-				return nil, err
-			}
-			out = append(out, file{name: path, data: data})
-		}
-	}
-	return out, nil
-}
-
-// listFiles returns the *.yaml, *.yml and *.json files of a directory, ordered by
-// name, or the file itself.
-func listFiles(name string) ([]string, error) {
-	info, err := os.Stat(name)
-	if err != nil {
-		return nil, err
-	}
-	if !info.IsDir() {
-		return []string{name}, nil
-	}
-	entries, err := os.ReadDir(name)
-	if err != nil {
-		return nil, err
-	}
-	var paths []string
-	for _, e := range entries {
-		if !e.IsDir() && slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(e.Name())) {
-			paths = append(paths, filepath.Join(name, e.Name()))
-		}
-	}
-	if len(paths) == 0 {
-		return nil, fmt.Errorf("directory %s has no *.yaml, *.yml or *.json file", name)
-	}
-	return paths, nil
 }
 
 // missingValue is what a template prints for a value that does not exist.

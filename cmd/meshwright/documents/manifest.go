@@ -4,19 +4,18 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/intentapi/manifest"
 )
 
-// ReadManifests reads the Kubernetes objects in files, directories and, for "-", stdin. It takes
+// ReadManifests reads the Kubernetes objects of an input. It takes
 // lists apart. An object without a namespace gets the one that kubectl would give it.
-func ReadManifests(names []string, stdin io.Reader) ([]unstructured.Unstructured, error) {
-	files, err := readFiles(names, stdin)
+func ReadManifests(in Input) ([]unstructured.Unstructured, []Omission, error) {
+	files, omissions, err := in.read(manifestKey)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var out []unstructured.Unstructured
 	var errs []error
@@ -35,7 +34,7 @@ func ReadManifests(names []string, stdin io.Reader) ([]unstructured.Unstructured
 			out = append(out, object)
 		}
 	}
-	return out, errors.Join(errs...)
+	return out, omissions, errors.Join(errs...)
 }
 
 func readManifest(place Place) (out unstructured.Unstructured, err error) {

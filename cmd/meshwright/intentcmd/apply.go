@@ -3,7 +3,6 @@ package intentcmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
 
@@ -28,7 +27,8 @@ need several transactions, and apply says so. Warnings of the server go to stand
 
 With --set, the objects get the label ` + setLabel + `. With --prune, those of the set that no document
 describes any more are deleted in the same transaction. An object leaves the set when somebody writes it without the
-label.
+label. A prune is refused if it would miss documents: in a subdirectory without -R, in a file with another extension,
+or in an empty file.
 
 With --server-side, several writers can share an object, as in Kubernetes. Each manages the fields that its documents
 have. A field that a writer no longer has goes, unless another one manages it. Objects are then applied one by one.
@@ -37,7 +37,7 @@ Files of EMCO's emcoctl (version: emco/v2) can be applied as they are. With --va
 are filled in. Documents for which Meshwright has no resource are named and skipped, or refused with --strict.`
 
 func newApply(conn *cli.Connection) *cobra.Command {
-	a := applier{format: cli.FormatTable}
+	var a applier
 	cmd := &cobra.Command{
 		Use:   "apply -f FILE",
 		Short: "Create or replace the objects that files describe",
@@ -47,40 +47,39 @@ func newApply(conn *cli.Connection) *cobra.Command {
 			"  meshwright apply -f intents --set shop --prune            # delete what the files no longer have",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			a.show = func(answer []byte) error { return cli.PrintPreview(a.out, a.stderr, a.format, answer) }
 			return a.run(cmd, conn)
 		},
 	}
 	a.addTo(cmd)
-	a.rollout.addTo(cmd)
+	a.sender.addTo(cmd)
 	cmd.MarkFlagsMutuallyExclusive("rollout", "server-side")
-	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
-	cli.AddOutputFlag(cmd, &a.format, "How to print what changed.")
 	return conn.AddTo(cmd)
 }
 
 // fileFlags are the flags that name files of documents.
 type fileFlags struct {
-	names    []string
+	input    documents.Input
 	values   string
 	isStrict bool // refuse files with documents that would be skipped
 }
 
 func (f *fileFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVarP(&f.names, "filename", "f", nil, "A `file`, a directory with *.yaml, *.yml and *.json files, or - for standard input. Repeat it for several.")
+	cli.AddInputFlags(cmd, &f.input)
 	cmd.Flags().StringVar(&f.values, "values", "", "YAML `file` with the values of the {{ .Name }} placeholders in the files.")
 	cmd.Flags().BoolVar(&f.isStrict, "strict", false, "Refuse files with documents of EMCO for which Meshwright has no resource, instead of skipping them.")
 }
 
 // read reads the documents, and says on stderr which of them are skipped.
 func (f *fileFlags) read(cmd *cobra.Command) (documents.Documents, error) {
-	if len(f.names) == 0 {
+	if len(f.input.Names) == 0 {
 		return documents.Documents{}, cli.Usagef("no file is given: use -f FILE, -f DIRECTORY, or -f - for standard input")
 	}
-	docs, err := documents.Read(f.names, cmd.InOrStdin(), f.values)
+	f.input.Stdin = cmd.InOrStdin()
+	docs, err := documents.Read(f.input, f.values)
 	if err != nil {
 		return documents.Documents{}, cli.Usagef("%w", err)
 	}
+	cli.PrintOmissions(cmd.ErrOrStderr(), docs.Omissions)
 	for _, s := range docs.Skipped {
 		fmt.Fprintf(cmd.ErrOrStderr(), "skipped %s: %s: %s\n", s.Place, s.What, s.Reason)
 	}
@@ -95,15 +94,9 @@ func (f *fileFlags) read(cmd *cobra.Command) (documents.Documents, error) {
 
 // applier carries out one apply command.
 type applier struct {
-	client *client.Client
-	out    io.Writer
-	stderr io.Writer
-	dryRun bool
-	format cli.Format
-	show   func(answer []byte) error // prints the answer to a dry run
+	sender
 
 	files    fileFlags
-	rollout  strategyFlag
 	identity string // file that opens sealed private keys
 	set      string // to which the objects will belong, "" for none
 	prune    bool   // delete the objects of the set that no document describes
@@ -133,13 +126,15 @@ func (a *applier) run(cmd *cobra.Command, conn *cli.Connection) error {
 	if err != nil {
 		return err
 	}
+	if err := docs.CheckComplete(); a.prune && err != nil {
+		return cli.Usagef("--prune is refused, because %w", err)
+	}
 	if err := openKeys(docs.Objects, a.identity); err != nil {
 		return cli.Usagef("%w", err)
 	}
-	if a.client, err = conn.Open(); err != nil {
+	if err := a.open(cmd, conn); err != nil {
 		return err
 	}
-	a.out, a.stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
 	return a.apply(cmd.Context(), docs.Objects)
 }
 
@@ -154,34 +149,13 @@ func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
 			return err
 		}
 	}
-	report := &cli.ChangeReport{Out: a.out, Stderr: a.stderr, Format: a.format}
 	if a.serverSide {
-		if ops, err = a.applyFields(ctx, ops, report); err != nil {
-			return report.Finish(err)
+		if ops, err = a.applyFields(ctx, ops); err != nil {
+			return a.finish(err)
 		}
 	}
-	ops = append(ops, parts...)
-	transactions, err := a.rollout.transactions(ops)
-	if err != nil {
-		return err
-	}
-	consequence := cli.PartialEffect
-	if a.dryRun {
-		consequence = "Each is checked without the others, so it may be refused here for lack of an object that another one creates."
-	}
-	cli.ExplainTransactions(a.stderr, len(ops), len(transactions), consequence)
-	report.Add(unchanged...)
-	for _, t := range transactions {
-		if a.dryRun {
-			err = a.preview(ctx, t)
-		} else {
-			err = report.Apply(ctx, a.client, t)
-		}
-		if err != nil {
-			return report.Finish(err)
-		}
-	}
-	return report.Finish(nil)
+	a.report.Add(unchanged...)
+	return a.finish(a.send(ctx, append(ops, parts...)))
 }
 
 // plan sorts the documents into operations on whole objects, those on parts of objects,
@@ -230,12 +204,4 @@ func sortParentsFirst(docs []documents.Document) []documents.Document {
 	out := slices.Clone(docs)
 	slices.SortStableFunc(out, func(a, b documents.Document) int { return depth(a.Path) - depth(b.Path) })
 	return out
-}
-
-func (a *applier) preview(ctx context.Context, t *client.Transaction) error {
-	answer, err := a.client.Preview(ctx, t)
-	if err != nil {
-		return err
-	}
-	return a.show(answer)
 }

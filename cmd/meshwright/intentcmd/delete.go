@@ -22,12 +22,13 @@ is refused too, unless --ignore-absent says that this is no mistake.`
 
 func newDelete(conn *cli.Connection) *cobra.Command {
 	var files fileFlags
-	d := deleter{report: cli.ChangeReport{Format: cli.FormatTable}}
+	var d deleter
 	cmd := &cobra.Command{
 		Use:   "delete PATH... | -f FILE",
 		Short: "Delete objects",
 		Long:  deleteLong,
 		Example: "  meshwright delete -f deploy/example/fleet.yaml\n" +
+			"  meshwright delete -f deploy/example/fleet.yaml --dry-run   # show what each cluster would lose\n" +
 			"  meshwright delete --cascade /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod",
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -35,25 +36,23 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if d.client, err = conn.Open(); err != nil {
+			if err := d.open(cmd, conn); err != nil {
 				return err
 			}
-			d.report.Out, d.report.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
-			return d.report.Finish(d.delete(cmd.Context(), paths))
+			return d.finish(d.delete(cmd.Context(), paths))
 		},
 	}
 	files.addTo(cmd)
-	d.rollout.addTo(cmd)
+	d.addTo(cmd)
 	cmd.Flags().BoolVar(&d.cascade, "cascade", false, "Also delete everything below the objects.")
 	cmd.Flags().BoolVar(&d.ignoreAbsent, "ignore-absent", false, "Leave out objects that do not exist.")
-	cli.AddOutputFlag(cmd, &d.report.Format, "How to print what was deleted.")
 	return conn.AddTo(cmd)
 }
 
 // pathsToDelete lists the objects that a command line names by path or by file,
 // children before their parents and clusters last.
 func pathsToDelete(cmd *cobra.Command, args []string, files *fileFlags) ([]intent.Path, error) {
-	if (len(args) == 0) == (len(files.names) == 0) {
+	if (len(args) == 0) == (len(files.input.Names) == 0) {
 		return nil, cli.Usagef("give either the paths of objects, or files with -f")
 	}
 	var paths []intent.Path
@@ -64,7 +63,7 @@ func pathsToDelete(cmd *cobra.Command, args []string, files *fileFlags) ([]inten
 		}
 		paths = append(paths, path)
 	}
-	if len(files.names) > 0 {
+	if len(files.input.Names) > 0 {
 		docs, err := files.read(cmd)
 		if err != nil {
 			return nil, err
@@ -95,11 +94,9 @@ func removeRepeated(paths []intent.Path) []intent.Path {
 
 // deleter carries out one delete command.
 type deleter struct {
-	client       *client.Client
+	sender
 	cascade      bool
 	ignoreAbsent bool
-	rollout      strategyFlag
-	report       cli.ChangeReport
 }
 
 func (d *deleter) delete(ctx context.Context, paths []intent.Path) error {
@@ -113,17 +110,7 @@ func (d *deleter) delete(ctx context.Context, paths []intent.Path) error {
 	for _, p := range paths {
 		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(p), Cascade: d.cascade})
 	}
-	transactions, err := d.rollout.transactions(ops)
-	if err != nil {
-		return err
-	}
-	cli.ExplainTransactions(d.report.Stderr, len(ops), len(transactions), cli.PartialEffect)
-	for _, t := range transactions {
-		if err := d.report.Apply(ctx, d.client, t); err != nil {
-			return err
-		}
-	}
-	return nil
+	return d.send(ctx, ops)
 }
 
 // existing keeps the paths that have an object.

@@ -29,7 +29,7 @@ moment is a revision, or a time such as 2026-03-01T14:00:00Z.
 The exit code is 0 if there is no difference, 1 if there is one, and higher if the command failed.`
 
 func newDiff(conn *cli.Connection) *cobra.Command {
-	a := applier{dryRun: true, format: cli.FormatTable}
+	a := applier{sender: sender{dryRun: true, report: cli.ChangeReport{Format: cli.FormatTable}}}
 	var m moments
 	cmd := &cobra.Command{
 		Use:     "diff -f FILE | --from MOMENT",

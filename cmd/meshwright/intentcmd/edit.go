@@ -148,7 +148,7 @@ func (e *editor) open(ctx context.Context, file, header, text string) (string, e
 
 // write sends the edited object, if nobody else has changed it.
 func (e *editor) write(ctx context.Context, text string) error {
-	docs, err := documents.Read([]string{"-"}, strings.NewReader(text), "")
+	docs, err := documents.Read(documents.Input{Names: []string{"-"}, Stdin: strings.NewReader(text)}, "")
 	if err != nil {
 		return err
 	}

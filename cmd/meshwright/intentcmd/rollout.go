@@ -19,8 +19,8 @@ import (
 	"github.com/meshwright/meshwright/intent/waves"
 )
 
-const rolloutLong = `Follow and steer changes that clusters get in waves. The commands apply, delete and rollback start one with
---rollout FILE, where the file has a strategy such as
+const rolloutLong = `Follow and steer changes that clusters get in waves. The commands ` + "`apply`, `delete` and `rollback`" + `
+start one with --rollout FILE, where the file has a strategy such as
 
   waves:
     - matchLabels: {ring: canary}

@@ -15,7 +15,7 @@ import (
 
 // applyFields merges the fields of each object into what the server has. It returns the
 // operations that are left: those that delete something.
-func (a *applier) applyFields(ctx context.Context, ops []client.Operation, report *cli.ChangeReport) (left []client.Operation, err error) {
+func (a *applier) applyFields(ctx context.Context, ops []client.Operation) (left []client.Operation, err error) {
 	query := url.Values{"fieldManager": {a.manager}, "force": {strconv.FormatBool(a.forceConflicts)}, "dryRun": {strconv.FormatBool(a.dryRun)}}
 	for _, op := range ops {
 		if op.Method == intent.Delete {
@@ -25,7 +25,7 @@ func (a *applier) applyFields(ctx context.Context, ops []client.Operation, repor
 		answer, err := a.client.Do(ctx, client.Request{Method: http.MethodPatch, Path: op.Path, Query: query, Body: op.Body, Type: "application/apply-patch+yaml"})
 		if err != nil {
 			if a.dryRun && len(ops) > 1 {
-				fmt.Fprintln(a.stderr, "With --server-side, a dry run checks each object without the others, so it may refuse one for lack of another.")
+				fmt.Fprintln(a.report.Stderr, "With --server-side, a dry run checks each object without the others, so it may refuse one for lack of another.")
 			}
 			return nil, client.WithPlaces(err, op.Locate)
 		}
@@ -41,8 +41,8 @@ func (a *applier) applyFields(ctx context.Context, ops []client.Operation, repor
 		if err := json.Unmarshal(answer, &written); err != nil {
 			return nil, fmt.Errorf("read the answer to PATCH %s: %w", op.Path, err)
 		}
-		report.Add(cli.Change{Path: intent.Path(op.Path), Effect: "applied"})
-		cli.PrintWarnings(a.stderr, written.Warnings)
+		a.report.Add(cli.Change{Path: intent.Path(op.Path), Effect: "applied"})
+		cli.PrintWarnings(a.report.Stderr, written.Warnings)
 	}
 	return left, nil
 }

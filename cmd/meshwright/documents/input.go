@@ -1,0 +1,184 @@
+package documents
+
+import (
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Input names the files that a command reads.
+type Input struct {
+	Names       []string // files, directories, and "-" for Stdin
+	IsRecursive bool     // read subdirectories, too
+	Stdin       io.Reader
+}
+
+// Omission is an entry of a directory that was not read, although it seems to hold documents.
+type Omission struct {
+	Path   string
+	Reason string // with the remedy
+}
+
+// These patterns recognize a document by its key. They also work for templates and for files
+// with syntax errors.
+var (
+	documentKey = regexp.MustCompile(`(?m)(^|[{,])[\s-]*["']?anchor["']?\s*:`)
+	manifestKey = regexp.MustCompile(`(?m)(^|[{,])[\s-]*["']?apiVersion["']?\s*:`)
+)
+
+// read reads the files in the order of the names, and those of a directory in lexical order.
+// The omissions are the other entries of the directories in which the key occurs.
+func (in Input) read(key *regexp.Regexp) ([]file, []Omission, error) {
+	s := scanner{isRecursive: in.IsRecursive, key: key, visited: map[string]bool{}}
+	for _, name := range in.Names {
+		if name == "-" {
+			data, err := io.ReadAll(in.Stdin)
+			if err != nil {
+				return nil, nil, fmt.Errorf("read standard input: %w", err)
+			}
+			s.files = append(s.files, file{name: "(stdin)", data: data})
+		} else if err := s.readPath(name); err != nil {
+			return nil, nil, err
+		}
+	}
+	// A later name may have read an entry that an earlier directory has left out.
+	omissions := slices.DeleteFunc(s.omissions, func(o Omission) bool { return !s.mayHoldDocuments(o.Path) })
+	return s.files, omissions, nil
+}
+
+// scanner reads files and directories. It follows symbolic links.
+type scanner struct {
+	isRecursive bool
+	key         *regexp.Regexp
+	visited     map[string]bool // files and directories, by their paths without links
+	files       []file
+	omissions   []Omission
+}
+
+// visit reports whether this is the first visit to a file or directory, by whichever link.
+func (s *scanner) visit(path string) bool {
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	isFirst := !s.visited[path]
+	s.visited[path] = true
+	return isFirst
+}
+
+// readPath reads a file or directory that the user has named.
+func (s *scanner) readPath(path string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	if !info.IsDir() {
+		return s.readFile(path)
+	}
+	if !s.visit(path) {
+		return nil
+	}
+	before := len(s.files)
+	if err := s.readDirectory(path); err != nil || len(s.files) > before {
+		return err
+	}
+	if s.isRecursive {
+		return fmt.Errorf("directory %s has no *.yaml, *.yml or *.json file", path)
+	}
+	return fmt.Errorf("directory %s has no *.yaml, *.yml or *.json file: -R also reads its subdirectories", path)
+}
+
+func (s *scanner) readFile(path string) error {
+	s.visit(path)
+	data, err := os.ReadFile(path)
+	s.files = append(s.files, file{name: path, data: data})
+	return err
+}
+
+func (s *scanner) readDirectory(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		if err := s.readEntry(filepath.Join(dir, entry.Name()), entries); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readEntry reads an entry of a directory, or records why it does not.
+func (s *scanner) readEntry(path string, siblings []fs.DirEntry) error {
+	name := filepath.Base(path)
+	info, err := os.Stat(path)
+	isDirectory := err == nil && info.IsDir()
+	var reason string
+	switch {
+	case !isDirectory && hasDocumentExtension(name):
+		return s.readFile(path)
+	case err != nil:
+		reason = "the target of this link can't be read: repair or remove the link"
+	case !isDirectory && isBackup(name, siblings):
+		return nil
+	case !isDirectory:
+		reason = "only *.yaml, *.yml and *.json files are read: rename the file, or move it out of the directory"
+	case strings.HasPrefix(name, "."):
+		reason = "hidden directories are not read: name it with -f, or move it out of the directory"
+	case !s.isRecursive:
+		reason = "subdirectories are read only with -R"
+	case s.visit(path):
+		return s.readDirectory(path)
+	default:
+		return nil
+	}
+	s.omissions = append(s.omissions, Omission{Path: path, Reason: reason})
+	return nil
+}
+
+func hasDocumentExtension(name string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(name)))
+}
+
+// isBackup reports whether a file is a copy of a sibling that is read, as editors and merge
+// tools leave them: shop.yaml~ or shop.yaml.orig beside shop.yaml.
+func isBackup(name string, siblings []fs.DirEntry) bool {
+	return slices.ContainsFunc(siblings, func(sibling fs.DirEntry) bool {
+		return hasDocumentExtension(sibling.Name()) && strings.HasPrefix(strings.TrimPrefix(name, "."), sibling.Name())
+	})
+}
+
+// mayHoldDocuments reports whether a file that was not read has the key, at or below a path.
+// An entry that can't be examined may hold anything.
+func (s *scanner) mayHoldDocuments(path string) bool {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return true
+	case info.Name() == ".git" || filepath.Ext(path) == ".md": // Markdown has only examples.
+		return false
+	case info.IsDir():
+		// A named directory counts as visited, and its own omissions are already listed.
+		if !s.visit(path) {
+			return false
+		}
+		entries, err := os.ReadDir(path)
+		return err != nil || slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return s.mayHoldDocuments(filepath.Join(path, e.Name())) })
+	case !info.Mode().IsRegular() || !s.visit(path):
+		return false
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return true
+	}
+	defer f.Close()
+	start, err := io.ReadAll(io.LimitReader(f, maxBytes))
+	return err != nil || s.key.Match(start)
+}
