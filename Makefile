@@ -51,6 +51,12 @@ image: ## Build the container image IMAGE into bin/image.tar. GOARCH names anoth
 	GOOS=linux $(GOBUILD) -o $(BIN)/linux/meshwright ./cmd/meshwright
 	$(PACK) -name $(IMAGE) -o bin/image.tar $(BIN)/linux/meshwright
 
+.PHONY: build-all
+build-all: ## Build bin/OS-ARCH/meshwright for each of PLATFORMS (some CPU minutes each, the first time).
+	for platform in $(or $(PLATFORMS),linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64); do \
+	  GOOS=$${platform%/*} GOARCH=$${platform#*/} $(GOBUILD) -o $(BIN)/$${platform%/*}-$${platform#*/}/ ./cmd/meshwright || exit 1; \
+	done
+
 .PHONY: run
 run: build ## Start a node with an example, and say what to try. Ctrl-C stops it.
 	@BINARY=$(BINARY) ./deploy/example/run.sh

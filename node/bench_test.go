@@ -12,11 +12,11 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/node/metricstest"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -73,14 +73,14 @@ func BenchmarkBackup(b *testing.B) {
 				}
 			}
 			store, set := openReadyStore(b, Config{DataDir: b.TempDir()}, rc), newIntentSet(b, 100_000)
-			size, before := &counting{}, cpuTime(b)
+			size, before := &counting{}, metricstest.CPUTime(b)
 			for b.Loop() {
 				size.n = 0
 				if err := store.WriteBackup(b.Context(), size, set); err != nil {
 					b.Fatal(err)
 				}
 			}
-			b.ReportMetric(float64((cpuTime(b)-before).Milliseconds())/float64(b.N), "ms-CPU/op")
+			b.ReportMetric(float64((metricstest.CPUTime(b)-before).Milliseconds())/float64(b.N), "ms-CPU/op")
 			b.ReportMetric(float64(size.n)/1e6, "MB")
 			if err := store.Close(); err != nil {
 				b.Fatal(err)
@@ -115,13 +115,13 @@ func BenchmarkRestore(b *testing.B) {
 				if writing {
 					stop = measureSlowestWrite(b, store)
 				}
-				before := cpuTime(b)
+				before := metricstest.CPUTime(b)
 				b.StartTimer()
 				if _, err := store.Restore(b.Context(), backup, "", nil); err != nil {
 					b.Fatal(err)
 				}
 				b.StopTimer()
-				used += cpuTime(b) - before
+				used += metricstest.CPUTime(b) - before
 				longest = max(longest, stop())
 				if err := store.Close(); err != nil {
 					b.Fatal(err)
@@ -160,16 +160,6 @@ func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time
 	return func() time.Duration { cancel(); return <-out }
 }
 
-// cpuTime is the CPU time that this process has used. On a busy machine it says more
-// than the clock.
-func cpuTime(b *testing.B) time.Duration {
-	var used syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {
-		b.Fatal(err)
-	}
-	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
-}
-
 func isReady(b *testing.B, n *Node) bool {
 	answer, err := http.Get("http://" + n.RESTAddr() + "/readyz")
 	if err != nil {
@@ -190,8 +180,8 @@ func heapSize() int64 {
 // restingHeapSize waits until the process is idle. The heap can also be steady in the middle of a build.
 func restingHeapSize(b *testing.B) int64 {
 	for {
-		before := cpuTime(b)
-		if time.Sleep(time.Second); cpuTime(b)-before < 30*time.Millisecond {
+		before := metricstest.CPUTime(b)
+		if time.Sleep(time.Second); metricstest.CPUTime(b)-before < 30*time.Millisecond {
 			return heapSize()
 		}
 	}

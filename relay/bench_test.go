@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/node/metricstest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/fleettest"
 )
@@ -90,25 +90,15 @@ func BenchmarkRelays(b *testing.B) {
 	}
 	wait()
 	connected, perRelay := time.Since(start), float64(memory()-before)/relays
-	version, used := 0, cpuTime(b)
+	version, used := 0, metricstest.CPUTime(b)
 	for b.Loop() {
 		version++
 		change(version%resources, version)
 		wait()
 	}
-	b.ReportMetric(float64((cpuTime(b)-used).Microseconds())/1e3/float64(b.N), "hub-cpu-ms/op")
+	b.ReportMetric(float64((metricstest.CPUTime(b)-used).Microseconds())/1e3/float64(b.N), "hub-cpu-ms/op")
 	b.ReportMetric(perRelay/1e3, "hub-kB/relay")
 	b.ReportMetric(connected.Seconds(), "first-sync-s")
-}
-
-// cpuTime returns the CPU time that this process has used.
-func cpuTime(b *testing.B) time.Duration {
-	b.Helper()
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // fleetVariable makes the test's program run many relays instead of the tests: its value is
