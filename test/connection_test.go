@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/docs/doctest"
 	"github.com/meshwright/meshwright/test/istiod"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 var sources = flag.String("sources", "", "configuration sources (host:port, separated by commas) of a running node: "+
@@ -28,15 +28,7 @@ func TestConnectIstiods(t *testing.T) {
 	for shop := range 2 {
 		istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2 + shop)})
 	}
-	wait.Until(t, "both shops to be connected and up to date", func() error {
-		status := h.Run(t, "", "status", "-o", "json")
-		for _, want := range []string{`"connected": 2`, `"behind": 0`} {
-			if !strings.Contains(status, want) {
-				return fmt.Errorf("the status has no %s:\n%s", want, status)
-			}
-		}
-		return nil
-	})
+	h.NewSession(t, doctest.Config{}).Retry(t, doctest.Blocks(t, "docs/quickstart.md")[0].Commands...)
 }
 
 func runIstiods(t *testing.T, sources []string) {

@@ -84,7 +84,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.OIDCAudience, "oidc-audience", "The `audiences` for which tokens must be issued, separated by commas.")
 	text(&c.OIDCKeys, "oidc-jwks", "The `URL` or file of the issuer's keys. By default the issuer says where they are.")
 	text(&c.Admin, "admin", "The `names` of callers that may do everything, separated by commas. They give others their roles.")
-	flags.BoolVar(&c.Insecure, "insecure", c.Insecure, "Allow addresses that other machines can reach without TLS and authentication, any host name in requests to them, and istiods without a credential over TLS.")
+	flags.BoolVar(&c.Insecure, "insecure", c.Insecure, "Allow addresses that other machines can reach without TLS or authentication, istiods without a credential over TLS, any host name in unauthenticated REST requests, and plaintext to generators, orchestrators and Fluentd. Whoever reaches an unauthenticated xDS address can read any cluster's configuration, confirm or roll back its rollouts, and lock out its relay. Whoever reaches an unauthenticated REST or Raft address can read and change everything.")
 
 	text(&c.RaftAddr, "raft-addr", "The `address` for the other members of the store.")
 	text(&c.AdvertiseAddr, "advertise-addr", "The `address` at which the other members reach --raft-addr, if it is a different one.")

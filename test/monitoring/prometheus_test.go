@@ -9,31 +9,29 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/docs/doctest"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/wait"
 )
 
-// TestPrometheus lets a Prometheus with the configuration of deploy/monitoring scrape a
-// node, and evaluate all rules.
+// TestPrometheus starts Prometheus as the documentation does. It must scrape a node, and
+// evaluate all rules.
 func TestPrometheus(t *testing.T) {
-	path, err := exec.LookPath("prometheus")
-	if err != nil {
+	if _, err := exec.LookPath("prometheus"); err != nil {
 		t.Fatalf("%v: install it with make install-prometheus", err)
 	}
-	n := meshwright.Start(t)
-	const target = "127.0.0.1:9018"
-	dir, changes := t.TempDir(), strings.NewReplacer(target, strings.TrimPrefix(n.URL(), "http://"), "_interval: 15s", "_interval: 1s")
+	blocks := doctest.Blocks(t, "docs/monitoring.md")
+	s := meshwright.Start(t).NewSession(t, doctest.Config{Dir: t.TempDir()})
+	addr := meshwright.FreeAddr(t)
+	s.Replace("127.0.0.1:9090", addr)
 	for _, name := range []string{"prometheus.yaml", "rules.yaml"} {
 		text, err := os.ReadFile(filepath.Join("../../deploy/monitoring", name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(changes.Replace(string(text))), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		s.Save(t, "deploy/monitoring/"+name, strings.ReplaceAll(string(text), "_interval: 15s", "_interval: 1s"))
 	}
-	addr := meshwright.FreeAddr(t)
-	startProgram(t, path, "--config.file="+filepath.Join(dir, "prometheus.yaml"), "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+addr)
+	s.Start(t, blocks[0].Commands[0])
 
 	wait.Within(t, 4*wait.Limit, "Prometheus to scrape the node", func() error {
 		var targets struct {

@@ -29,8 +29,7 @@ type Bind struct {
 	log          bytes.Buffer // may be read after a stop
 }
 
-const configuration = `
-include "%[1]s/key";
+const options = `
 options {
 	directory "%[1]s";
 	listen-on port %[2]s { 127.0.0.1; };
@@ -42,6 +41,10 @@ options {
 	allow-transfer { none; };
 };
 controls { };
+`
+
+const zoneConfiguration = `
+include "%s";
 zone "example.com" {
 	type primary;
 	file "zone";
@@ -60,8 +63,20 @@ ns IN A 127.0.0.1
 func Start(t testing.TB) *Bind {
 	t.Helper()
 	install(t)
+	keyFile := filepath.Join(t.TempDir(), "key")
+	if err := os.WriteFile(keyFile, []byte(NewKey(t, "meshwright")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b := startWithZone(t, fmt.Sprintf(zoneConfiguration, keyFile))
+	b.KeyFile = keyFile
+	return b
+}
+
+// startWithZone starts a name server with the configuration of a zone, whose file must be "zone".
+func startWithZone(t testing.TB, zone string) *Bind {
+	t.Helper()
 	dir := t.TempDir()
-	b := &Bind{Addr: freeAddr(t), KeyFile: filepath.Join(dir, "key"), dir: dir, program: filepath.Join(dir, "named")}
+	b := &Bind{Addr: freeAddr(t), dir: dir, program: filepath.Join(dir, "named")}
 	// AppArmor keeps /usr/sbin/named from reading other directories, and knows it by its path.
 	program, err := os.ReadFile(lookPath("named"))
 	if err != nil {
@@ -73,8 +88,7 @@ func Start(t testing.TB) *Bind {
 		mode    os.FileMode
 	}{
 		"named":      {string(program), 0o755},
-		"key":        {NewKey(t, "meshwright"), 0o600},
-		"named.conf": {fmt.Sprintf(configuration, dir, port), 0o600},
+		"named.conf": {fmt.Sprintf(options, dir, port) + zone, 0o600},
 		"zone":       {emptyZone, 0o600},
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(file.content), file.mode); err != nil {
