@@ -24,17 +24,20 @@ func TestDocs(t *testing.T) {
 	}
 	tests := readFiles(t, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
 	for _, file := range append(files, "README.md") {
-		t.Run(strings.TrimSuffix(path.Base(file), ".md"), func(t *testing.T) {
+		name := strings.TrimSuffix(path.Base(file), ".md")
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			page := doctest.ReadPage(t, file)
 			for _, b := range page.Blocks {
-				declaration, call := "\nfunc "+b.RunBy+"(t *testing.T)", "doctest.Blocks(t, "+strconv.Quote(file)+")"
-				runsBlock := func(f textFile) bool { return strings.Contains(f.text, declaration) && strings.Contains(f.text, call) }
+				runsBlock := func(f textFile) bool {
+					namesPage := strings.Contains(f.text, strconv.Quote(file)) || strings.Contains(f.text, strconv.Quote(name))
+					return namesPage && strings.Contains(f.text, "\nfunc "+b.RunBy+"(t *testing.T)") && strings.Contains(f.text, "doctest.Blocks(")
+				}
 				if b.RunBy != "" && !slices.ContainsFunc(tests, runsBlock) {
-					t.Errorf("%s is marked as run by %s, but no file declares this test and calls %s", b, b.RunBy, call)
+					t.Errorf("%s is marked as run by %s, but no file declares this test and calls doctest.Blocks for this page", b, b.RunBy)
 				}
 				if b.NotRun != "" && !strings.Contains(b.NotRun, "systemd") && !strings.Contains(b.NotRun, "registry") {
-					t.Logf("%s is marked as not run, but needs neither systemd nor a registry: run it in a system test, and mark it with <!-- run by: TestName -->", b)
+					t.Errorf("%s is marked as not run, but needs neither systemd nor a registry: run it in a system test, and mark it with <!-- run by: TestName -->", b)
 				}
 			}
 			page.Run(t, *update)
