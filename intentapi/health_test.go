@@ -32,14 +32,17 @@ func TestHealth(t *testing.T) {
 	diff(t, "still alive", 200, s.do("GET", "/healthz", "").status)
 }
 
-// TestDegraded checks that a node without a leader serves reads, and says that it
-// is degraded.
-func TestDegraded(t *testing.T) {
-	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
-		c.Store = &faultyStore{degraded: errors.New("no leader")}
-	})
+// TestNotReadyWithoutLeader checks that a node without a leader says why it is not ready,
+// and still serves reads.
+func TestNotReadyWithoutLeader(t *testing.T) {
+	f := &faultyStore{}
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = f })
 	eventually(t, "readiness", func() bool { return s.do("GET", "/readyz", "").status == 200 })
-	diff(t, "readyz", `{"detail":"no leader","status":"degraded"}`+"\n", s.must(200, "GET", "/readyz", "").body)
+	f.cutOff.Store(true)
+	want := parse(t, `{"type":"urn:meshwright:problem:unavailable","title":"Service Unavailable","status":503,
+		"detail":"this node is not ready","errors":[{"field":"/store","message":"no leader is known"}]}`)
+	diff(t, "readyz", want, s.must(503, "GET", "/readyz", "").problem(t))
+	s.must(200, "GET", "/healthz", "")
 	s.must(200, "GET", clustersPath, "")
 }
 

@@ -22,10 +22,10 @@ func getHealth(*request) (*rest.Response, error) {
 // outside, gets the answer of /readyz.
 func (a *API) IsReady() bool { return len(a.missingParts()) == 0 }
 
-// missingParts returns why this node can't serve yet.
+// missingParts returns why this node can't serve.
 func (a *API) missingParts() []field.Violation {
 	var missing []field.Violation
-	if err := a.Store.Ready(); err != nil {
+	if err := a.Store.Available(); err != nil {
 		missing = append(missing, field.Violation{Field: "/store", Message: err.Error()})
 	}
 	if !a.Snapshots.IsReady() {
@@ -38,9 +38,6 @@ func (a *API) missingParts() []field.Violation {
 func getReadiness(r *request) (*rest.Response, error) {
 	if missing := r.missingParts(); len(missing) > 0 {
 		return nil, problem.Unavailable(1, "this node is not ready", missing...)
-	}
-	if err := r.Store.Degraded(); err != nil {
-		return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "degraded", "detail": err.Error()}}, nil
 	}
 	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "ready"}}, nil
 }

@@ -31,14 +31,18 @@ import (
 // faultyStore is a store that can fail, or be behind the other members.
 type faultyStore struct {
 	rest.Store
-	propose  func() error
-	set      func()
-	degraded error                      // what Degraded returns
-	paused   atomic.Pointer[intent.Set] // what Set shows until a barrier makes it catch up
-	cutOff   atomic.Bool                // barriers fail
+	propose func() error
+	set     func()
+	paused  atomic.Pointer[intent.Set] // what Set shows until a barrier makes it catch up
+	cutOff  atomic.Bool                // barriers fail, and the store is not available
 }
 
-func (f *faultyStore) Degraded() error { return f.degraded }
+func (f *faultyStore) Available() error {
+	if f.cutOff.Load() {
+		return errors.New("no leader is known")
+	}
+	return f.Store.Available()
+}
 
 func (f *faultyStore) Propose(ctx context.Context, c intent.Command) (intent.Result, error) {
 	if f.propose != nil {

@@ -40,6 +40,7 @@ func (n *Node) listenREST(context.Context) error {
 		ErrorLog:          slog.NewLogLogger(n.componentLogger("intentapi").Handler(), slog.LevelDebug),
 	}
 	n.serveEMCO(srv)
+	srv.Handler = n.closeConnectionsUnlessReady(srv.Handler)
 	serve := func() error { return srv.Serve(n.rest) }
 	if c := n.config; c.RESTCert != "" {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
@@ -74,6 +75,17 @@ func (n *Node) listenREST(context.Context) error {
 		return nil
 	})
 	return nil
+}
+
+// closeConnectionsUnlessReady ends each connection after its response while the node is not
+// ready. A load balancer steers only new connections away from such a node.
+func (n *Node) closeConnectionsUnlessReady(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !n.api.IsReady() {
+			w.Header().Set("Connection", "close") // in HTTP/2, net/http sends GOAWAY instead
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // newRESTHandler returns a handler that serves the web console, and the API at all other paths.

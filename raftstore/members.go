@@ -43,7 +43,7 @@ func (s *Store) status() nodeStatus {
 		Revision: s.Set().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
 		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace,
 	}
-	if err := s.Ready(); err != nil {
+	if err := s.Available(); err != nil {
 		status.NotReady = err.Error()
 	}
 	return status
@@ -270,7 +270,7 @@ func (s *Store) PromoteMember(ctx context.Context, id string) error {
 	case !m.Reachable:
 		return intent.Errorf(intent.Conflict, "member %s can't be reached", id)
 	case m.NotReady != "":
-		return intent.Errorf(intent.Conflict, "member %s has not caught up yet: %s", id, m.NotReady)
+		return intent.Errorf(intent.Conflict, "member %s is not ready: %s", id, m.NotReady)
 	}
 	node := raft.ServerID(id)
 	return s.callLeader(ctx, memberChange{ID: node, Address: transport.FormatAddress(node, m.Address), Voter: true, Member: true, Format: m.Format})

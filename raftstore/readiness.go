@@ -27,6 +27,7 @@ func (s *Store) becomeReady(ctx context.Context) {
 	for {
 		err := s.catchUp(ctx)
 		if err == nil {
+			s.recordLeaderContact()
 			s.metrics.ready.Set(1)
 			close(s.ready)
 			s.snapshotAfterReplay(ctx)

@@ -88,7 +88,9 @@ func (f *memberPool) write(ctx context.Context, writer int) (made []string, took
 // TestGrowAndShrink grows a store from one member to five and back, while clients write
 // through all members. No write may be lost, or take long.
 func TestGrowAndShrink(t *testing.T) {
-	f := &memberPool{t: t, up: []*Store{mustBeReady(t, testConfig(t.TempDir()))}}
+	first := testConfig(t.TempDir())
+	first.ElectionTimeout = DefaultConfig().ElectionTimeout // it is going to lead others, in real time
+	f := &memberPool{t: t, up: []*Store{mustBeReady(t, first)}}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var mu sync.Mutex

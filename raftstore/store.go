@@ -55,6 +55,8 @@ type Store struct {
 	failure     chan error                // gets the reason, once
 	runningRaft atomic.Pointer[raft.Raft] // raft once it runs: other goroutines may need it before Open returns
 
+	leaderContact atomic.Pointer[time.Time] // when this node last reached the leader; set before ready is closed
+
 	membershipLock chan struct{} // holds one while somebody changes the members
 	isMember       atomic.Bool   // this node was a member before, or is one
 
@@ -90,7 +92,7 @@ func Open(c Config) (*Store, error) {
 	s.registerGauges()
 	s.background.Go(func() { s.barriers.serve(s.running, s.commitBarrier) })
 	for _, run := range []func(context.Context){
-		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchClocks, s.watchOtherStores,
+		s.becomeReady, s.handleFullDisk, s.maintainMembership, s.upgradeFormats, s.watchLeader, s.watchClocks, s.watchOtherStores,
 	} {
 		s.background.Go(func() { run(s.running) })
 	}

@@ -103,7 +103,7 @@ func (f *fleet) startHub(addr string) *hub {
 		return f.authority
 	}
 	if _, isTest := f.t.(*testing.T); isTest {
-		c.RecheckInterval, c.AdmissionTimeout = 50*time.Millisecond, 500*time.Millisecond
+		c.RecheckInterval, c.AdmissionTimeout, c.CatchUpTimeout = 50*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond
 	}
 	c.CertFile, c.KeyFile = f.servers.ServerFiles()
 	c.Degraded = func() error {

@@ -151,7 +151,12 @@ const (
 // The stream waits while its cluster is unknown or has as many streams as it may:
 // a stock istiod that is refused retries about twice a second, forever.
 func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error) {
-	if err := s.waitUntilCurrent(ctx, c); err != nil {
+	if err := s.waitUntilCurrent(ctx); err != nil {
+		// istiod would retry on the same connection, and so never reach another node behind
+		// a load balancer. A relay dials again by itself.
+		if err == errNodeBehind && !c.isRelay {
+			closeConnection(ctx)
+		}
 		return "", err
 	}
 	cluster, err := s.reserveStream(c)
@@ -221,13 +226,10 @@ func sleep(ctx context.Context, d time.Duration) {
 // before the call. Earlier, a cluster may seem unknown, and a client that comes
 // from another node could get an older configuration than it has.
 //
-// A relay does not wait longer than Config.AdmissionTimeout, because it knows other nodes.
-func (s *Server) waitUntilCurrent(ctx context.Context, c client) error {
-	ctx, cancel := context.WithCancel(ctx)
+// It gives up after Config.CatchUpTimeout, because another node may be up to date.
+func (s *Server) waitUntilCurrent(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, s.config.CatchUpTimeout)
 	defer cancel()
-	if c.isRelay {
-		defer time.AfterFunc(s.config.AdmissionTimeout, cancel).Stop()
-	}
 	if err := s.waitForRevision(ctx, 0); err != nil {
 		return err
 	}

@@ -2,9 +2,13 @@ package xds
 
 import (
 	"context"
+	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
 	"github.com/meshwright/meshwright/clusters"
@@ -145,5 +149,40 @@ func TestConnectionLimit(t *testing.T) {
 	}
 	if h.metric(t, "refused_total", "connections") == 0 {
 		t.Error("the refusal is not counted")
+	}
+}
+
+// TestIstiodLeavesNodeThatIsBehind puts a node that is not up to date and a good one behind
+// one address. A client that retries on its channel, as istiod does, must get nothing from
+// the first, and reach the second.
+func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
+	loading, cutOff := newMemoryStore(), newStore(t)
+	loading.Ready, cutOff.current = make(chan struct{}), make(chan struct{})
+	current := newStore(t)
+	current.apply(t, route(t, "r", "one", "a"))
+	good := startServer(t, current)
+	for name, m := range map[string]*memoryStore{"loading": loading, "cut off": cutOff} {
+		t.Run(name, func(t *testing.T) {
+			behind := startServer(t, m, func(c *Config) { c.CatchUpTimeout = time.Millisecond })
+			var isDialed atomic.Bool
+			client := behind.dial(t, "a.example", grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
+				if isDialed.Swap(true) {
+					addr = good.server.Addr().String()
+				}
+				return new(net.Dialer).DialContext(ctx, "tcp", addr)
+			}))
+			var response *discovery.DiscoveryResponse
+			eventually(t, "a response", func() bool {
+				stream, err := client.StreamAggregatedResources(t.Context())
+				if err == nil {
+					err = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices})
+				}
+				if err == nil {
+					response, err = stream.Recv()
+				}
+				return err == nil
+			})
+			diff(t, "first response", []string{"shop/r"}, names(t, response))
+		})
 	}
 }

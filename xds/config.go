@@ -84,6 +84,7 @@ type Config struct {
 	// need none, because plaintext is for clients on this machine.
 	RequireCredentials bool
 
+	CatchUpTimeout    time.Duration // how long a stream waits while this node is not up to date
 	AdmissionTimeout  time.Duration // how long a stream waits while its cluster is unknown or full
 	MaxWaitingStreams int           // how many streams may wait; more are refused at once
 
@@ -109,6 +110,7 @@ type Config struct {
 // DefaultConfig returns the limits for thousands of edges. It has no addresses.
 func DefaultConfig() Config {
 	return Config{
+		CatchUpTimeout:       10 * time.Second, // a starting istiod exits after 20 s without a response
 		AdmissionTimeout:     30 * time.Second,
 		MaxWaitingStreams:    1_000,
 		MaxConnections:       25_000,
@@ -165,7 +167,7 @@ func (c Config) Validate() error {
 	for _, d := range []struct {
 		field string
 		value time.Duration
-	}{{"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
+	}{{"CatchUpTimeout", c.CatchUpTimeout}, {"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
 		if d.value < 0 {
 			return fmt.Errorf("xds config: %s must not be negative, is %s", d.field, d.value)
 		}

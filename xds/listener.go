@@ -1,11 +1,14 @@
 package xds
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
 	"net"
 	"sync"
 	"sync/atomic"
+
+	"google.golang.org/grpc/peer"
 
 	"github.com/meshwright/meshwright/access"
 )
@@ -118,4 +121,23 @@ type limitConn struct {
 func (c *limitConn) Close() error {
 	c.release()
 	return c.Conn.Close()
+}
+
+// LocalAddr returns an address that leads back to the connection: see [closeConnection].
+func (c *limitConn) LocalAddr() net.Addr { return connAddr{c.Conn.LocalAddr(), c} }
+
+// connAddr is the local address of a connection, together with the connection.
+type connAddr struct {
+	net.Addr
+	conn net.Conn
+}
+
+// closeConnection closes the connection that carries the stream of a context. gRPC has no
+// call for that, and shows a handler only the connection's addresses.
+func closeConnection(ctx context.Context) {
+	if p, ok := peer.FromContext(ctx); ok {
+		if addr, ok := p.LocalAddr.(connAddr); ok {
+			_ = addr.conn.Close() // the client may have closed it already
+		}
+	}
 }

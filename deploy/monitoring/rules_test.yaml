@@ -5,6 +5,7 @@ tests:
   - name: a healthy store with three nodes raises no alert
     interval: 1m
     input_series:
+      - { series: 'meshwright_node_ready{job="meshwright", instance="a"}', values: 1x20 0x3 1x40 }
       - { series: 'meshwright_raftstore_ready{job="meshwright", instance="a"}', values: 1x60 }
       - { series: 'meshwright_raftstore_ready{job="meshwright", instance="b"}', values: 1x60 }
       - { series: 'meshwright_raftstore_is_leader{job="meshwright", instance="a"}', values: 1x30 0x30 }
@@ -44,6 +45,7 @@ tests:
   - name: everything that can be wrong is reported
     interval: 1m
     input_series:
+      - { series: 'meshwright_node_ready{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_raftstore_ready{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_raftstore_is_leader{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_raftstore_unreachable_members{job="meshwright", instance="a"}', values: 2x60 }

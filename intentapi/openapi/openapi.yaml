@@ -7240,7 +7240,7 @@ paths:
     get:
       operationId: readyz
       tags: [node]
-      summary: 'Check that this node can serve. If it can''t, errors say what is missing.'
+      summary: 'Check that this node is up to date and takes writes. If not, errors say why.'
       security: []
       responses:
         '200':
@@ -9935,13 +9935,7 @@ components:
       required: [status]
       additionalProperties: false
       properties:
-        status:
-          type: string
-          enum: [alive, ready, degraded]
-          description: >-
-            degraded means that the node serves what it has, but can't know whether the other nodes have newer
-            changes.
-        detail: { type: string }
+        status: { type: string, enum: [alive, ready] }
 
     # ---- errors
     Problem:

@@ -41,8 +41,9 @@ type Store interface {
 	// Ready returns nil once the Set has everything that was committed before the
 	// start, else what is missing.
 	Ready() error
-	// Degraded says why a node that is ready may be behind the others.
-	Degraded() error
+	// Available returns nil while callers should use this node, else why they should
+	// use another one: it is not ready, or can't take writes.
+	Available() error
 }
 
 // Config configures a Server. All fields are required, except Access, LocalHostOnly and

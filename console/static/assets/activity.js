@@ -38,7 +38,7 @@ async function load(element, path, signal, show) {
   try {
     fill(element, show(await get(path, signal)));
   } catch (error) {
-    if (!signal.aborted) fill(element, h('p.faint', error.message));
+    if (!signal.aborted) fill(element, h('p.faint', [error, ...error.errors ?? []].map((e) => e.message).join(': ')));
   }
 }
 
@@ -74,7 +74,7 @@ export async function render({ main, query, signal }) {
     if (!hasMore) reloadChanges();
     load(rollouts, '/v2/rollouts', signal, rolloutList);
     load(members, '/v2/members', signal, (all) => table('Members of the store', ['Member', 'Role', 'State'], all.map(memberRow)));
-    load(health, '/readyz', signal, ({ status, detail }) => h('p', status === 'ready' ? `The store is healthy, at revision ${count(fleet.revision)}.` : `The store is ${status}: ${detail}`));
+    load(health, '/readyz', signal, () => h('p', `The store is healthy, at revision ${count(fleet.revision)}.`));
     load(objects, '/v2/status', signal, (status) => h('dl.facts', Object.entries(status.objects).filter(([, n]) => n).map(([kind, n]) => h('div', h('dt', kind), h('dd', count(n))))));
   };
   filter.addEventListener('change', reloadChanges);

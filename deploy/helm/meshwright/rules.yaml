@@ -30,13 +30,13 @@ groups:
           description: "The others go on as long as a majority is up."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-member-is-missing
       - alert: MeshwrightNodeNotReady
-        expr: meshwright_raftstore_ready == 0
+        expr: meshwright_node_ready == 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The node {{ $labels.instance }} is not ready."
-          description: "It runs, but it serves neither requests nor edges."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-new-node-does-not-become-ready
+          description: "It runs, but it takes no writes. Its /readyz says why."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-node-is-not-ready
       - alert: MeshwrightOtherStore
         expr: max without (instance, pod) (meshwright_raftstore_other_stores) > 0
         for: 1m

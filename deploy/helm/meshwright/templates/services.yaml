@@ -1,5 +1,5 @@
 {{- $name := include "meshwright.name" . }}
-# The REST API.
+# The REST API, on the nodes that take writes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,6 +28,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.xds.service.type }}
+  # A node without a leader is not ready, and still serves edges. A node that has not caught up
+  # since its start sends nothing, and closes the connection so that the edge tries another one.
+  publishNotReadyAddresses: true
   {{- if ne .Values.xds.service.type "ClusterIP" }}
   externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs
   {{- end }}

@@ -53,13 +53,15 @@ spec:
             httpGet: { path: /healthz, port: rest, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
+          # A node that can't take writes leaves the REST Service, and the disruption budget counts it as down.
           readinessProbe:
             httpGet: { path: /readyz, port: rest, scheme: HTTPS }
-            periodSeconds: 5
+            periodSeconds: 2
+            failureThreshold: 2
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              sleep: { seconds: 5 } # Services stop sending new connections meanwhile
+              sleep: { seconds: 5 } # the REST Service stops sending new connections meanwhile
           volumeMounts:
             - { name: data, mountPath: /var/lib/meshwright }
             - { name: settings, mountPath: /etc/meshwright/settings, readOnly: true }

@@ -1,0 +1,111 @@
+package raftstore
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/intent"
+)
+
+// availableHosts returns the hosts of the nodes that are available.
+func availableHosts(all []*Store) string {
+	var hosts []string
+	for _, s := range all {
+		if s.Available() == nil {
+			hosts = append(hosts, strings.TrimSuffix(s.Address(), port))
+		}
+	}
+	return strings.Join(hosts, " ")
+}
+
+// TestAvailableOnlyWithLeader cuts members off. They must stay ready and be unavailable,
+// until the network is repaired.
+func TestAvailableOnlyWithLeader(t *testing.T) {
+	for _, test := range []struct {
+		name string
+		cut  []string
+		want string
+	}{
+		{"a follower", []string{"c"}, "a b"},
+		{"the leader", []string{"a"}, "b c"},
+		{"all", []string{"a", "b", "c"}, ""},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			bubble(t, func(t *testing.T, w *memoryNetwork) {
+				all := threeMembers(t, w)
+				isolate(w, test.cut...)
+				time.Sleep(leaderTimeout + 2*leaderProbeInterval) // the bubble's time
+				if got := availableHosts(all); got != test.want {
+					t.Errorf("%q are available, want %q", got, test.want)
+				}
+				for _, s := range all {
+					if err := s.Ready(); err != nil {
+						t.Errorf("%s is not ready: %v", s.Address(), err)
+					}
+				}
+				isolate(w)
+				eventually(t, "all are available again", func() bool { return availableHosts(all) == "a b c" })
+			})
+		})
+	}
+}
+
+// TestUnavailableWithoutWayToLeader lets a follower hear the leader, while it can't open a
+// connection itself, as with a firewall. It has a leader, but can't forward a write.
+func TestUnavailableWithoutWayToLeader(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		mustClose(t, all[2])
+		c := hostConfig(t, w, "c")
+		c.Dir, c.network.Dial = all[2].config.Dir, w.of("x"+port).Dial // its own connections come from x
+		all[2] = mustBeReady(t, c)
+		w.set([]string{"a" + port, "b" + port, "x" + port}, func(from, _ string) bool { return from == "x"+port })
+		time.Sleep(leaderTimeout + 2*leaderProbeInterval) // the bubble's time
+		if _, leader := all[2].raft.LeaderWithID(); leader == "" {
+			t.Error("the follower does not hear the leader")
+		}
+		if got := availableHosts(all); got != "a b" {
+			t.Errorf("%q are available, want a b", got)
+		}
+		isolate(w)
+	})
+}
+
+// TestAvailableDuringElection loses the leader without a handover. The others must be
+// available all the time.
+func TestAvailableDuringElection(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		isolate(w, "a")
+		for end := time.Now().Add(3 * leaderTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) { // the bubble's time
+			if err := errors.Join(all[1].Available(), all[2].Available()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		isolate(w)
+	})
+}
+
+// TestAvailableWithFullDisk fills the disk of a follower, and then the leader's. Only the
+// leader must stay available, so that reads go on.
+func TestAvailableWithFullDisk(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		first, second := hostConfig(t, w, "a"), hostConfig(t, w, "b", "a")
+		leaderFull, _ := fullDisk(&first)
+		followerFull, _ := fullDisk(&second)
+		leader, follower := mustBeReady(t, first), mustBeReady(t, second)
+		eventually(t, "both vote", func() bool { return voters(t, follower) == "a b" })
+		followerFull.Store(true)
+		mustPropose(t, leader, cluster("a"))
+		if err := follower.Available(); !errors.Is(err, intent.ErrDiskFull) {
+			t.Errorf("the follower says %v, want %v", err, intent.ErrDiskFull)
+		}
+		leaderFull.Store(true)
+		mustPropose(t, leader, cluster("b"))
+		if got := availableHosts([]*Store{leader, follower}); got != "a" {
+			t.Errorf("%q are available, want a", got)
+		}
+	})
+}
