@@ -98,7 +98,7 @@ func (w *writer) during(t *testing.T, f func()) {
 func (w *writer) check(t *testing.T) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, "a write to be acknowledged", w.write)
-	list, err := w.send(http.MethodGet, groupsURL+"?limit=10000", "")
+	list, err := w.send(http.MethodGet, groupsURL, "")
 	if err != nil {
 		t.Fatal(err)
 	}
