@@ -123,10 +123,15 @@ func startForwarder(t *testing.T, c ForwarderConfig) (*Forwarder, *bytes.Buffer,
 }
 
 // TestForwarder sends a record to a server with a shared key. The server closes the first
-// connection without an acknowledgment, so it gets the same chunk again.
+// connection without an acknowledgment, so it gets the same chunk again, with the key that
+// has replaced the first one meanwhile.
 func TestForwarder(t *testing.T) {
 	server := newForwardServer(t)
-	f, _, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: readTestKey})
+	keys := make(chan string, 2)
+	keys <- "secret"
+	keys <- "renewed"
+	close(keys)
+	f, _, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: func() (string, error) { return <-keys, nil }})
 	if _, err := io.WriteString(f, testLine); err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +141,7 @@ func TestForwarder(t *testing.T) {
 	client.conn.Close()
 
 	client = server.accept()
-	client.authenticate("secret")
+	client.authenticate("renewed")
 	second := client.receive()
 	if diff := cmp.Diff(first, second); diff != "" {
 		t.Errorf("the repeated chunk differs:\n%s", diff)
@@ -158,7 +163,7 @@ func TestForwarder(t *testing.T) {
 // that the log says why.
 func TestForwarderWithWrongKey(t *testing.T) {
 	server := newForwardServer(t)
-	f, log, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: readTestKey})
+	f, log, stop := startForwarder(t, ForwarderConfig{Addr: server.lis.Addr().String(), SharedKey: func() (string, error) { return "secret", nil }})
 	if _, err := io.WriteString(f, testLine); err != nil {
 		t.Fatal(err)
 	}
@@ -198,5 +203,3 @@ func TestForwarderNeverBlocks(t *testing.T) {
 		t.Errorf("after the end %v records are dropped, and %d bytes queued", got, f.queuedBytes)
 	}
 }
-
-func readTestKey() (string, error) { return "secret", nil }

@@ -68,9 +68,9 @@ func copyDelayed(dst io.WriteCloser, src io.Reader, delay time.Duration) {
 }
 
 // TestSlowLink lets a relay join and get its configuration over a link with a round trip of
-// three seconds. The link and the relay's timeouts run ten times as fast as the real ones.
+// three seconds. The link and the relay's timeouts run five times as fast as the real ones.
 func TestSlowLink(t *testing.T) {
-	const speedup = 10
+	const speedup = 5 // gRPC gives each connection at least a second
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
 	c := f.config(cluster, &hub{addr: startSlowLink(t, h.addr, 3*time.Second/speedup)})

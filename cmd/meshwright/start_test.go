@@ -17,19 +17,6 @@ import (
 	"github.com/meshwright/meshwright/node"
 )
 
-// serverArgs returns the command line of a server on free ports. Later flags win.
-func serverArgs(flags ...string) []string {
-	return append([]string{"server", "--rest-addr", "127.0.0.1:0", "--xds-addr", "127.0.0.1:0", "--xds-tls-addr", "127.0.0.1:0", "--raft-addr", "127.0.0.1:0"}, flags...)
-}
-
-const testKubeconfig = `
-apiVersion: v1
-kind: Config
-current-context: test
-contexts: [{name: test, context: {cluster: test}}]
-clusters: [{name: test, cluster: {server: "http://127.0.0.1:1"}}]
-`
-
 // newStartDirectory returns a directory with the files that the command lines of these tests name.
 func newStartDirectory(t *testing.T) string {
 	t.Helper()
@@ -38,7 +25,7 @@ func newStartDirectory(t *testing.T) string {
 	_, otherKey := authority.ServerFiles()
 	for name, text := range map[string]string{
 		"ca.pem": readText(t, authority.CAFile), "cert.pem": readText(t, cert), "key.pem": readText(t, key), "other-key.pem": readText(t, otherKey),
-		"kubeconfig": testKubeconfig, "text": "{some text\n", "empty": "",
+		"kubeconfig": kubeconfigFor("http://127.0.0.1:1"), "text": "{some text\n", "empty": "",
 		"keys": strings.Repeat("A", 43) + "=\n", "other-keys": strings.Repeat("E", 43) + "=\n",
 		"damaged-relay/identity.pem": "text",
 	} {

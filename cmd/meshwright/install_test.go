@@ -1,0 +1,63 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+)
+
+// kubeconfigFor returns a kubeconfig for the API server at a URL.
+func kubeconfigFor(url string) string {
+	return fmt.Sprintf("{apiVersion: v1, kind: Config, current-context: test, contexts: [{name: test, context: {cluster: test}}], clusters: [{name: test, cluster: {server: %q}}]}", url)
+}
+
+// startRestrictedAPIServer simulates a Kubernetes API server that has no custom resource
+// definitions, and lets its caller write nothing but ConfigMaps. It returns a kubeconfig file.
+func startRestrictedAPIServer(t *testing.T) string {
+	t.Helper()
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == "/api/v1":
+			fmt.Fprint(w, `{"resources":[{"name":"configmaps","kind":"ConfigMap","namespaced":true},{"name":"namespaces","kind":"Namespace"}]}`)
+		case r.URL.Query().Has("labelSelector"):
+			fmt.Fprint(w, `{"items":[]}`)
+		case r.Method == http.MethodGet:
+			w.WriteHeader(http.StatusNotFound)
+		case strings.Contains(r.URL.Path, "/configmaps/"):
+			applied, _ := io.ReadAll(r.Body) // the installer reports a broken answer
+			_, _ = w.Write(applied)
+		default:
+			w.WriteHeader(http.StatusForbidden)
+			fmt.Fprint(w, `{"kind":"Status","reason":"Forbidden","message":"namespaces \"shop\" is forbidden"}`)
+		}
+	}))
+	t.Cleanup(srv.Close)
+	return writeFile(t, kubeconfigFor(srv.URL))
+}
+
+// TestInstallerCredentialsAreReadAgain replaces the CA file, and then the token file, of an
+// installer that can't reach its server with them.
+func TestInstallerCredentialsAreReadAgain(t *testing.T) {
+	t.Parallel()
+	old, current, issuer := accesstest.NewAuthority(t), accesstest.NewAuthority(t), accesstest.NewIssuer(t)
+	cert, key := current.ServerFiles()
+	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--oidc-issuer", issuer.URL, "--oidc-audience", accesstest.Audience, "--admin", issuer.URL+"#root")
+	env := cli.Environment{"MESHWRIGHT_SERVER": strings.Replace(s.url, "http:", "https:", 1)}
+	if got := meshwright(bundledService, env, "apply", "-f", "-", "--ca-file", current.CAFile, "--token", issuer.Token("root")); got.Code != cli.ExitOK {
+		t.Fatalf("apply: %+v", got)
+	}
+	tokenFile := writeFile(t, "expired")
+	p := startProcess(t, t.TempDir(), env, "install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--ca-file", old.CAFile, "--token-file", tokenFile)
+	p.waitForLog("certificate signed by unknown authority")
+	replaceFile(t, old.CAFile, readText(t, current.CAFile))
+	p.waitForLog("401 Unauthorized")
+	replaceFile(t, tokenFile, issuer.Token("root")+"\n")
+	p.waitForLog("bundle applied")
+	p.stop()
+}

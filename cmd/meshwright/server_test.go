@@ -1,0 +1,87 @@
+package main
+
+import (
+	"crypto/tls"
+	"testing"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+)
+
+// serverArgs returns the command line of a server on free ports. Later flags win.
+func serverArgs(flags ...string) []string {
+	return append([]string{"server", "--rest-addr", "127.0.0.1:0", "--xds-addr", "127.0.0.1:0", "--xds-tls-addr", "127.0.0.1:0", "--raft-addr", "127.0.0.1:0"}, flags...)
+}
+
+// serverProcess is a running server.
+type serverProcess struct {
+	*process
+	url     string // of its REST API, without TLS
+	xdsAddr string
+}
+
+// launchServer starts a server in a new directory. It does not wait until the server is ready.
+func launchServer(t *testing.T, flags ...string) serverProcess {
+	t.Helper()
+	p := startProcess(t, t.TempDir(), nil, serverArgs(flags...)...)
+	started := p.waitForLog("node started")
+	return serverProcess{p, "http://" + started["rest"].(string), started["xds"].(string)}
+}
+
+// startReadyServer starts a server in a new directory, and waits until it is ready.
+func startReadyServer(t *testing.T, flags ...string) serverProcess {
+	t.Helper()
+	s := launchServer(t, flags...)
+	s.waitForLog("node is ready")
+	return s
+}
+
+// run runs a command against the server.
+func (s serverProcess) run(stdin string, args ...string) result {
+	return meshwright(stdin, cli.Environment{"MESHWRIGHT_SERVER": s.url}, args...)
+}
+
+// apply applies documents, which the server must accept.
+func (s serverProcess) apply(documents string) {
+	s.t.Helper()
+	if got := s.run(documents, "apply", "-f", "-"); got.Code != cli.ExitOK {
+		s.t.Fatalf("apply: %+v", got)
+	}
+}
+
+// waitForOutput runs a command again and again, until a line of its output has all of some texts.
+func (s serverProcess) waitForOutput(args []string, texts ...string) {
+	s.t.Helper()
+	waitForLine(s.t, func() string {
+		got := s.run("", args...)
+		return got.Stdout + got.Stderr
+	}, texts...)
+}
+
+// TestFluentdCAIsReadAgain replaces the file of --fluentd-ca while the server can't verify its Fluentd.
+func TestFluentdCAIsReadAgain(t *testing.T) {
+	t.Parallel()
+	old, current := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
+	pair, err := tls.LoadX509KeyPair(current.ServerFiles())
+	if err != nil {
+		t.Fatal(err)
+	}
+	fluentd, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{pair}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer fluentd.Close()
+	var handshakes lockedBuffer
+	go func() {
+		for conn, err := fluentd.Accept(); err == nil; conn, err = fluentd.Accept() {
+			if conn.(*tls.Conn).Handshake() == nil {
+				_, _ = handshakes.Write([]byte("verified\n")) // never fails
+			}
+			_ = conn.Close()
+		}
+	}()
+	s := launchServer(t, "--fluentd-endpoint", "tls://"+fluentd.Addr().String(), "--fluentd-ca", old.CAFile)
+	s.waitForLog("certificate signed by unknown authority")
+	replaceFile(t, old.CAFile, readText(t, current.CAFile))
+	waitForLine(t, handshakes.String, "verified")
+}

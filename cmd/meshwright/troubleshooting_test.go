@@ -1,0 +1,451 @@
+package main
+
+import (
+	"crypto/tls"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+)
+
+// symptom is a section of docs/troubleshooting.md, or a row of one of its tables. It has one
+// of provoke, provokedBy and unprovoked.
+type symptom struct {
+	section, row string // the heading, and the first cell of the row
+
+	provoke    func(*testing.T) // causes it with the program, and checks what the page promises
+	provokedBy string           // the file and name of a test that needs more than the program
+	unprovoked string           // why no test can cause it
+}
+
+const needsEnvoy = "only a real Envoy shows it, and no test runs one"
+
+var symptoms = []symptom{
+	{section: "istiod does not start, or does not become ready", provokedBy: "test/tls_test.go TestUnreachableConfigSource"},
+	{section: "A node is not ready", provoke: provokeUnreadyNode},
+	{section: "A cluster is `NeverSeen` or `Disconnected`", provoke: provokeUnknownAuthority},
+	{section: "A cluster stays `Pending`", provoke: provokePendingType},
+
+	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
+	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", unprovoked: needsEnvoy},
+	{section: "It is acknowledged, and the call still fails", row: "`503 UH`", unprovoked: needsEnvoy},
+	{section: "It is acknowledged, and the call still fails", row: "`503 UF`", unprovoked: needsEnvoy},
+	{section: "It is acknowledged, and the call still fails", row: "the host can't be resolved", unprovoked: needsEnvoy},
+
+	{section: "A relay does not become ready", row: "the relay has no certificate", provoke: provokeMissingCertificate},
+	{section: "A relay does not become ready", row: "the hub refuses the join token", provoke: provokeUsedToken},
+	{section: "A relay does not become ready", row: "the relay can't join yet", provoke: provokeFailingJoin},
+	{section: "A relay does not become ready", row: "no hub serves the relay", provoke: provokeDamagedConfiguration},
+	{section: "A relay reaches no hub", provoke: provokeLostHub},
+	{section: "A relay holds an update back", provoke: provokeHeldBackUpdate},
+	{section: "A relay can't use its stored configuration", provoke: provokeDamagedConfiguration},
+
+	{section: "A write is refused", row: "404", provoke: provokeMissingParent},
+	{section: "A write is refused", row: "409", provoke: provokeConflict},
+	{section: "A write is refused", row: "412", provoke: provokeStaleWrite},
+	{section: "A write is refused", row: "422", provoke: provokeInvalidResource},
+	{section: "A write is refused", row: "503 with `\"outcome\": \"unknown\"`", provokedBy: "intentapi/health_test.go TestStoreErrors"},
+	{section: "Writes answer 503 on all nodes", provoke: provokeLostMajority},
+	{section: "A node does not start", provokedBy: "cmd/meshwright/start_test.go TestFailedStart"},
+	{section: "A member is missing", provoke: provokeMissingMember},
+	{section: "Another store answers", provoke: provokeOtherStore},
+
+	{section: "An istiod refuses a configuration", provoke: provokeRejection},
+	{section: "An istiod does not use an object", row: "`Dropped`, its release does not know the kind or the field", provokedBy: "relay/istiod/reader_test.go TestReasons"},
+	{section: "An istiod does not use an object", row: "`Dropped`, for another reason", provokedBy: "test/relay_test.go TestUnusedObjects"},
+	{section: "An istiod does not use an object", row: "`Dropped`, the istiod has none of the objects", provokedBy: "relay/istiod/reader_test.go TestReasons"},
+	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test/relay_test.go TestUnusedObjects"},
+
+	{section: "An installer fails", row: "the cluster does not have this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not have this kind")},
+	{section: "An installer fails", row: "a tool has other values in a field", provokedBy: "test/kubernetes/installer_test.go TestInstaller"},
+	{section: "An installer fails", row: "`forbidden`", provoke: provokeInstallerFailure("Namespace", "forbidden")},
+	{section: "An installer fails", row: "the object stays, although the bundle lacks it", provokedBy: "test/kubernetes/installer_test.go TestInstallOnce"},
+
+	{section: "An intent is not given to a cluster", provoke: provokeGenerationProblem},
+	{section: "An external name is not published", provoke: provokeUnreachableNameServer},
+	{section: "An external generator fails", provoke: provokeUnreachableGenerator},
+	{section: "A node's clock is wrong", provokedBy: "raftstore/clock_test.go TestLeaderWithWrongClock"},
+	{section: "An orchestrator does not know of a node", provoke: provokeUnreachableOrchestrator},
+	{section: "A disk is full or slow", provokedBy: "test/faults/disk_test.go TestFullDisk"},
+	{section: "Backups fail", provoke: provokeFailingBackup},
+	{section: "A certificate is about to expire", provoke: provokeCertificateRenewal},
+	{section: "REST requests fail with 5xx", provokedBy: "intentapi/health_test.go TestPanic"},
+}
+
+// TestTroubleshootingIsCovered fails when docs/troubleshooting.md has a section or a table row
+// that symptoms lacks, or the reverse. The rows of a table stand for their section.
+func TestTroubleshootingIsCovered(t *testing.T) {
+	type entry struct{ section, row string }
+	isRequired := map[entry]bool{}
+	section, isTableBody := "", false
+	for line := range strings.Lines(readText(t, "../../docs/troubleshooting.md")) {
+		switch heading, isHeading := strings.CutPrefix(strings.TrimSpace(line), "## "); {
+		case isHeading:
+			section = heading
+			isRequired[entry{section, ""}] = true
+		case !strings.HasPrefix(line, "|"):
+			isTableBody = false
+		case strings.HasPrefix(line, "|---"):
+			isTableBody = true
+		case isTableBody:
+			isRequired[entry{section, ""}] = false
+			isRequired[entry{section, strings.TrimSpace(strings.Split(line, "|")[1])}] = true
+		}
+	}
+	for _, s := range symptoms {
+		e := entry{s.section, s.row}
+		if _, exists := isRequired[e]; !exists {
+			t.Errorf("the page does not have %q", e)
+		}
+		isRequired[e] = s.provoke == nil && s.provokedBy == "" && s.unprovoked == ""
+		if file, name, ok := strings.Cut(s.provokedBy, " "); ok && !strings.Contains(readText(t, filepath.Join("../..", file)), "\nfunc "+name+"(") {
+			t.Errorf("%q: %s has no test %s", e, file, name)
+		}
+	}
+	for e, isMissing := range isRequired {
+		if isMissing {
+			t.Errorf("no test provokes %q: add it to symptoms", e)
+		}
+	}
+}
+
+// TestTroubleshooting provokes the symptoms that need nothing but the program.
+func TestTroubleshooting(t *testing.T) {
+	t.Parallel()
+	for _, s := range symptoms {
+		if s.provoke != nil {
+			t.Run(strings.TrimSpace(s.section+" "+s.row), func(t *testing.T) {
+				t.Parallel()
+				s.provoke(t)
+			})
+		}
+	}
+}
+
+// Paths in the example fleet.
+const (
+	exampleGroup   = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod"
+	exampleIntents = exampleGroup + "/traffic-group-intents/web"
+	exampleService = exampleIntents + "/inbound-intents/catalog"
+)
+
+var shopStatus = []string{"status", "edge/shop-1"}
+
+// startExample starts a server that has the example fleet.
+func startExample(t *testing.T, flags ...string) serverProcess {
+	t.Helper()
+	s := startReadyServer(t, flags...)
+	s.apply(readText(t, "../../deploy/example/fleet.yaml"))
+	return s
+}
+
+// checkFailure checks the exit code of a command, and that its error has all of some texts.
+func checkFailure(t *testing.T, got result, code int, texts ...string) {
+	t.Helper()
+	if got.Code != code || !containsAll(got.Stderr, texts) {
+		t.Errorf("got %+v, want exit code %d and %q", got, code, texts)
+	}
+}
+
+// member is a server and its address for other members.
+type member struct {
+	serverProcess
+	raftAddr string
+}
+
+// startMembers starts a store with three voters.
+func startMembers(t *testing.T) []member {
+	t.Helper()
+	var members []member
+	for range 3 {
+		var flags []string
+		if len(members) > 0 {
+			flags = []string{"--join", members[0].raftAddr}
+		}
+		s := startReadyServer(t, flags...)
+		_, addr, _ := strings.Cut(s.waitForLog("store opened")["addr"].(string), "@")
+		s.waitForOutput([]string{"members"}, addr, " voter ")
+		members = append(members, member{s, addr})
+	}
+	return members
+}
+
+func provokeUnreadyNode(t *testing.T) {
+	members := startMembers(t)
+	members[2].stop()
+	flags := []string{"--raft-addr", members[2].raftAddr, "--join", members[0].raftAddr}
+	s := launchServer(t, flags...)
+	waitForPage(t, s.url+"/readyz", "has the address "+members[2].raftAddr, "--replace")
+	s.stop()
+	startReadyServer(t, append(flags, "--replace")...)
+
+	own := closedPort(t)
+	s = launchServer(t, "--raft-addr", own, "--bootstrap-expect", "3", "--join", own+",127.0.0.1:1,127.0.0.1:2")
+	waitForPage(t, s.url+"/readyz", "only 1 of the 3 nodes that --join names answer")
+	s.waitForLog("127.0.0.1:2", "connection refused")
+}
+
+func provokeMissingMember(t *testing.T) {
+	members := startMembers(t)
+	members[2].stop()
+	members[0].waitForOutput([]string{"members"}, members[2].raftAddr, "unreachable")
+	members[0].apply(bundledService)
+}
+
+func provokeLostMajority(t *testing.T) {
+	members := startMembers(t)
+	members[2].stop()
+	members[1].stop()
+	waitForPage(t, members[0].url+"/readyz", "no contact with a leader")
+	checkFailure(t, members[0].run(bundledService, "apply", "-f", "-"), cli.ExitUnreachable, "503 Service Unavailable")
+	for _, lost := range members[1:] {
+		members[0].waitForOutput([]string{"members"}, lost.raftAddr, "unreachable")
+	}
+}
+
+func provokeOtherStore(t *testing.T) {
+	first, dir := startReadyServer(t), t.TempDir()
+	_, addr, _ := strings.Cut(first.waitForLog("store opened")["addr"].(string), "@")
+	createStore(t, dir)
+	launchServer(t, "--data-dir", dir, "--join", addr).waitForLog("another store answers", `"store":`, `"other":`, addr)
+}
+
+const gatewayType = "networking.istio.io/v1/Gateway"
+
+// subscribeToGateways connects to a server like an istiod that dials a host name.
+func subscribeToGateways(t *testing.T, s serverProcess, host string) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
+	t.Helper()
+	conn, err := grpc.NewClient(s.xdsAddr, grpc.WithAuthority(host), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: gatewayType}); err != nil {
+		t.Fatal(err)
+	}
+	return stream
+}
+
+func provokeUnknownAuthority(t *testing.T) {
+	s := startExample(t)
+	subscribeToGateways(t, s, "misspelled.edge.example")
+	s.waitForLog("stream not served", "misspelled.edge.example")
+	s.waitForOutput(shopStatus, "edge/shop-1", "NeverSeen")
+}
+
+func provokePendingType(t *testing.T) {
+	s := startExample(t)
+	subscribeToGateways(t, s, "shop-1.edge.example")
+	s.waitForOutput(shopStatus, "edge/shop-1", " Connected")
+	s.waitForOutput(shopStatus, "AuthorizationPolicy", "Pending")
+	s.waitForOutput([]string{"status", exampleService}, "edge/shop-1", "Pending")
+}
+
+func provokeRejection(t *testing.T) {
+	s := startExample(t)
+	stream := subscribeToGateways(t, s, "shop-1.edge.example")
+	response, err := stream.Recv()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: gatewayType, ResponseNonce: response.Nonce, ErrorDetail: &rpcstatus.Status{Message: "unknown field"}}); err != nil {
+		t.Fatal(err)
+	}
+	s.waitForOutput(shopStatus, "Gateway", "Rejected: unknown field")
+}
+
+func provokeUnplacedClient(t *testing.T) {
+	s := startExample(t)
+	s.apply("anchor: " + exampleService + "/clients/cart\nspec: {app: cart, appLabel: app=cart, serviceName: cart, serviceAccount: cart, namespaces: [], cidrs: []}\n")
+	s.waitForOutput([]string{"status", exampleService}, "its app cart is placed on no registered cluster")
+	for _, text := range []string{"catalog.shop.global", "192.0.2.10", "15443"} {
+		s.waitForOutput([]string{"bundle", "edge/shop-2", "--kinds", "ServiceEntry"}, text)
+	}
+}
+
+func provokeMissingCertificate(t *testing.T) {
+	got := startProcess(t, t.TempDir(), nil, "relay", "--hub", "127.0.0.1:1", "--http-addr", "127.0.0.1:0").wait()
+	checkFailure(t, got, cli.ExitRefused, "the relay has no certificate")
+}
+
+func provokeUsedToken(t *testing.T) {
+	h := startHub(t)
+	token := h.newToken("edge/shop-1")
+	h.startRelay(t.TempDir(), nil, "--join-token", token).waitUntilReady()
+	checkFailure(t, h.startRelay(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "good for one relay")
+}
+
+func provokeFailingJoin(t *testing.T) {
+	h := startHub(t)
+	for reason, flags := range map[string][]string{
+		"connection refused":                      {"--hub", "127.0.0.1:1", "--hub-ca", h.authority.CAFile},
+		"does not look like a TLS handshake":      {"--hub", h.node.XDSAddr(), "--hub-ca", h.authority.CAFile},
+		"certificate signed by unknown authority": {"--hub", h.addr, "--hub-ca", accesstest.NewAuthority(t).CAFile},
+	} {
+		p := startProcess(t, t.TempDir(), nil, append([]string{"relay", "--http-addr", "127.0.0.1:0", "--join-token", h.newToken("edge/shop-1")}, flags...)...)
+		p.waitForLog("the relay can't join yet", reason)
+		waitForPage(t, "http://"+p.waitForLog("HTTP is served")["addr"].(string)+"/readyz", "the relay can't join yet", reason)
+	}
+}
+
+func provokeDamagedConfiguration(t *testing.T) {
+	h := startHub(t)
+	dir := h.joinRelay()
+	h.stop()
+	replaceFile(t, filepath.Join(dir, "relay-data/edge/shop-1/last-known-good"), "damaged")
+	r := h.startRelay(dir, nil)
+	r.waitForLog("no hub serves the relay", "connection refused")
+	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "no hub serves the relay")
+	h.start()
+	r.waitUntilReady()
+}
+
+func provokeLostHub(t *testing.T) {
+	h := startHub(t)
+	r := h.startRelay(h.joinRelay(), nil)
+	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	waitForPage(t, r.url+"/status", `"connected":false`, "was revoked: start the relay with a new join token")
+	h.stop()
+	waitForPage(t, r.url+"/status", `"connected":false`, "connection refused")
+	r.waitUntilReady()
+}
+
+func provokeHeldBackUpdate(t *testing.T) {
+	h := startHub(t)
+	r := h.startRelay(h.joinRelay(), nil)
+	h.mustRun("", "delete", "--cascade", exampleGroup)
+	const remedy = "meshwright cluster permit-deletes edge/shop-1"
+	waitForPage(t, r.url+"/status", "is held back", remedy)
+	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "is held back", remedy)
+	h.mustRun("", strings.Fields(remedy)[1:]...)
+	waitForPage(t, r.url+"/status", `"resources":0`)
+}
+
+func provokeMissingParent(t *testing.T) {
+	got := startReadyServer(t).run("anchor: "+exampleIntents, "apply", "-f", "-")
+	checkFailure(t, got, cli.ExitRefused, "404 Not Found", exampleGroup)
+}
+
+func provokeConflict(t *testing.T) {
+	got := startExample(t).run("anchor: "+exampleIntents+"/inbound-intents/other\n"+
+		"spec: {app: frontend, appLabel: app=frontend, serviceName: catalog, port: 8080, protocol: TCP}\n", "apply", "-f", "-")
+	checkFailure(t, got, cli.ExitRefused, "409 Conflict", exampleService)
+}
+
+func provokeStaleWrite(t *testing.T) {
+	s := startExample(t)
+	read, err := http.Get(s.url + exampleIntents)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer read.Body.Close()
+	s.apply("anchor: " + exampleIntents + "\nmetadata: {description: changed}\n")
+	write, err := http.NewRequest(http.MethodPut, s.url+exampleIntents, strings.NewReader(`{"metadata":{"name":"web"}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	write.Header = http.Header{"If-Match": {read.Header.Get("ETag")}, "Content-Type": {"application/json"}}
+	resp, err := http.DefaultClient.Do(write)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if body, _ := io.ReadAll(resp.Body); resp.StatusCode != http.StatusPreconditionFailed || !strings.Contains(string(body), "read it again") {
+		t.Errorf("the answer is %s: %s", resp.Status, body)
+	}
+}
+
+func provokeInvalidResource(t *testing.T) {
+	got := startExample(t).run("anchor: "+exampleIntents+"/istio-resources/routes\nspec: {clusters: {clusters: [{clusterProvider: edge, cluster: shop-1}]},\n"+
+		"  resource: {apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: routes}, spec: {hosts: [a.example]}}}\n", "apply", "-f", "-")
+	checkFailure(t, got, cli.ExitRefused, "422 Unprocessable", "http, tcp or tls must be provided in virtual service")
+}
+
+func provokeInstallerFailure(kind, reason string) func(*testing.T) {
+	return func(t *testing.T) {
+		s := startReadyServer(t)
+		s.apply(bundledService)
+		got := s.run("", "install", "edge/a", "--once", "--kubeconfig", startRestrictedAPIServer(t))
+		checkFailure(t, got, cli.ExitRefused, "objects failed")
+		s.waitForOutput([]string{"status", "edge/a"}, kind, reason)
+	}
+}
+
+func provokeGenerationProblem(t *testing.T) {
+	s := startExample(t)
+	s.apply("anchor: /v2/cluster-providers/edge/clusters/shop-1\nspec: {network: shop-1}\n") // without a gateway
+	s.waitForOutput([]string{"status", "edge/shop-2"}, "gateway", exampleService)
+	s.waitForOutput([]string{"status", "-o", "json"}, `"withProblems": 2`)
+}
+
+func provokeUnreachableNameServer(t *testing.T) {
+	key := writeFile(t, `key "meshwright" { algorithm hmac-sha256; secret "c2VjcmV0"; };`)
+	s := startExample(t, "--dns-config", writeFile(t, "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: "+key+"}]"))
+	s.apply(`
+anchor: /v2/cluster-providers/edge/clusters/shop-1
+spec: {dns: {provider: rfc2136, zone: example.com}, gateways: [{name: ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
+---
+anchor: ` + exampleService + `
+spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP, externalSupport: true, externalName: catalog.example.com}
+`)
+	s.waitForOutput([]string{"status", exampleService}, "catalog.example.com", "Pending", "can't be reached")
+}
+
+func provokeUnreachableGenerator(t *testing.T) {
+	s := startExample(t)
+	s.apply("anchor: /v2/dtc-controllers/logs\nspec: {host: 127.0.0.1, port: 1}\n")
+	s.waitForOutput([]string{"status", "/v2/dtc-controllers/logs"}, "edge/shop-1", "Failed")
+	s.waitForOutput([]string{"status", "/v2/dtc-controllers/logs"}, "it can't be reached")
+}
+
+func provokeUnreachableOrchestrator(t *testing.T) {
+	startReadyServer(t, "--orchestrator-url", "http://127.0.0.1:1").waitForOutput([]string{"status"}, "http://127.0.0.1:1", "connection refused")
+}
+
+func provokeFailingBackup(t *testing.T) {
+	s := startReadyServer(t, "--backup-dir", writeFile(t, "no directory"), "--backup-interval", "1s")
+	s.waitForLog("backup failed", "not a directory")
+	if got := s.run("", "backup", "--output", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
+		t.Errorf("backup: %+v", got)
+	}
+}
+
+// provokeCertificateRenewal replaces the certificate of each listener, and then its key.
+func provokeCertificateRenewal(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--xds-cert", cert, "--xds-key", key, "--raft-cert", cert, "--raft-key", key, "--raft-ca", authority.CAFile)
+	scraper := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool}, DisableKeepAlives: true}}
+	waitForEach := func(message string) {
+		t.Helper()
+		for _, component := range []string{"intentapi", "xds", "raftstore"} {
+			waitForLine(t, func() string {
+				// A scrape makes the node read the files, and shows that it still serves.
+				resp, err := scraper.Get(strings.Replace(s.url, "http:", "https:", 1) + "/metrics")
+				if err != nil {
+					t.Fatal(err)
+				}
+				resp.Body.Close()
+				return s.stdout.String()
+			}, message, `"component":"`+component+`"`)
+		}
+	}
+	newCert, newKey := authority.ServerFiles()
+	replaceFile(t, cert, readText(t, newCert))
+	waitForEach("the changed certificate files can't be used: the old ones stay in use")
+	replaceFile(t, key, readText(t, newKey))
+	waitForEach("certificate files reloaded")
+}
