@@ -3,18 +3,22 @@ package clusters
 import (
 	"reflect"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/meshwright/meshwright/intent"
 )
 
-// Proxies come and go all the time, so their numbers alone are stored only once in
-// proxyInterval. A report without any news is stored after repeatInterval, to show that the
-// relay is alive.
+// The numbers of proxies change all the time, and so do the ports in the text of a read error.
+// Such details alone are stored only once in detailInterval. A report without any news is stored
+// after repeatInterval, to show that the relay is alive.
 const (
-	proxyInterval  = time.Minute
+	detailInterval = time.Minute
 	repeatInterval = time.Hour
 )
+
+// MaxReportAge is the age at which a stored report shows that its relay has stopped reporting.
+const MaxReportAge = 2 * repeatInterval
 
 // isReportDue reports whether it is time to store the report of a relay.
 func isReportDue(set *intent.Set, next intent.Acknowledgment, now time.Time) bool {
@@ -24,19 +28,20 @@ func isReportDue(set *intent.Set, next intent.Acknowledgment, now time.Time) boo
 	last := set.RelayReport(next.Cluster)
 	age := now.Sub(last.At)
 	switch {
-	case last.Relay == nil || next.Revision != last.Revision || !reflect.DeepEqual(withoutProxies(next.Relay), withoutProxies(last.Relay)):
+	case last.Relay == nil || next.Revision != last.Revision || next.Version != last.Version || !reflect.DeepEqual(withoutDetails(next.Relay), withoutDetails(last.Relay)):
 		return true
 	case next.Relay.HasProxiesInSync() && !last.Relay.HasProxiesInSync() && len(set.ActiveRollouts()) > 0:
 		return true // a rollout may wait for it
-	case !slices.Equal(next.Relay.Istiods, last.Relay.Istiods):
-		return age >= proxyInterval
+	case !slices.Equal(next.Relay.Istiods, last.Relay.Istiods) || next.Relay.ReadError != last.Relay.ReadError:
+		return age >= detailInterval
 	}
 	return age >= repeatInterval
 }
 
-// withoutProxies returns the report without the numbers of proxies.
-func withoutProxies(r *intent.RelayReport) intent.RelayReport {
+// withoutDetails returns the report without the numbers of proxies and the text of a read error.
+func withoutDetails(r *intent.RelayReport) intent.RelayReport {
 	out := *r
+	out.ReadError = strconv.FormatBool(r.ReadError != "")
 	out.Istiods, out.Unused = nil, append([]intent.UnusedObject{}, r.Unused...) // not nil, even if the store has no list
 	for _, i := range r.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version})

@@ -20,7 +20,7 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	report := MemberReport{}
 	if len(only) == 0 {
 		for cluster, history := range t.clusters {
-			report[cluster] = Status{Connectivity: history.connectivity(), Since: history.since, Types: history.rejectedTypes()}
+			report[cluster] = Status{Connectivity: history.connectivity(), Since: history.since, ViaRelay: history.hasRelay(), Types: history.rejectedTypes()}
 		}
 	}
 	for _, cluster := range only {
@@ -56,6 +56,7 @@ func (s *Status) Merge(other Status) {
 		s.Connectivity == Disconnected && other.Since.After(s.Since):
 		s.Since = other.Since
 	}
+	s.ViaRelay = s.ViaRelay || other.ViaRelay
 	s.Connections = append(s.Connections, other.Connections...)
 	slices.SortFunc(s.Connections, compareConnections)
 	types := map[string]*TypeStatus{}

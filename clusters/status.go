@@ -20,9 +20,19 @@ const (
 // Status is what is known of a cluster's edges.
 type Status struct {
 	Connectivity Connectivity       `json:"connectivity"`
-	Since        time.Time          `json:"since,omitzero"` // zero when never seen
-	Connections  []ConnectionStatus `json:"connections"`    // oldest first
-	Types        []TypeStatus       `json:"types"`          // sorted by name
+	Since        time.Time          `json:"since,omitzero"`     // zero when never seen
+	ViaRelay     bool               `json:"viaRelay,omitempty"` // a relay is connected, so the acknowledgments are not those of an istiod
+	Connections  []ConnectionStatus `json:"connections"`        // oldest first
+	Types        []TypeStatus       `json:"types"`              // sorted by name
+}
+
+// HasRelay reports whether the cluster gets its configuration through a relay. For a cluster
+// that is not connected, any trace of a relay in the store counts.
+func (s *Status) HasRelay(set *intent.Set, cluster intent.Path) bool {
+	if s.Connectivity == Connected {
+		return s.ViaRelay
+	}
+	return set.RelayReport(cluster).Relay != nil || set.Get(intent.RelayPath(cluster)) != nil
 }
 
 // ConnectionStatus is one live connection.
@@ -91,10 +101,20 @@ func (h *connectionHistory) connectivity() Connectivity {
 	return Disconnected
 }
 
+// hasRelay reports whether a relay of the cluster is connected to this node.
+func (h *connectionHistory) hasRelay() bool {
+	for c := range h.connections {
+		if c.peer.Protocol == RelayProtocol {
+			return true
+		}
+	}
+	return false
+}
+
 // status returns the cluster's status as this node's connections show it. The
 // caller holds the Tracker's mu.
 func (h *connectionHistory) status(member string) Status {
-	out := Status{Connectivity: h.connectivity(), Since: h.since, Connections: []ConnectionStatus{}, Types: []TypeStatus{}}
+	out := Status{Connectivity: h.connectivity(), Since: h.since, ViaRelay: h.hasRelay(), Connections: []ConnectionStatus{}, Types: []TypeStatus{}}
 	types := map[string]*TypeStatus{}
 	get := func(name string) *TypeStatus {
 		if types[name] == nil {

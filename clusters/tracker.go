@@ -63,12 +63,15 @@ func NewTracker(c TrackerConfig) *Tracker {
 // the client chose the rest.
 type Peer struct {
 	Address   string `json:"address"`
-	Protocol  string `json:"protocol"` // sotw or delta
+	Protocol  string `json:"protocol"` // sotw, delta or RelayProtocol
 	SNI       string `json:"sni,omitempty"`
 	Authority string `json:"authority,omitempty"`
 	Node      string `json:"node,omitempty"`          // xDS node id
 	Revision  string `json:"istioRevision,omitempty"` // ISTIO_REVISION in the node's metadata
 }
+
+// RelayProtocol is the protocol of a relay's connection.
+const RelayProtocol = "relay"
 
 // maxTextLength limits the texts of clients that are kept.
 const maxTextLength = 1024
@@ -227,11 +230,12 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	}
 }
 
-// RecordReport records the report of a cluster's relay. It replaces the last one.
-func (t *Tracker) RecordReport(cluster intent.Path, revision intent.Revision, report *intent.RelayReport) {
+// RecordReport records the report of a cluster's relay about the configuration with a hash and
+// a revision. It replaces the last one.
+func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent.Revision, report *intent.RelayReport) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	next := intent.Acknowledgment{Cluster: cluster, Type: intent.RelayType, Revision: revision, At: t.now(), Relay: report}
+	next := intent.Acknowledgment{Cluster: cluster, Type: intent.RelayType, Version: hash, Revision: revision, At: t.now(), Relay: report}
 	next.Truncate()
 	t.pending[acknowledgmentKey{cluster, next.Type}] = next
 }

@@ -276,7 +276,7 @@ func TestRelayReports(t *testing.T) {
 		return m.Set().Acknowledged(clusterA)[intent.RelayType].Relay
 	}
 	m.set.Store(atFormat(t, m.Set(), intent.RelayFormat-1))
-	tr.RecordReport(clusterA, 3, report(1, 2))
+	tr.RecordReport(clusterA, "hash", 3, report(1, 2))
 	diff(t, "in a store that older members read", (*intent.RelayReport)(nil), take())
 	m.apply(t, intent.Command{Kind: intent.Upgrade, Format: intent.RelayFormat})
 	for i, step := range []struct {
@@ -295,7 +295,7 @@ func TestRelayReports(t *testing.T) {
 		{5, 1, time.Minute, 5},
 	} {
 		now = now.Add(step.after)
-		tr.RecordReport(clusterA, 3, report(step.proxies, step.used))
+		tr.RecordReport(clusterA, "hash", 3, report(step.proxies, step.used))
 		got := take()
 		if stored != step.stored {
 			t.Fatalf("step %d: %d reports were stored, want %d: %+v", i, stored, step.stored, got)
@@ -303,15 +303,36 @@ func TestRelayReports(t *testing.T) {
 	}
 	diff(t, "the last report", report(5, 1), take())
 	now = now.Add(time.Second)
-	tr.RecordReport(clusterA, 3, report(6, 1))
+	tr.RecordReport(clusterA, "hash", 3, report(6, 1))
 	take()
 	now = now.Add(time.Minute)
 	diff(t, "a report that had to wait", report(6, 1), take())
+	failing := func(text string) *intent.RelayReport {
+		r := report(6, 1)
+		r.ReadError = text
+		return r
+	}
+	for _, text := range []string{"reset from port 1", "reset from port 2"} {
+		tr.RecordReport(clusterA, "hash", 3, failing(text))
+		diff(t, "an error is news, and another text is not", failing("reset from port 1"), take())
+	}
 	m.deleteCluster(t, "a")
-	tr.RecordReport(clusterA, 3, report(1, 1))
+	tr.RecordReport(clusterA, "hash", 3, report(1, 1))
 	take()
 	if len(tr.pending) != 0 {
 		t.Errorf("%d reports of deleted clusters are kept", len(tr.pending))
+	}
+}
+
+// TestRelayAtOtherMember checks that even the brief report of a member says who acknowledges.
+func TestRelayAtOtherMember(t *testing.T) {
+	m := newStore(t, map[string][]string{"a": nil})
+	for protocol, want := range map[string]bool{RelayProtocol: true, "sotw": false} {
+		other := NewTracker(TrackerConfig{Store: m})
+		other.Connect(clusterA, Peer{Protocol: protocol})
+		status := NewTracker(TrackerConfig{Store: m}).Status(clusterA)
+		status.Merge(other.Report(nil)[clusterA])
+		diff(t, "a relay with the protocol "+protocol, want, status.HasRelay(m.Set(), clusterA))
 	}
 }
 

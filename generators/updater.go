@@ -1,7 +1,6 @@
 package generators
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"reflect"
@@ -166,39 +165,4 @@ func allClusters(set *intent.Set) []intent.Path {
 		out = append(out, o.Path)
 	}
 	return out
-}
-
-// Failure tells why a cluster has no current objects from a generator. It keeps those of
-// the last good answer.
-type Failure struct {
-	Generator intent.Path `json:"generator"`
-	Cluster   intent.Path `json:"cluster"`
-	Message   string      `json:"message"`
-	Since     time.Time   `json:"since"`
-}
-
-// Query asks for the failures of one generator, or of one cluster.
-type Query struct {
-	Generator intent.Path `json:"generator,omitempty"` // "" means all
-	Cluster   intent.Path `json:"cluster,omitempty"`   // "" means all
-}
-
-// maxFailures bounds the answer to a query.
-const maxFailures = 1000
-
-// Failures returns what this node knows, ordered by generator and cluster: nothing unless
-// it leads the store.
-func (u *Updater) Failures(q Query) []Failure {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	var out []Failure
-	for path, w := range u.workers {
-		if q.Generator == "" || q.Generator == path {
-			out = append(out, w.failuresOf(q.Cluster)...)
-		}
-	}
-	slices.SortFunc(out, func(a, b Failure) int {
-		return cmp.Or(cmp.Compare(a.Generator, b.Generator), cmp.Compare(a.Cluster, b.Cluster))
-	})
-	return out[:min(len(out), maxFailures)]
 }

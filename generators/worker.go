@@ -41,6 +41,7 @@ type worker struct {
 type answer struct {
 	question [sha256.Size]byte
 	at       time.Time
+	revision intent.Revision // at which the store got its objects; 0 if it has none
 }
 
 func newWorker(u *Updater, registration *intent.Object) *worker {
@@ -135,7 +136,11 @@ func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Du
 	defer w.mu.Unlock()
 	delete(w.failures, cluster)
 	w.metrics.setFailing(w.path.Name(), len(w.failures))
-	w.answered[cluster] = answer{sum, started}
+	last := answer{question: sum, at: started}
+	if stored := w.config.Store.Set().Get(result.Path); stored != nil {
+		last.revision = stored.Revision()
+	}
+	w.answered[cluster] = last
 	return jitter(w.refreshInterval)
 }
 
@@ -202,4 +207,14 @@ func (w *worker) failuresOf(cluster intent.Path) []Failure {
 		}
 	}
 	return out
+}
+
+// hasOutcome reports whether the generator has failed for a cluster, or has given an answer that
+// the store had at a revision.
+func (w *worker) hasOutcome(cluster intent.Path, revision intent.Revision) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last, isAnswered := w.answered[cluster]
+	_, isFailing := w.failures[cluster]
+	return isFailing || isAnswered && last.revision <= revision
 }

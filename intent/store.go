@@ -78,6 +78,9 @@ type RelayReport struct {
 	Unused   []UnusedObject `json:"unused"`             // the first of them, at most MaxFailures
 	HeldBack string         `json:"heldBack,omitempty"` // why the relay keeps an older configuration
 
+	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the relay
+	ReadError string `json:"readError,omitempty"` // why the relay could not ask an istiod what it uses
+
 	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
 }
 
@@ -209,7 +212,7 @@ func (a *Acknowledgment) Truncate() {
 	for i := range r.Istiods {
 		truncateTexts(&r.Istiods[i].Name, &r.Istiods[i].Version)
 	}
-	truncateTexts(&r.Version, &r.HeldBack)
+	truncateTexts(&r.Version, &r.HeldBack, &r.AckError, &r.ReadError)
 	a.Relay = &r
 }
 

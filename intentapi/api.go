@@ -43,10 +43,10 @@ type DNSNames interface {
 	Status(ctx context.Context, set *intent.Set, names []string) []dnsupdate.NameStatus
 }
 
-// Generators knows which external generators fail.
+// Generators knows which external generators fail, and which have not answered yet.
 type Generators interface {
-	// Failures returns what the leader of the store knows.
-	Failures(context.Context, generators.Query) []generators.Failure
+	// GeneratorReport returns what the leader of the store knows.
+	GeneratorReport(context.Context, generators.Query) generators.Report
 }
 
 // Config configures the API. The fields are required, except those that may be nil.

@@ -75,7 +75,7 @@ func getBundle(r *request) (*rest.Response, error) {
 		}
 		return r.buildEarlierBundle(p, q, known, revision)
 	}
-	if err := r.waitForConfiguration(r.Set.Revision()); err != nil {
+	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return nil, err
 	}
 	if hold && len(known) > 0 {
@@ -155,7 +155,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), err
 	}
-	if err := r.waitForConfiguration(done.Revision); err != nil {
+	if err := r.requireBuild(done.Revision); err != nil {
 		return nil, err
 	}
 	resp, err := r.buildBundle(p, q, nil)

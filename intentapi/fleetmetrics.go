@@ -39,6 +39,7 @@ func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	fleetClusters   = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports the metrics of the fleet.", "connectivity")
+	fleetStates     = newFleetDesc("cluster_states", "Clusters, by state: Refused, Unverified, Incomplete, Behind, Away, NeverSeen, Unknown, InSync.", "state")
 	fleetAway       = newFleetDesc("disconnected_clusters", "Clusters that were connected once and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
 	fleetBehind     = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
 	fleetInstallers = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: Applied, Pending, Failed.", "state")
@@ -46,6 +47,9 @@ var (
 	fleetHeldBack   = newFleetDesc("held_back_clusters", "Clusters whose relay keeps an older configuration, because the current one looks like a mistake.")
 	fleetLag        = newFleetDesc("longest_lag_seconds", "Longest time for which a connected cluster has been behind without any progress, as the leader's scrapes have seen it.")
 )
+
+// maxScrapeWait is how long a scrape waits for the snapshot cache. Prometheus gives up after ten seconds.
+const maxScrapeWait = 2 * time.Second
 
 // awayPeriods are the values of the label longer_than.
 var awayPeriods = []struct {
@@ -55,7 +59,7 @@ var awayPeriods = []struct {
 
 // Describe implements prometheus.Collector.
 func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{fleetClusters, fleetAway, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetLag} {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetAway, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetLag} {
 		descs <- d
 	}
 }
@@ -71,25 +75,28 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		metrics <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
-	now := c.api.Now()
-	known := c.api.collectReports(context.Background()) // has a time limit of its own
+	set := c.api.Store.Set()
+	ctx, cancel := context.WithTimeout(context.Background(), maxScrapeWait)
+	defer cancel()
+	c.api.waitForBuild(ctx, set.Revision())
+	view := c.api.newFleetView(context.Background(), set) // has a time limit of its own
+	now := view.now
 	connectivity, away := map[clusters.Connectivity]int{}, make([]int, len(awayPeriods))
 	behindClusters, behind := 0, map[clusterType]unacknowledged{}
-	set, installers := c.api.Store.Set(), map[deliveryState]int{}
+	states, installers := map[syncState]int{}, map[deliveryState]int{}
 	unused, heldBack := 0, 0
 	for o := range set.List(intent.KindCluster, "") {
-		if summary := c.api.Snapshots.Summary(o.Path); summary != nil {
-			if report := newInstallerReport(set, summary); report != nil {
-				installers[report.State]++
-			}
+		status, _ := view.report(o.Path)
+		states[status.State]++
+		if status.Installer != nil {
+			installers[status.Installer.State]++
 		}
-		if report := newRelayReport(set, o.Path); report != nil {
-			unused += report.UnusedCount()
-			if report.HeldBack != "" {
+		if status.Relay != nil {
+			unused += status.Relay.UnusedCount()
+			if status.Relay.HeldBack != "" {
 				heldBack++
 			}
 		}
-		status := known.status(o.Path)
 		connectivity[status.Connectivity]++
 		switch status.Connectivity {
 		case clusters.Disconnected:
@@ -99,14 +106,18 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 				}
 			}
 		case clusters.Connected:
-			if c.compareVersions(o.Path, status, now, behind) {
+			if status.Lag.Types > 0 || status.State == syncUnknown {
 				behindClusters++
+				c.addLaggingTypes(behind, o.Path, &status, now)
 			}
 		}
 	}
 	c.behind = behind
 	for _, value := range []clusters.Connectivity{clusters.Connected, clusters.Disconnected, clusters.NeverSeen} {
 		gauge(fleetClusters, float64(connectivity[value]), string(value))
+	}
+	for _, state := range syncStates {
+		gauge(fleetStates, float64(states[state]), string(state))
 	}
 	for i, p := range awayPeriods {
 		gauge(fleetAway, float64(away[i]), p.label)
@@ -124,18 +135,10 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 	gauge(fleetLag, longest.Seconds())
 }
 
-// compareVersions reports whether a cluster is behind, and adds the types to behind
-// whose current version it lacks. The time of a type starts again with each
-// acknowledgment: a cluster whose configuration changes all the time is not stuck.
-func (c *fleetCollector) compareVersions(cluster intent.Path, status clusters.Status, now time.Time, behind map[clusterType]unacknowledged) bool {
-	summary := c.api.Snapshots.Summary(cluster)
-	if summary == nil {
-		return false // its configuration has not been built yet
-	}
-	report := newClusterReport(c.api.Store.Set(), summary, status)
-	if report.Lag.Types == 0 {
-		return false
-	}
+// addLaggingTypes adds the types to behind whose current version a cluster lacks. The time of a
+// type starts again with each acknowledgment: a cluster whose configuration changes all the time
+// is not stuck.
+func (c *fleetCollector) addLaggingTypes(behind map[clusterType]unacknowledged, cluster intent.Path, report *clusterReport, now time.Time) {
 	for _, t := range report.Types {
 		if t.Wanted == "" || isAcknowledged(t) {
 			continue
@@ -149,5 +152,4 @@ func (c *fleetCollector) compareVersions(cluster intent.Path, status clusters.St
 		}
 		behind[key] = current
 	}
-	return true
 }

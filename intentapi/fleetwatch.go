@@ -10,23 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/manifest"
 	"github.com/meshwright/meshwright/intentapi/rest"
-)
-
-// syncState is the state of a cluster in a word.
-type syncState string
-
-// These are the possible states.
-const (
-	syncInSync    syncState = "InSync"    // has confirmed its current configuration
-	syncBehind    syncState = "Behind"    // has not confirmed it yet
-	syncRefused   syncState = "Refused"   // refuses or ignores a part of it
-	syncAway      syncState = "Away"      // is not connected
-	syncNeverSeen syncState = "NeverSeen" // never was
-	syncUnknown   syncState = "Unknown"   // its configuration has not been built yet
 )
 
 // clusterState is the state of a cluster in a line.
@@ -37,38 +23,8 @@ type clusterState struct {
 	Region   string            `json:"region,omitempty"`
 	Zone     string            `json:"zone,omitempty"`
 	Labels   map[string]string `json:"labels,omitempty"`
-	Message  string            `json:"message,omitempty"` // why it refuses its configuration
+	Message  string            `json:"message,omitempty"` // why the cluster has the state
 	Problems int               `json:"problems,omitempty"`
-}
-
-// syncState returns the state of a cluster, and why it refuses its configuration.
-func (c *clusterReport) syncState() (syncState, string) {
-	// A cluster that takes only bundles never connects: its installer speaks for it.
-	hasOnlyInstaller := c.Installer != nil && c.Connectivity == clusters.NeverSeen
-	switch {
-	case c.Connectivity == clusters.Disconnected:
-		return syncAway, ""
-	case c.Connectivity == clusters.NeverSeen && !hasOnlyInstaller:
-		return syncNeverSeen, ""
-	}
-	for _, t := range c.Types {
-		if t.Rejected != nil {
-			return syncRefused, t.Rejected.Message
-		}
-	}
-	if c.Relay != nil && c.Relay.HeldBack != "" {
-		return syncRefused, "the relay keeps an older configuration: " + c.Relay.HeldBack
-	}
-	if c.Relay != nil && c.Relay.UnusedCount() > 0 {
-		return syncRefused, fmt.Sprintf("istiod does not use %d of %d objects", c.Relay.UnusedCount(), c.Relay.Objects)
-	}
-	if c.Installer != nil && c.Installer.State == stateFailed {
-		return syncRefused, fmt.Sprintf("the installer could not apply %d objects", c.Installer.Failed)
-	}
-	if c.Lag.Types > 0 && !(hasOnlyInstaller && c.Installer.State == stateApplied) {
-		return syncBehind, ""
-	}
-	return syncInSync, ""
 }
 
 // fleetMoment is the state of every cluster at one moment. It is immutable, but for next.
@@ -108,11 +64,13 @@ const fleetPause = 20
 func (f *fleetFeed) advance(a *API) *fleetMoment {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	start := time.Now()
-	if f.latest != nil && start.Sub(f.computed) < f.pause {
+	if f.latest != nil && time.Since(f.computed) < f.pause {
 		return f.latest
 	}
-	next := a.newFleetMoment()
+	ctx, set := context.Background(), a.Store.Set() // both calls have time limits of their own
+	a.waitForBuild(ctx, set.Revision())
+	start := time.Now()
+	next := newFleetMoment(a.newFleetView(ctx, set))
 	if f.latest == nil {
 		f.latest = next
 	} else if next.change = f.latest.eventTo(next); next.change != nil {
@@ -132,20 +90,14 @@ func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 }
 
 // newFleetMoment computes the present state of every cluster.
-func (a *API) newFleetMoment() *fleetMoment {
-	set := a.Store.Set()
-	known := a.collectReports(context.Background()) // has a time limit of its own
-	out := &fleetMoment{revision: set.Revision(), states: make(map[string]json.RawMessage, set.Len(intent.KindCluster)), silent: known.Silent}
-	for o := range set.List(intent.KindCluster, "") {
-		spec, status := o.Spec.(*intent.ClusterSpec), known.status(o.Path)
+func newFleetMoment(v *fleetView) *fleetMoment {
+	out := &fleetMoment{revision: v.set.Revision(), states: make(map[string]json.RawMessage, v.set.Len(intent.KindCluster)), silent: v.members.Silent}
+	for o := range v.set.List(intent.KindCluster, "") {
+		spec := o.Spec.(*intent.ClusterSpec)
+		report, problems := v.report(o.Path)
 		state := clusterState{
-			Cluster: o.Path.ClusterName(), State: syncUnknown, Since: status.Since,
+			Cluster: report.Cluster, State: report.State, Message: report.Message, Problems: problems, Since: report.Since,
 			Region: spec.Region, Zone: spec.Zone, Labels: o.Metadata.Labels,
-		}
-		if summary := a.Snapshots.Summary(o.Path); summary != nil {
-			report := newClusterReport(set, summary, status)
-			state.State, state.Message = report.syncState()
-			state.Problems = summary.Problems
 		}
 		text, err := manifest.EncodeJSON(state)
 		if err != nil {
@@ -196,9 +148,6 @@ func (e *fleetEvent) encode() []byte {
 
 // watchFleet streams the state of each cluster, then its changes.
 func watchFleet(r *request) (*rest.Response, error) {
-	if err := r.waitForConfiguration(r.Set.Revision()); err != nil {
-		return nil, err
-	}
 	release, err := r.AddWatcher()
 	if err != nil {
 		return nil, err

@@ -2,15 +2,14 @@ package intentapi
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/dnsupdate"
-	"github.com/meshwright/meshwright/generators"
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/rest"
 	"github.com/meshwright/meshwright/snapshot"
@@ -24,6 +23,7 @@ type deliveryState string
 // The states. A cluster has the lowest one of all the intent's objects.
 const (
 	stateFailed       deliveryState = "Failed"       // some objects can't be generated, or the cluster has rejected them
+	stateUnverified   deliveryState = "Unverified"   // the cluster's relay has the objects, and nothing shows that istiod has them
 	statePending      deliveryState = "Pending"      // not sent yet
 	stateSent         deliveryState = "Sent"         // but not acknowledged yet
 	stateAcknowledged deliveryState = "Acknowledged" // by the cluster's istiod
@@ -65,9 +65,10 @@ func getIntentStatus(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	report, err := r.reportIntent(p)
+	since := r.Set.Revision()
+	report, err := r.reportIntent(p, since)
 	if err == nil && wait && !report.isOver() {
-		report, err = r.waitForDelivery(p)
+		report, err = r.waitForDelivery(p, since)
 	}
 	if err != nil {
 		return nil, err
@@ -81,7 +82,7 @@ const deliveryCheckInterval = 500 * time.Millisecond
 
 // waitForDelivery returns the status of an intent when its delivery is over, or when
 // HoldTimeout is.
-func (r *request) waitForDelivery(p intent.Path) (*intentReport, error) {
+func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*intentReport, error) {
 	release, err := r.AddWatcher()
 	if err != nil {
 		return nil, err
@@ -104,7 +105,7 @@ func (r *request) waitForDelivery(p intent.Path) (*intentReport, error) {
 		if err := r.Authorize(r.Set); err != nil { // the caller may have lost its role while it waited
 			return nil, err
 		}
-		if report, err := r.reportIntent(p); err != nil || isLast || report.isOver() {
+		if report, err := r.reportIntent(p, since); err != nil || isLast || report.isOver() {
 			return report, err
 		}
 	}
@@ -112,46 +113,39 @@ func (r *request) waitForDelivery(p intent.Path) (*intentReport, error) {
 
 // isOver reports whether each cluster has what it gets, or can't get it.
 func (i *intentReport) isOver() bool {
-	return !slices.ContainsFunc(i.Clusters, func(c clusterDelivery) bool { return c.State == statePending || c.State == stateSent })
+	return !slices.ContainsFunc(i.Clusters, func(c clusterDelivery) bool { return c.State != stateFailed && isWorse(c.State, stateAcknowledged) })
 }
 
-// reportIntent returns the delivery of an intent to each cluster now.
-func (r *request) reportIntent(p intent.Path) (*intentReport, error) {
+// reportIntent returns the delivery of an intent to each cluster now. since is the revision at
+// which the request began.
+func (r *request) reportIntent(p intent.Path, since intent.Revision) (*intentReport, error) {
 	object := r.Set.Get(p)
 	if object == nil {
 		return nil, objectNotFound(p)
-	}
-	if err := r.waitForConfiguration(r.Set.Revision()); err != nil {
-		return nil, err
 	}
 	out := &intentReport{Path: p, Revision: r.Set.Revision(), Clusters: []clusterDelivery{}, Warnings: r.readableProblems(generate.Warnings(r.Set, p))}
 	for _, o := range r.rolloutsWithin(p) {
 		out.Warnings = append(out.Warnings, resource.NewProblem(p, "rollout %s changes it: some clusters get something else than what is stored", o.Path.Name()))
 	}
-	var known memberReports
 	concerned := generate.ClustersOf(r.Set, p)
-	failures := map[intent.Path]resource.Problem{} // of an external generator, by cluster
+	var overrides map[intent.Path]clusterDelivery
 	if object.Kind() == intent.KindGenerator {
-		for _, f := range r.generatorFailures(generators.Query{Generator: p}) {
-			failures[f.Cluster] = describeFailure(f)
-			concerned = append(concerned, f.Cluster)
-		}
-		slices.Sort(concerned)
-		concerned = slices.Compact(concerned)
+		overrides = r.generatorStates(p)
+		concerned = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(concerned), maps.Keys(overrides)))))
 	}
+	r.waitForCache(r.Context, func() bool {
+		isMissing := func(cluster intent.Path) bool { return r.Snapshots.Summary(cluster) == nil }
+		return r.isBuilt(r.Set.Revision()) && (r.Snapshots.IsComplete() || !slices.ContainsFunc(concerned, isMissing))
+	})
+	var known memberReports
 	if len(concerned) > 0 {
 		known = r.collectReports(r.Context, concerned...)
 		out.Silent = known.Silent
 	}
 	for _, cluster := range concerned {
-		snap := r.Snapshots.Snapshot(cluster)
-		if snap == nil {
-			snap = r.Snapshots.BuildFor(r.Set, cluster, p)
-		}
-		delivery := r.deliveryTo(p, snap, known.status(cluster))
-		if failure, isFailing := failures[cluster]; isFailing {
-			delivery.State, delivery.Message = stateFailed, "the generator has no current objects for it: see problems"
-			delivery.Problems = append(delivery.Problems, failure)
+		delivery := r.deliveryTo(p, cluster, known.status(cluster), since)
+		if o, ok := overrides[cluster]; ok && !isWorse(delivery.State, o.State) {
+			delivery.State, delivery.Message, delivery.Problems = o.State, o.Message, append(delivery.Problems, o.Problems...)
 		}
 		out.Clusters = append(out.Clusters, delivery)
 	}
@@ -187,19 +181,6 @@ func (r *request) inboundsAt(p intent.Path) []*intent.Object {
 	return out
 }
 
-// generatorFailures asks the leader which external generators fail for clusters that exist.
-func (r *request) generatorFailures(q generators.Query) []generators.Failure {
-	if r.Generators == nil || r.Set.Len(intent.KindGenerator) == 0 {
-		return nil
-	}
-	return slices.DeleteFunc(r.Generators.Failures(r.Context, q), func(f generators.Failure) bool { return r.Set.Get(f.Cluster) == nil })
-}
-
-// describeFailure returns the failure of an external generator as a problem of its cluster.
-func describeFailure(f generators.Failure) resource.Problem {
-	return resource.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that it gave last.", f.Message, f.Since.Format(time.RFC3339))}
-}
-
 // readableProblems returns the problems with intents that the caller may read. They name no
 // other intents.
 func (r *request) readableProblems(all []resource.Problem) []resource.Problem {
@@ -212,67 +193,86 @@ func (r *request) readableProblems(all []resource.Problem) []resource.Problem {
 	return out
 }
 
-func (r *request) deliveryTo(p intent.Path, snap *snapshot.Snapshot, status clusters.Status) clusterDelivery {
-	out := clusterDelivery{
-		Cluster: snap.Cluster.ClusterName(), State: stateApplied,
-		Objects: []snapshot.ObjectRef{}, Problems: r.readableProblems(snap.Problems(p)),
+// deliveryTo returns the delivery of an intent to one cluster. If the cache has not built the
+// cluster yet, the objects are built for this request, and are pending.
+func (r *request) deliveryTo(p, cluster intent.Path, status clusters.Status, since intent.Revision) clusterDelivery {
+	isBuilt := r.isBuilt(r.Set.Revision()) // before the snapshot, which may be newer
+	snap, summary := r.Snapshots.Snapshot(cluster), r.Snapshots.Summary(cluster)
+	if snap == nil || !isBuilt {
+		snap = r.Snapshots.BuildFor(r.Set, cluster, p)
 	}
-	summary := r.Snapshots.Summary(snap.Cluster)
-	if summary == nil { // not built yet
-		summary = &snapshot.Summary{Cluster: snap.Cluster, Delivery: snap.Delivery}
-	}
-	installer, relay := newInstallerReport(r.Set, summary), newRelayReport(r.Set, snap.Cluster)
+	out := clusterDelivery{Cluster: cluster.ClusterName(), Objects: []snapshot.ObjectRef{}, Problems: r.readableProblems(snap.Problems(p))}
 	objects := snap.ObjectsOf(p)
+	for _, o := range objects {
+		out.Objects = append(out.Objects, snapshot.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
+	}
+	switch {
+	case len(out.Problems) > 0:
+		out.State, out.Message = stateFailed, "some of its objects could not be generated: see problems"
+	case !isBuilt || summary == nil:
+		out.State, out.Message = statePending, notBuiltMessage
+	case len(objects) == 0:
+		out.State, out.Message = stateAcknowledged, "this cluster needs no objects for it"
+	default:
+		out.State, out.Message = r.worstState(objects, summary, status, since)
+	}
+	return out
+}
+
+// worstState returns the lowest state that some objects of a cluster have, and its message.
+func (r *request) worstState(objects []*resource.Resource, summary *snapshot.Summary, status clusters.Status, since intent.Revision) (worst deliveryState, why string) {
+	worst = stateApplied
+	installer, evidence := newInstallerReport(r.Set, summary), newRelayEvidence(r.Set, summary, status, r.Now())
 	isAlone := !slices.ContainsFunc(objects, func(o *resource.Resource) bool { return o.Type.ID != resource.Namespace })
 	var unreported []string // kinds of which no installer has reported anything
 	for _, o := range objects {
-		out.Objects = append(out.Objects, snapshot.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
 		if o.Type.ID == resource.Namespace && !isAlone {
 			continue // where apps run, their namespace exists already
 		}
 		state, message := installer.objectState(o, summary.NeedsBundle(o.Type))
 		if !summary.NeedsBundle(o.Type) {
 			wanted, _ := summary.XDSVersion(o.Type.ID)
-			if sent, reason := typeDelivery(status.Types, o.Type.GroupKind(), wanted); state != stateApplied || sent == stateFailed {
-				state, message = sent, reason
+			t := findType(status.Types, o.Type.GroupKind())
+			sent, reason := typeDelivery(t, wanted)
+			if sent == stateAcknowledged {
+				sent, reason = evidence.objectState(o, *t.Acknowledged, since)
 			}
-			if reason := relay.explainUnused(r.Set, o); reason != "" && isWorse(stateSent, state) {
-				state, message = stateFailed, reason
+			if state != stateApplied || sent == stateFailed {
+				state, message = sent, reason
 			}
 		} else if installer == nil && !slices.Contains(unreported, o.Type.Kind) {
 			unreported = append(unreported, o.Type.Kind)
 		}
-		if isWorse(state, out.State) {
-			out.State, out.Message = state, message
+		if isWorse(state, worst) {
+			worst, why = state, message
 		}
 	}
 	switch {
-	case len(out.Problems) > 0:
-		out.State, out.Message = stateFailed, "some of its objects could not be generated: see problems"
-	case len(out.Objects) == 0:
-		out.State, out.Message = stateAcknowledged, "this cluster needs no objects for it"
-	case out.State != statePending || len(unreported) == 0:
-	case snap.Delivery == intent.DeliverBundle:
-		out.Message = "the cluster gets only bundles, and its installer does not report what it has applied"
+	case worst != statePending || len(unreported) == 0:
+	case summary.Delivery == intent.DeliverBundle:
+		why = "the cluster gets only bundles, and its installer does not report what it has applied"
 	default:
-		out.Message = fmt.Sprintf("%s: delivered in the cluster's bundle, whose installer does not report what it has applied", strings.Join(unreported, ", "))
+		why = fmt.Sprintf("%s: delivered in the cluster's bundle, whose installer does not report what it has applied", strings.Join(unreported, ", "))
 	}
-	return out
+	return worst, why
+}
+
+// findType returns the status of a resource type, which is empty if the type was never sent.
+func findType(types []clusters.TypeStatus, name string) clusters.TypeStatus {
+	if i := slices.IndexFunc(types, func(t clusters.TypeStatus) bool { return t.Type == name }); i >= 0 {
+		return types[i]
+	}
+	return clusters.TypeStatus{Type: name}
 }
 
 // typeDelivery returns the state of the wanted version of a resource type, and the
 // cluster's message if it has rejected the version.
-func typeDelivery(types []clusters.TypeStatus, name, wanted string) (deliveryState, string) {
-	i := slices.IndexFunc(types, func(t clusters.TypeStatus) bool { return t.Type == name })
-	if i < 0 {
-		return statePending, ""
-	}
-	t := types[i]
+func typeDelivery(t clusters.TypeStatus, wanted string) (deliveryState, string) {
 	switch {
 	case t.Acknowledged != nil && t.Acknowledged.Version == wanted:
 		return stateAcknowledged, ""
 	case t.Rejected != nil && t.Rejected.Version == wanted:
-		return stateFailed, "the cluster rejected " + name + ": " + t.Rejected.Message
+		return stateFailed, "the cluster rejected " + t.Type + ": " + t.Rejected.Message
 	case t.Sent != nil && t.Sent.Version == wanted:
 		return stateSent, ""
 	}
@@ -281,84 +281,6 @@ func typeDelivery(types []clusters.TypeStatus, name, wanted string) (deliverySta
 
 // isWorse reports whether state a is lower than b.
 func isWorse(a, b deliveryState) bool {
-	order := []deliveryState{stateFailed, statePending, stateSent, stateAcknowledged, stateApplied}
+	order := []deliveryState{stateFailed, stateUnverified, statePending, stateSent, stateAcknowledged, stateApplied}
 	return slices.Index(order, a) < slices.Index(order, b)
-}
-
-// relayReport is what the relay of a cluster has reported last. Nil means that none has.
-type relayReport struct {
-	intent.RelayReport
-	Revision intent.Revision `json:"revision"` // of the configuration that it is about
-	At       time.Time       `json:"at"`
-}
-
-func newRelayReport(set *intent.Set, cluster intent.Path) *relayReport {
-	stored := set.RelayReport(cluster)
-	if stored.Relay == nil {
-		return nil
-	}
-	out := &relayReport{*stored.Relay, stored.Revision, stored.At}
-	if out.Istiods == nil {
-		out.Istiods = []intent.Istiod{}
-	}
-	return out
-}
-
-// explainUnused says why an istiod does not use an object, or returns "". The report of an
-// object that has changed since does not count.
-func (r *relayReport) explainUnused(set *intent.Set, o *resource.Resource) string {
-	if r == nil {
-		return ""
-	}
-	for _, u := range r.Unused {
-		if u.Kind != o.Type.Kind || u.Namespace != o.Namespace || u.Name != o.Name {
-			continue
-		}
-		for _, p := range o.Origins {
-			origin := set.Get(p)
-			if origin == nil {
-				continue
-			}
-			if changed, err := strconv.ParseUint(origin.Metadata.ResourceVersion, 10, 64); err == nil && intent.Revision(changed) > r.Revision {
-				return ""
-			}
-		}
-		return u.Kind + " " + o.FullName() + ": " + u.Message
-	}
-	return ""
-}
-
-// releaseWarnings warns of a record that names a newer release than an istiod runs: Meshwright
-// then sends what that istiod does not know.
-func (r *relayReport) releaseWarnings(cluster *intent.Object) []resource.Problem {
-	if r == nil {
-		return nil
-	}
-	stated := cluster.Spec.(*intent.ClusterSpec).Istio
-	for _, i := range r.Istiods {
-		minor, isStated := stated.MinorRelease()
-		if running, isKnown := (&intent.IstioInstall{Version: i.Version}).MinorRelease(); isStated && isKnown && running < minor {
-			return []resource.Problem{{Intent: cluster.Path, Message: fmt.Sprintf(
-				"its record says that it runs Istio %s, and its istiod at %s is release %s: correct istio.version, so that Meshwright refuses what that release does not know",
-				stated.Version, i.Name, i.Version)}}
-		}
-	}
-	return nil
-}
-
-// visibleUnused returns the unused objects whose intents the caller may read.
-func (r *request) visibleUnused(snap *snapshot.Snapshot, all []intent.UnusedObject) []intent.UnusedObject {
-	out := []intent.UnusedObject{}
-	for _, u := range all {
-		if r.canSeeObject(snap, u.FailedObject) {
-			out = append(out, u)
-		}
-	}
-	return out
-}
-
-// unusedObjects counts the objects that the istiods of one cluster do not use.
-type unusedObjects struct {
-	Cluster string `json:"cluster"`
-	Objects int    `json:"objects"`
 }

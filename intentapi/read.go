@@ -159,12 +159,6 @@ func matchesETag(header, etag string) bool {
 	return false
 }
 
-// waitForConfiguration waits until the configuration of every cluster has been built for a
-// revision.
-func (r *request) waitForConfiguration(want intent.Revision) error {
-	return r.WaitUntil(r.Snapshots.Advanced, func() bool { return r.Snapshots.IsReady() && r.Snapshots.Revision() >= want })
-}
-
 // catchUp has the request answered from everything that is committed, if the caller still has
 // its roles there.
 func (r *request) catchUp() error {

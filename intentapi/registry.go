@@ -107,7 +107,7 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if r.Set.Get(p) == nil {
 		return "", nil, objectNotFound(p)
 	}
-	if err := r.waitForConfiguration(r.Set.Revision()); err != nil {
+	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return "", nil, err
 	}
 	snap := r.clusterSnapshot(r.Set, p)

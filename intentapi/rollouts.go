@@ -184,10 +184,8 @@ func getRollout(r *request) (*rest.Response, error) {
 	}
 	out, spec := newRolloutReport(o), o.Spec.(*intent.RolloutSpec)
 	if !out.Phase.IsFinal() {
-		if err := r.waitForConfiguration(o.Revision()); err != nil {
-			return nil, err
-		}
-		out.Clusters = r.RolloutStates(r.Context, r.Set, spec)
+		r.waitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
+		out.Clusters = r.RolloutStates(r.Context, r.Set, o)
 		d := rollout.Decide(spec, out.Clusters, r.Now())
 		if out.Message = d.Reason; d.Action == waves.Promote && out.Phase == waves.Soaking && out.Strategy.Metric != nil {
 			out.Message = "it waits for a value of the metric"
@@ -232,7 +230,8 @@ const maxDetailedReports = 200
 
 // RolloutStates returns the states of the clusters that have got the change of a rollout, by
 // provider/cluster.
-func (a *API) RolloutStates(ctx context.Context, set *intent.Set, spec *intent.RolloutSpec) map[string]rollout.ClusterState {
+func (a *API) RolloutStates(ctx context.Context, set *intent.Set, o *intent.Object) map[string]rollout.ClusterState {
+	spec, isBuilt := o.Spec.(*intent.RolloutSpec), a.isBuilt(o.Revision())
 	watched := rollout.WatchedClusters(set, spec)
 	detailed := watched
 	if len(detailed) > maxDetailedReports {
@@ -241,14 +240,15 @@ func (a *API) RolloutStates(ctx context.Context, set *intent.Set, spec *intent.R
 	known, out := a.collectReports(ctx, detailed...), map[string]rollout.ClusterState{}
 	for _, cluster := range watched {
 		summary := a.Snapshots.Summary(cluster)
-		if summary == nil {
-			out[cluster.ClusterName()] = rollout.ClusterState{State: rollout.Pending, Message: "its configuration has not been built yet"}
+		if summary == nil || !isBuilt {
+			out[cluster.ClusterName()] = rollout.ClusterState{State: rollout.Pending, Message: notBuiltMessage}
 			continue
 		}
 		report := newClusterReport(set, summary, known.status(cluster))
 		out[cluster.ClusterName()] = rollout.StateOf(set, spec, cluster, rollout.Delivery{
 			Status: report.Status, NeedsInstaller: summary.HasAmbientPods(),
 			IsBundleCurrent: report.Installer != nil && report.Installer.State != statePending,
+			IsReportCurrent: report.Relay.isAbout(summary),
 			CanName: func(f intent.FailedObject) bool { // whoever reads the rollout may read the groups that it changes
 				return !slices.ContainsFunc(originsOf(a.clusterSnapshot(set, cluster), f), func(origin intent.Path) bool {
 					return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })

@@ -121,6 +121,12 @@ func (s *syncBuffer) String() string {
 
 func start(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) *server {
 	t.Helper()
+	return startWithSource(t, func(store snapshot.Source) snapshot.Source { return store }, configure...)
+}
+
+// startWithSource is start with something between the store and the snapshot cache.
+func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, configure ...func(*intentapi.Config, *raftstore.Config)) *server {
+	t.Helper()
 	registry := prometheus.NewRegistry()
 	logs := &syncBuffer{}
 	logger := slog.New(logging.WithTraceID(slog.NewJSONHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})))
@@ -134,7 +140,7 @@ func start(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)
 		t.Fatal(err)
 	}
 	snapshotConfig := snapshot.DefaultConfig()
-	snapshotConfig.Source, snapshotConfig.Logger, snapshotConfig.Registerer = store, slog.New(slog.DiscardHandler), registry
+	snapshotConfig.Source, snapshotConfig.Logger, snapshotConfig.Registerer = wrap(store), slog.New(slog.DiscardHandler), registry
 	snapshots := snapshot.New(snapshotConfig)
 	tracker := clusters.NewTracker(clusters.TrackerConfig{Store: store, Member: "node-1"})
 

@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/bundle"
 	"github.com/meshwright/meshwright/intentapi/rest"
-	"github.com/meshwright/meshwright/orchestrator"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -22,8 +21,10 @@ import (
 // clusterReport is the status of one cluster: what it should have, what was sent, and
 // what it has acknowledged.
 type clusterReport struct {
-	Cluster  string          `json:"cluster"`  // provider/cluster
-	Revision intent.Revision `json:"revision"` // at which its configuration last changed
+	Cluster  string          `json:"cluster"` // provider/cluster
+	State    syncState       `json:"state"`
+	Message  string          `json:"message,omitempty"` // why the cluster has the state
+	Revision intent.Revision `json:"revision"`          // at which its configuration last changed
 	Delivery intent.Delivery `json:"delivery"`
 	clusters.Status
 	Installer *installerReport   `json:"installer,omitempty"` // nil: none has reported
@@ -51,14 +52,14 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 	if r.Set.Get(p) == nil {
 		return nil, objectNotFound(p)
 	}
-	if err := r.waitForConfiguration(r.Set.Revision()); err != nil {
-		return nil, err
+	var snap *snapshot.Snapshot
+	var summary *snapshot.Summary
+	if r.waitForBuild(r.Context, r.Set.Revision()) {
+		snap, summary = r.Snapshots.Snapshot(p), r.Snapshots.Summary(p)
 	}
-	snap := r.clusterSnapshot(r.Set, p)
 	if snap == nil {
-		return nil, objectNotFound(p)
+		snap = r.Snapshots.Build(r.Set, p)
 	}
-	summary := r.Snapshots.Summary(p)
 	if summary == nil {
 		summary = snap.Summary()
 	}
@@ -72,9 +73,10 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 		out.Relay.Unused = r.visibleUnused(snap, out.Relay.Unused)
 	}
 	problems := snap.Problems("")
-	for _, f := range r.generatorFailures(generators.Query{Cluster: p}) {
+	for _, f := range r.generatorReport(r.Context, r.Set, generators.Query{Cluster: p}).Failures {
 		problems = append(problems, describeFailure(f))
 	}
+	out.setState(r.Set, summary, len(problems), r.Now())
 	warnings := slices.Concat(out.Relay.releaseWarnings(r.Set.Get(p)), out.dataPlaneWarnings(summary), snap.Warnings(r.Set))
 	out.Problems, out.Warnings = r.visibleProblems(p, problems), r.visibleProblems(p, warnings)
 	out.DNSNames = r.clusterDNSNames(r.Set.Get(p))
@@ -125,8 +127,8 @@ func (a *API) clusterSnapshot(set *intent.Set, cluster intent.Path) *snapshot.Sn
 	return a.Snapshots.Build(set, cluster)
 }
 
-// newClusterReport returns the status of a cluster, without its problems and warnings:
-// the status of the fleet does not need them.
+// newClusterReport returns the status of a cluster, without its state, problems and
+// warnings: not all callers need them.
 func newClusterReport(set *intent.Set, summary *snapshot.Summary, status clusters.Status) clusterReport {
 	out := clusterReport{
 		Cluster: summary.Cluster.ClusterName(), Revision: summary.Revision, Delivery: summary.Delivery, Status: status,
@@ -264,108 +266,6 @@ func (r *request) visibleProblems(cluster intent.Path, all []resource.Problem) [
 
 func isAcknowledged(t clusters.TypeStatus) bool {
 	return t.Acknowledged != nil && t.Acknowledged.Version == t.Wanted
-}
-
-// fleetReport is the status of all clusters.
-type fleetReport struct {
-	Member        string              `json:"member"`        // that answers the request
-	Revision      intent.Revision     `json:"revision"`      // of the store
-	BuiltRevision intent.Revision     `json:"builtRevision"` // for which all configuration has been built
-	Objects       map[intent.Kind]int `json:"objects"`
-	Clusters      fleetTotals         `json:"clusters"`
-	Behind        []behindCluster     `json:"behind"` // ordered by name, at most one page
-	Unused        []unusedObjects     `json:"unused"` // ordered by name, at most one page
-	Silent        []string            `json:"silentMembers,omitempty"`
-
-	Orchestrators []orchestrator.Report `json:"orchestrators,omitempty"` // whether they know of the member that answers
-
-	OldestUnacknowledgedRevision intent.Revision `json:"oldestUnacknowledgedRevision,omitempty"`
-}
-
-type fleetTotals struct {
-	Total        int `json:"total"`
-	Connected    int `json:"connected"`
-	Disconnected int `json:"disconnected"`
-	NeverSeen    int `json:"neverSeen"`
-	Behind       int `json:"behind"`
-	WithProblems int `json:"withProblems"`
-	WithUnused   int `json:"withUnused"` // have objects that their istiods do not use
-	Unknown      int `json:"unknown"`    // their configuration has not been built yet
-}
-
-type behindCluster struct {
-	Cluster      string                `json:"cluster"`
-	Connectivity clusters.Connectivity `json:"connectivity"`
-	Lag          lag                   `json:"lag"`
-}
-
-// getFleetStatus returns totals, and the clusters that are behind. A node that has
-// just started first has to build the configuration of each cluster. The request waits
-// for that, but not for long: clusters without configuration count as unknown.
-func getFleetStatus(r *request) (*rest.Response, error) {
-	if err := r.waitForConfiguration(r.Set.Revision()); err != nil {
-		return nil, err
-	}
-	if err := r.WaitUntil(r.Snapshots.Advanced, r.Snapshots.IsComplete); r.Context.Err() != nil {
-		return nil, err
-	}
-	out := fleetReport{
-		Member: r.Member, Revision: r.Set.Revision(), BuiltRevision: r.Snapshots.Revision(),
-		Objects: map[intent.Kind]int{}, Behind: []behindCluster{}, Unused: []unusedObjects{},
-	}
-	if r.Orchestrators != nil {
-		out.Orchestrators = r.Orchestrators()
-	}
-	for _, k := range intent.Kinds {
-		out.Objects[k] = r.Set.Len(k)
-	}
-	known := r.collectReports(r.Context)
-	out.Silent = known.Silent
-	for o := range r.Set.List(intent.KindCluster, "") {
-		summary := r.Snapshots.Summary(o.Path)
-		if summary == nil {
-			out.Clusters.Unknown++
-			out.Clusters.add(known.status(o.Path).Connectivity)
-			continue
-		}
-		out.add(newClusterReport(r.Set, summary, known.status(o.Path)), summary.Problems, r.MaxPage)
-	}
-	return &rest.Response{Status: http.StatusOK, Body: out}, nil
-}
-
-func (t *fleetTotals) add(c clusters.Connectivity) {
-	t.Total++
-	switch c {
-	case clusters.Connected:
-		t.Connected++
-	case clusters.Disconnected:
-		t.Disconnected++
-	default:
-		t.NeverSeen++
-	}
-}
-
-func (f *fleetReport) add(c clusterReport, problems, most int) {
-	f.Clusters.add(c.Connectivity)
-	if problems > 0 {
-		f.Clusters.WithProblems++
-	}
-	if c.Relay != nil && c.Relay.UnusedCount() > 0 {
-		f.Clusters.WithUnused++
-		if len(f.Unused) < most {
-			f.Unused = append(f.Unused, unusedObjects{c.Cluster, c.Relay.UnusedCount()})
-		}
-	}
-	if c.Lag.Types == 0 {
-		return
-	}
-	f.Clusters.Behind++
-	if len(f.Behind) < most {
-		f.Behind = append(f.Behind, behindCluster{c.Cluster, c.Connectivity, c.Lag})
-	}
-	if oldest := f.OldestUnacknowledgedRevision; oldest == 0 || c.Lag.OldestRevision < oldest {
-		f.OldestUnacknowledgedRevision = c.Lag.OldestRevision
-	}
 }
 
 // memberReports is what all nodes know of the clusters that are connected to them.

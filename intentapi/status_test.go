@@ -54,7 +54,7 @@ func TestStatus(t *testing.T) {
 	s.fleet()
 	diff(t, "before any edge", map[string]string{"acme/edge-1": "Pending", "acme/edge-2": "Pending"}, s.states(inboundPath))
 	fleet := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"withUnused":0,"unknown":0}`), fleet["clusters"])
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":0,"neverSeen":2,"behind":2,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"DeploymentIntentGroup":1,"Generator":0,"InboundIntent":1,"IstioResource":0,"LogicalCloud":0,"OutboundIntent":0,"RoleBinding":0,"RoutingRule":0,"TrafficGroupIntent":1}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
@@ -98,8 +98,8 @@ func TestStatus(t *testing.T) {
 	edge.Close()
 	diff(t, "after the connection", "Disconnected", s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["connectivity"])
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"withUnused":0,"unknown":0}`), fleet["clusters"])
-	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["behind"].([]any)[0].(map[string]any)["cluster"] != "acme/edge-2" {
+	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
+	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
 		t.Errorf("fleet: %v", fleet)
 	}
 }
@@ -227,10 +227,7 @@ func TestRelayReports(t *testing.T) {
 		}
 	}
 	relay := func() any { return s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["relay"] }
-	fleet := func() []any {
-		status := s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
-		return []any{status["clusters"].(map[string]any)["withUnused"], status["unused"]}
-	}
+	fleet := func() string { return s.attention()["acme/edge-1"] }
 	warnings := func() (n int) {
 		for _, w := range s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["warnings"].([]any) {
 			if strings.Contains(w.(map[string]any)["message"].(string), "and its istiod at 10.0.0.7:15014 is release 1.29.6: correct istio.version") {
@@ -240,7 +237,7 @@ func TestRelayReports(t *testing.T) {
 		return n
 	}
 	diff(t, "before any report", nil, relay())
-	diff(t, "fleet before any report", []any{0.0, []any{}}, fleet())
+	diff(t, "fleet before any report", "", fleet())
 
 	used := intent.RelayReport{Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 40}
 	report(snap.Revision, used)
@@ -259,7 +256,7 @@ func TestRelayReports(t *testing.T) {
 	diff(t, "unused objects", parse(t, `[{"kind":"PeerAuthentication","namespace":"`+first.Namespace+`","name":"`+first.Name+`","message":"istiod has another one","state":"Shadowed"},
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
-	diff(t, "fleet", []any{1.0, []any{map[string]any{"cluster": "acme/edge-1", "objects": 2.0}}}, fleet())
+	diff(t, "fleet", "Refused the relay keeps an older configuration: the update deletes 30 of 40 objects", fleet())
 	status := s.must(200, "GET", inboundPath+"/status", "").decoded(t).(map[string]any)["clusters"].([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Failed", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body

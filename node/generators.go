@@ -15,15 +15,19 @@ func (n *Node) newGenerators(context.Context) error {
 	gc.Store, gc.Logger, gc.Registerer = n.store, n.componentLogger("generators"), n.registry
 	gc.Redact, gc.AllowPlaintext = codec.RedactKeys, n.config.Insecure
 	n.generators = generators.New(gc)
-	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Failures)
+	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Report)
 	return nil
 }
 
-// Failures returns which external generators fail. Only the leader of the store knows.
-func (n *Node) Failures(ctx context.Context, q generators.Query) []generators.Failure {
-	if n.store.IsLeader() {
-		return n.generators.Failures(q)
+// GeneratorReport returns what the leader of the store knows of external generators. The report
+// is empty if no leader answers.
+func (n *Node) GeneratorReport(ctx context.Context, q generators.Query) generators.Report {
+	if own := n.generators.Report(q); own.IsLeader {
+		return own
 	}
-	answers, _ := raftstore.QueryMembers[[]generators.Failure](ctx, n.store, generatorsTopic, q)
-	return slices.Concat(answers...)
+	reports, _ := raftstore.QueryMembers[generators.Report](ctx, n.store, generatorsTopic, q)
+	if i := slices.IndexFunc(reports, func(r generators.Report) bool { return r.IsLeader }); i >= 0 {
+		return reports[i]
+	}
+	return generators.Report{}
 }

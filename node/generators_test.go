@@ -160,6 +160,31 @@ func TestGenerator(t *testing.T) {
 	istiod.waitFor("own", "own")
 }
 
+// TestGeneratorNotAnswered checks that a generator is pending until its first answer, and that its
+// failure makes the cluster need attention.
+func TestGeneratorNotAnswered(t *testing.T) {
+	n, _ := startWithEntry(t)
+	fail := make(chan struct{})
+	g := startGenerator(t, 0, func(ctx context.Context, _ question) (*generatorpb.GenerateResponse, error) {
+		select {
+		case <-fail:
+		case <-ctx.Done():
+		}
+		return nil, errors.New("it is broken")
+	})
+	g.register(t, n, generatorURL, 1, `,"timeout":"1m"`)
+	const pending = `"clusters":[{"cluster":"edge/a","state":"Pending","message":"the generator has not answered yet","objects":[],"problems":[]}]`
+	if got := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(got, pending) {
+		t.Errorf("the status before the first answer is %s", got)
+	}
+	close(fail)
+	waitForStatus(t, n, "/v2", `"needsAttention":[{"cluster":"edge/a","state":"Incomplete","message":"it has 1 generation problem"`)
+	empty := entries()
+	g.answer.Store(&empty)
+	waitForStatus(t, n, generatorURL, `"clusters":[]`)
+	waitForStatus(t, n, "/v2", `"needsAttention":[]`)
+}
+
 // TestFailingGenerator checks that a cluster keeps what a generator gave last, whatever the
 // generator does, and that the status says why.
 func TestFailingGenerator(t *testing.T) {

@@ -252,8 +252,9 @@ func TestRelayReport(t *testing.T) {
 		send(relay, func(r *relaypb.ReportRequest) { r.Cluster = "edge/b" }),
 		send(relay, func(r *relaypb.ReportRequest) { r.Cluster = "" }),
 		send(relay, func(r *relaypb.ReportRequest) { r.Accepted = 41 }),
+		send(relay, func(r *relaypb.ReportRequest) { r.Version = strings.Repeat("x", 1000) }),
 	}
-	if diff := cmp.Diff([]string{"OK", "Unauthenticated", "PermissionDenied", "InvalidArgument", "InvalidArgument"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"OK", "Unauthenticated", "PermissionDenied", "InvalidArgument", "InvalidArgument", "InvalidArgument"}, got); diff != "" {
 		t.Errorf("answers (-want +got):\n%s", diff)
 	}
 	if err := n.Stop(); err != nil {

@@ -23,6 +23,7 @@ type downstream struct {
 	relay          *Relay
 	configurations map[intent.Path]*configuration
 	server         *xds.Server
+	tracker        *clusters.Tracker
 }
 
 // listen opens the addresses for istiods and relays.
@@ -34,7 +35,8 @@ func (d *downstream) listen(store *servedClusters) error {
 	}
 	c := xds.DefaultConfig()
 	c.Snapshots, c.Store, c.Resolver, c.Checkpoints = r.mirror, store, resolver, d
-	c.Tracker = clusters.NewTracker(clusters.TrackerConfig{Store: store, Member: own.ClusterName()})
+	d.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: store, Member: own.ClusterName()})
+	c.Tracker = d.tracker
 	c.Logger, c.Registerer = r.log, r.registry
 	c.XDSAddrs, c.TLSAddr, c.CertFile, c.KeyFile = r.config.XDSAddrs, r.config.XDSTLSAddr, r.config.XDSCert, r.config.XDSKey
 	if c.Authenticator, err = access.New(access.Config{Logger: r.log, Now: r.config.now}); err != nil {

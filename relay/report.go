@@ -2,6 +2,7 @@ package relay
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -25,13 +26,14 @@ func (r *Relay) report(ctx context.Context) error {
 	}
 	own := r.downstream.configurations[r.identity.current.Load().cluster]
 	var sent *relaypb.ReportRequest
-	var sentAt time.Time
+	var sentAt, linkSince time.Time
 	failure := ""
 	for sleep(ctx, reportInterval) {
 		current := own.latest()
 		if current == nil {
 			continue
 		}
+		ackErr := checkAcknowledgments(r.downstream.tracker.Status(own.cluster), current.snap, len(r.config.Istiods.URLs) > 0)
 		next, err := reader.Compare(ctx, current.snap)
 		if text := errorText(err); text != failure && ctx.Err() == nil { // each reason is logged once
 			if failure = text; err != nil {
@@ -39,11 +41,14 @@ func (r *Relay) report(ctx context.Context) error {
 			}
 		}
 		next.Revision, next.HeldBack = current.checkpoint.Revision, own.refusal()
-		if proto.Equal(next, sent) && time.Since(sentAt) < repeatInterval {
+		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
+		// A hub that has failed may not have stored the last report, so each new link gets it again.
+		since := r.clusterStatus(r.startedLinks()[0]).Since
+		if proto.Equal(next, sent) && time.Since(sentAt) < repeatInterval && since.Equal(linkSince) {
 			continue
 		}
 		if err := r.sendReport(ctx, next); err == nil {
-			sent, sentAt = next, time.Now()
+			sent, sentAt, linkSince = next, time.Now(), since
 		} else if ctx.Err() == nil {
 			r.log.Debug("a report could not be sent, the relay tries again", "error", reasonOf(err))
 		}
@@ -55,7 +60,7 @@ func errorText(err error) string {
 	if err == nil {
 		return ""
 	}
-	return err.Error()
+	return strings.ToValidUTF8(err.Error(), "") // protobuf refuses other strings
 }
 
 func (r *Relay) sendReport(ctx context.Context, report *relaypb.ReportRequest) error {

@@ -22,6 +22,9 @@ const (
 	Pending   State = "Pending" // it is connected, and has not confirmed yet
 	Away      State = "Away"    // it is not connected, and has not confirmed yet
 	Refused   State = "Refused"
+
+	// Unverified means that its relay has the change, and can't show that istiod has it.
+	Unverified State = "Unverified"
 )
 
 // ClusterState is the state of one cluster in a rollout.
@@ -37,6 +40,7 @@ type Delivery struct {
 
 	NeedsInstaller  bool // its policies don't hold without the bundle
 	IsBundleCurrent bool // the last report of its installer is about the current bundle
+	IsReportCurrent bool // the last report of its relay is about the current configuration
 
 	// CanName reports whether the state may name an object. It may belong to another project.
 	CanName func(intent.FailedObject) bool
@@ -61,7 +65,7 @@ func StateOf(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d Deli
 	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
 	c := confirmation{Delivery: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
 	if step.RollbackRevision > 0 {
-		c.require, c.since = waves.Acknowledged, intent.Revision(step.RollbackRevision)
+		c.since = intent.Revision(step.RollbackRevision)
 	}
 	hasXDS := set.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
 	installer, hasInstaller := reports[intent.BundleType]
@@ -76,12 +80,18 @@ func StateOf(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d Deli
 	if !isHeardOf && step.RollbackRevision == 0 {
 		return ClusterState{State: Away, Message: "its istiod or its installer has not reported"}
 	}
-	c.checkRelay(reports[intent.RelayType], acknowledged)
+	// A rollback does not wait for the istiod behind a relay. The lack of that istiod may be the
+	// reason for the rollback, and the relay no longer serves the change to any istiod.
+	if step.RollbackRevision == 0 && (hasXDS && d.HasRelay(set, cluster) || c.require == waves.ProxiesInSync) {
+		c.checkRelay(reports[intent.RelayType], acknowledged)
+	}
 	switch {
 	case c.refusal != "":
 		return ClusterState{State: Refused, Message: c.refusal}
 	case c.missing == "":
 		return ClusterState{State: Confirmed}
+	case d.Connectivity == clusters.Connected && c.isUnverified:
+		return ClusterState{State: Unverified, Message: c.missing}
 	case d.Connectivity == clusters.Connected:
 		return ClusterState{State: Pending, Message: c.missing}
 	}
@@ -97,6 +107,7 @@ type confirmation struct {
 	known   intent.Failures // are not the fault of the rollout
 
 	missing, refusal string // the first ones that were found
+	isUnverified     bool   // missing is an error that the relay has reported
 }
 
 func (c *confirmation) miss(what string) { c.missing = cmp.Or(c.missing, what) }
@@ -125,21 +136,22 @@ func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
 	c.checkFailures("the installer could not apply", report.Failed, report.Failures)
 }
 
-// checkRelay checks what the relay has read back from istiod. A relay reports the revision of its
-// last update, which is older than the step if the change has nothing for xDS.
+// checkRelay checks what the relay knows of istiod. A relay reports the revision of its last
+// update, which is older than the step if the change has nothing for xDS.
 func (c *confirmation) checkRelay(report intent.Acknowledgment, acknowledged intent.Revision) {
-	hasRelay := report.Relay != nil
-	if len(c.Connections) > 0 {
-		hasRelay = slices.ContainsFunc(c.Connections, func(s clusters.ConnectionStatus) bool { return s.Protocol == "relay" })
-	}
-	if c.missing != "" || c.require == waves.Acknowledged || c.require == waves.Accepted && !hasRelay {
+	if c.missing != "" {
 		return
 	}
-	if report.Relay == nil || report.Revision < min(c.since, acknowledged) {
-		c.miss("no relay has reported what istiod uses")
+	if report.Relay == nil || !c.IsReportCurrent && report.Revision < min(c.since, acknowledged) {
+		c.miss("no relay has reported that istiod has the change")
 		return
 	}
-	c.checkFailures("istiod does not use", report.Relay.UnusedCount(), report.Relay.Failures())
+	c.miss(report.Relay.AckError)
+	if c.missing == "" && c.require != waves.Acknowledged { // an istiod that is still starting lacks objects, and refuses none
+		c.miss(report.Relay.ReadError)
+		c.checkFailures("istiod does not use", report.Relay.UnusedCount(), report.Relay.Failures())
+	}
+	c.isUnverified = c.missing != ""
 	if c.require == waves.ProxiesInSync && !report.Relay.HasProxiesInSync() {
 		c.miss("its relay has not seen all proxies in sync")
 	}

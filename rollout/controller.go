@@ -31,7 +31,7 @@ type Config struct {
 	Store     Store
 	Snapshots *snapshot.Cache
 	// States returns the states of the [WatchedClusters] of a rollout, by provider/cluster.
-	States        func(context.Context, *intent.Set, *intent.RolloutSpec) map[string]ClusterState
+	States        func(context.Context, *intent.Set, *intent.Object) map[string]ClusterState
 	PrometheusURL string // "" if there is none
 	Logger        *slog.Logger
 	Registerer    prometheus.Registerer
@@ -122,7 +122,7 @@ func (c *Controller) decide(ctx context.Context, set *intent.Set, o *intent.Obje
 		}
 	}
 	w.verified = set
-	states := c.config.States(ctx, set, r)
+	states := c.config.States(ctx, set, o)
 	w.observe(r.Progress.Phase, states, time.Now())
 	d := Decide(r, states, time.Now())
 	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {

@@ -47,7 +47,7 @@ func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
 	case c.State == Refused:
 		return "refuses the change: " + c.Message
-	case c.State == Pending && isLate:
+	case (c.State == Pending || c.State == Unverified) && isLate:
 		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
 	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
 		return "has been away for " + s.Timeout

@@ -24,6 +24,8 @@ func TestDecide(t *testing.T) {
 		{`{}`, confirmed, gone, "{ it waits for b}"},
 		{`{}`, confirmed, refused, "{abort b in wave 1 refuses the change: no}"},
 		{`{}`, confirmed, ClusterState{Pending, "it is mute", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: it is mute}"},
+		{`{}`, confirmed, ClusterState{Unverified, "no istiod", time.Minute}, "{ it waits for b}"},
+		{`{}`, confirmed, ClusterState{Unverified, "no istiod", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: no istiod}"},
 		{`{"maxFailures":1}`, confirmed, refused, "{promote wave 1 goes on without b}"},
 		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has confirmed the change, and a refuses the change: no}"},
 		{`{"absent":{"waitFor":1}}`, confirmed, absent, "{promote wave 1 goes on without b}"},
@@ -54,13 +56,24 @@ func TestStateOf(t *testing.T) {
 		report := &intent.RelayReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
 		return intent.Acknowledgment{Type: intent.RelayType, Revision: revision, Relay: report}
 	}
+	failing := func(report intent.RelayReport) intent.Acknowledgment {
+		return intent.Acknowledgment{Type: intent.RelayType, Revision: after, Relay: &report}
+	}
 	for _, tc := range []struct {
 		require waves.Requirement
 		report  intent.Acknowledgment
 		want    string
 	}{
 		{waves.Acknowledged, relay(after, 0, fresh), "Confirmed "},
-		{waves.Accepted, relay(before, 2, known), "Pending no relay has reported what istiod uses"},
+		{waves.Accepted, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
+		{waves.Acknowledged, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
+		{waves.Acknowledged, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
+		{waves.Acknowledged, failing(intent.RelayReport{ReadError: "no token"}), "Confirmed "},
+		{waves.Accepted, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
+		{waves.Accepted, failing(intent.RelayReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
+		{waves.Accepted, failing(intent.RelayReport{ReadError: "no token"}), "Unverified no token"},
+		{waves.Accepted, failing(intent.RelayReport{}), "Confirmed "}, // a relay that is not told to read back
+		{waves.ProxiesInSync, failing(intent.RelayReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
 		{waves.Accepted, relay(after, 0, known), "Confirmed "},
 		{waves.Accepted, relay(after, 2, fresh), "Refused istiod does not use Gateway shop/new: no"},
 		{waves.ProxiesInSync, relay(after, 1, known), "Pending its relay has not seen all proxies in sync"},
@@ -81,7 +94,7 @@ func TestStateOf(t *testing.T) {
 		rollout := start(t, store, strategy, split(t, "v1"))
 		report(tc.report, time.Minute)
 		got := StateOf(store.Set(), specOf(store.Set(), rollout), cluster, Delivery{
-			Status:  clusters.Status{Connectivity: clusters.Connected, Types: []clusters.TypeStatus{{Wanted: "newer", Acknowledged: &clusters.VersionAt{Revision: after}}, refusedBefore}},
+			Status:  clusters.Status{Connectivity: clusters.Connected, ViaRelay: true, Types: []clusters.TypeStatus{{Wanted: "newer", Acknowledged: &clusters.VersionAt{Revision: after}}, refusedBefore}},
 			CanName: func(intent.FailedObject) bool { return true },
 		})
 		if string(got.State)+" "+got.Message != tc.want {

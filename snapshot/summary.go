@@ -51,6 +51,12 @@ func (s *Summary) XDSVersion(id resource.TypeID) (version string, objects int) {
 	return of.hash.version(resource.Types[id]), of.objects
 }
 
+// XDSHash returns the hash of all objects that the cluster's istiod should have. A hub and a
+// relay compute the same one.
+func (s *Summary) XDSHash() string {
+	return s.Version(func(t *resource.Type) bool { return t.IsXDS() && s.Delivery != intent.DeliverBundle })
+}
+
 // HasAmbientPods reports whether the intents say that the cluster has pods in ambient mode.
 func (s *Summary) HasAmbientPods() bool { return s.ambient > 0 }
 
@@ -65,6 +71,12 @@ var ambientTypes = []resource.TypeID{
 // NeedsBundle reports whether xDS does not deliver a type to the cluster, or is not enough for it.
 func (s *Summary) NeedsBundle(t *resource.Type) bool {
 	return !t.IsXDS() || s.Delivery == intent.DeliverBundle || s.HasAmbientPods() && slices.Contains(ambientTypes, t.ID)
+}
+
+// NeedsInstaller reports whether the cluster has objects that only its bundle delivers.
+// Namespaces do not count, because they exist already where apps run.
+func (s *Summary) NeedsInstaller() bool {
+	return slices.ContainsFunc(s.types, func(t typeSummary) bool { return t.id != resource.Namespace && s.NeedsBundle(resource.Types[t.id]) })
 }
 
 // Version returns the hash of the objects whose type isIncluded accepts. Equal objects have

@@ -60,9 +60,12 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 func (f *rolloutFleet) hashes(t *testing.T) map[string]any {
 	t.Helper()
 	wait.Within(t, 4*wait.Limit, "all clusters to be in sync", func() error {
-		var status struct{ Behind []any }
-		if f.node.Get(t, "/v2/status?consistency=linearizable", &status); len(status.Behind) > 0 {
-			return fmt.Errorf("%v are behind", status.Behind)
+		var status struct {
+			Clusters       struct{ Behind, Unknown int }
+			NeedsAttention []any
+		}
+		if f.node.Get(t, "/v2/status?consistency=linearizable", &status); status.Clusters.Behind+status.Clusters.Unknown > 0 {
+			return fmt.Errorf("%v need attention", status.NeedsAttention)
 		}
 		return nil
 	})

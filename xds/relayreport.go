@@ -11,6 +11,10 @@ import (
 	"github.com/meshwright/meshwright/relay/relaypb"
 )
 
+// maxHashLength limits the version in a report. The store would refuse a very long one, and with
+// it the acknowledgments of all other clusters in the same command.
+const maxHashLength = 64
+
 // Report implements relaypb.ReportsServer, which the owner of the Server registers. It records
 // what the istiods of a cluster use of their configuration. The caller needs a credential with
 // the role edge for the cluster, as it does to get that configuration.
@@ -33,16 +37,22 @@ func (s *Server) Report(ctx context.Context, in *relaypb.ReportRequest) (*relayp
 	if in.Accepted > in.Resources {
 		return nil, status.Errorf(codes.InvalidArgument, "the istiods can't use %d of %d resources", in.Accepted, in.Resources)
 	}
+	if len(in.Version) > maxHashLength {
+		return nil, status.Errorf(codes.InvalidArgument, "the version has %d bytes, and a hash has at most %d", len(in.Version), maxHashLength)
+	}
 	if s.config.ForwardReport != nil {
 		return s.config.ForwardReport(ctx, in)
 	}
-	s.config.Tracker.RecordReport(cluster, intent.Revision(in.Revision), newRelayReport(in))
+	s.config.Tracker.RecordReport(cluster, in.Version, intent.Revision(in.Revision), newRelayReport(in))
 	return &relaypb.ReportResponse{}, nil
 }
 
 // newRelayReport returns the report as the store keeps it. The Tracker truncates it.
 func newRelayReport(in *relaypb.ReportRequest) *intent.RelayReport {
-	out := &intent.RelayReport{Version: in.RelayVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack}
+	out := &intent.RelayReport{
+		Version: in.RelayVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack,
+		AckError: in.AckError, ReadError: in.ReadError,
+	}
 	for _, i := range in.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version, Proxies: int(i.Proxies), SyncedProxies: int(i.SyncedProxies)})
 	}

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/relay/checkpoint"
 	"github.com/meshwright/meshwright/relay/relaypb"
@@ -35,7 +36,7 @@ type CheckpointSource interface {
 }
 
 // relayProtocol is the delta protocol with checkpoints, as relay.proto describes it.
-var relayProtocol = &protocol{name: "relay", receive: delta.receive}
+var relayProtocol = &protocol{name: clusters.RelayProtocol, receive: delta.receive}
 
 // relayStream serves one relay. The relay gets exactly the current snapshot, and applies it
 // in one step. It takes care itself of the order in which its istiods get the resources.

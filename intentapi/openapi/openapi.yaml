@@ -6948,7 +6948,7 @@ paths:
         - { $ref: '#/components/parameters/RequestId' }
       responses:
         '200':
-          description: Totals, and the clusters that are behind.
+          description: Totals, and the clusters that need attention.
           headers:
             Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
             X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -9277,7 +9277,10 @@ components:
             required: [state]
             additionalProperties: false
             properties:
-              state: { type: string, enum: [Confirmed, Pending, Away, Refused] }
+              state:
+                type: string
+                enum: [Confirmed, Pending, Unverified, Away, Refused]
+                description: "Unverified: the cluster's relay has the change, and can't show that istiod has it. It times out like Pending."
               message: { type: string }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
     Rollback:
@@ -9634,6 +9637,8 @@ components:
               message: { type: string, description: 'Why, and what to do about it.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
         heldBack: { type: string, description: 'Why the relay keeps an older configuration. It is missing if the relay has the current one.' }
+        ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the relay. It is missing if they have.' }
+        readError: { type: string, description: 'Why the relay could not ask an istiod what it uses. It is missing if it could ask all, or is not told to ask any.' }
     Event:
       type: object
       required: [revision, path, type]
@@ -9670,6 +9675,16 @@ components:
             version: { type: string }
             message: { type: string }
             at: { type: string, format: date-time }
+    SyncState:
+      type: string
+      enum: [Refused, Unverified, Incomplete, Behind, Away, NeverSeen, Unknown, InSync]
+      description: |
+        The state of a cluster in a word. The cluster needs attention in every state but InSync. A cluster that is present has
+        the first of these states that applies.
+        Refused: it refuses or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its relay
+        has the configuration, or that its bundle was applied. Incomplete: a part of its configuration could not be generated.
+        Behind: it has not confirmed its current configuration yet. Away: it is not connected. NeverSeen: it never was.
+        Unknown: this node has not built its configuration yet. InSync: it has confirmed its current configuration.
     Connectivity: { type: string, enum: [Connected, Disconnected, NeverSeen] }
     Lag:
       type: object
@@ -9713,15 +9728,18 @@ components:
         leftOut: { type: integer, description: 'How many clusters were not analyzed, because there are too many objects. Analyze them one by one.' }
     ClusterStatus:
       type: object
-      required: [cluster, revision, delivery, connectivity, connections, types, lag, problems, warnings]
+      required: [cluster, state, revision, delivery, connectivity, connections, types, lag, problems, warnings]
       additionalProperties: false
       properties:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
         cluster: { type: string, description: provider/cluster }
+        state: { $ref: '#/components/schemas/SyncState' }
+        message: { type: string, description: 'Why the cluster has the state.' }
         revision: { type: integer, description: 'The store revision at which the configuration of the cluster last changed, or the revision at which the node started, if that is later.' }
         delivery: { type: string, enum: [xds, bundle, both] }
         connectivity: { $ref: '#/components/schemas/Connectivity' }
         since: { type: string, format: date-time }
+        viaRelay: { type: boolean, description: "Whether a relay is connected. The acknowledgments in types are then the relay's, and its report says what istiod has." }
         connections:
           type: array
           items:
@@ -9766,7 +9784,13 @@ components:
             additionalProperties: false
             properties:
               cluster: { type: string, description: provider/cluster }
-              state: { type: string, enum: [Pending, Sent, Acknowledged, Applied, Failed] }
+              state:
+                type: string
+                enum: [Pending, Sent, Unverified, Acknowledged, Applied, Failed]
+                description: >-
+                  Pending: the objects are not built or not sent yet. Sent: istiod has not acknowledged them yet, or its relay has
+                  not reported that yet. Unverified: the cluster's relay has them, and nothing shows that istiod does.
+                  Acknowledged: istiod has them. Applied: the installer has applied them. Failed: see the message.
               message: { type: string }
               objects: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
               problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
@@ -9821,7 +9845,7 @@ components:
         deleted: { type: integer, description: 'The number of objects that the backup did not have.' }
     FleetStatus:
       type: object
-      required: [member, revision, builtRevision, objects, clusters, behind, unused]
+      required: [member, revision, builtRevision, objects, clusters, needsAttention]
       additionalProperties: false
       properties:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
@@ -9831,7 +9855,7 @@ components:
         objects: { type: object, description: 'The number of objects of each kind.', additionalProperties: { type: integer } }
         clusters:
           type: object
-          required: [total, connected, disconnected, neverSeen, behind, withProblems, withUnused, unknown]
+          required: [total, connected, disconnected, neverSeen, behind, withProblems, unknown, needsAttention]
           additionalProperties: false
           properties:
             total: { type: integer }
@@ -9840,33 +9864,24 @@ components:
             neverSeen: { type: integer }
             behind: { type: integer }
             withProblems: { type: integer }
-            withUnused: { type: integer, description: 'Clusters with objects that their istiods do not use, as their relays say.' }
+            needsAttention: { type: integer, description: 'Clusters whose state is not InSync.' }
             unknown:
               type: integer
               description: >-
-                Clusters for which this node has not built the configuration yet, because it has just started. They
-                do not count as behind or as having problems.
-        behind:
+                Clusters for which this node has not built the configuration yet, because it has just started or they are new.
+                They do not count as behind or as having problems.
+        needsAttention:
           type: array
-          description: 'The first clusters that have not acknowledged their current configuration, ordered by name.'
+          description: 'The first clusters whose state is not InSync: the worst states first, and then by name.'
           items:
             type: object
-            required: [cluster, connectivity, lag]
+            required: [cluster, state, lag]
             additionalProperties: false
             properties:
-              cluster: { type: string }
-              connectivity: { $ref: '#/components/schemas/Connectivity' }
+              cluster: { type: string, description: provider/cluster }
+              state: { $ref: '#/components/schemas/SyncState' }
+              message: { type: string, description: 'Why the cluster has the state.' }
               lag: { $ref: '#/components/schemas/Lag' }
-        unused:
-          type: array
-          description: 'The first clusters with objects that their istiods do not use, ordered by name.'
-          items:
-            type: object
-            required: [cluster, objects]
-            additionalProperties: false
-            properties:
-              cluster: { type: string }
-              objects: { type: integer, description: 'The number of these objects.' }
         oldestUnacknowledgedRevision: { type: integer }
         orchestrators:
           type: array
@@ -9889,19 +9904,13 @@ components:
       description: 'The state of a cluster in a line. The status of the cluster says more.'
       properties:
         cluster: { type: string, description: provider/cluster }
-        state:
-          type: string
-          enum: [InSync, Behind, Refused, Away, NeverSeen, Unknown]
-          description: |
-            InSync: the cluster has confirmed its current configuration. Behind: not yet. Refused: it refuses or ignores a
-            part of it. Away: it is not connected. NeverSeen: it never was. Unknown: this node has just started, and has not
-            built the configuration of the cluster yet.
+        state: { $ref: '#/components/schemas/SyncState' }
         since: { type: string, format: date-time, description: 'Since when the cluster has been connected, or away.' }
         region: { type: string }
         zone: { type: string }
         labels: { $ref: '#/components/schemas/Labels' }
-        message: { type: string, description: 'Why the cluster refuses its configuration.' }
-        problems: { type: integer, description: 'The number of objects that could not be generated.' }
+        message: { type: string, description: 'Why the cluster has the state.' }
+        problems: { type: integer, description: 'The number of generation problems, including external generators that fail.' }
     Caller:
       type: object
       required: [roles]

@@ -20,13 +20,12 @@
 package relaypb
 
 import (
-	reflect "reflect"
-	sync "sync"
-	unsafe "unsafe"
-
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
+	reflect "reflect"
+	sync "sync"
+	unsafe "unsafe"
 )
 
 const (
@@ -600,7 +599,14 @@ type ReportRequest struct {
 	// Resources that an istiod does not use: the first twenty, ordered by kind and name.
 	Unused []*UnusedResource `protobuf:"bytes,7,rep,name=unused,proto3" json:"unused,omitempty"`
 	// Why the relay keeps an older configuration than the hub's, "" if it does not.
-	HeldBack      string `protobuf:"bytes,8,opt,name=held_back,json=heldBack,proto3" json:"held_back,omitempty"`
+	HeldBack string `protobuf:"bytes,8,opt,name=held_back,json=heldBack,proto3" json:"held_back,omitempty"`
+	// The hash of the resources that the istiods were compared with. Unlike the revision, it
+	// stays the same when a relay on the way to the hub reconnects.
+	Version string `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`
+	// Why the istiods have not acknowledged these resources to the relay, "" if they have.
+	AckError string `protobuf:"bytes,10,opt,name=ack_error,json=ackError,proto3" json:"ack_error,omitempty"`
+	// Why an istiod could not be asked, "" if all could or the relay is not told to ask any.
+	ReadError     string `protobuf:"bytes,11,opt,name=read_error,json=readError,proto3" json:"read_error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -687,6 +693,27 @@ func (x *ReportRequest) GetUnused() []*UnusedResource {
 func (x *ReportRequest) GetHeldBack() string {
 	if x != nil {
 		return x.HeldBack
+	}
+	return ""
+}
+
+func (x *ReportRequest) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *ReportRequest) GetAckError() string {
+	if x != nil {
+		return x.AckError
+	}
+	return ""
+}
+
+func (x *ReportRequest) GetReadError() string {
+	if x != nil {
+		return x.ReadError
 	}
 	return ""
 }
@@ -929,7 +956,7 @@ const file_relay_relaypb_relay_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\xb5\x02\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\x8b\x03\n" +
 	"\rReportRequest\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12#\n" +
@@ -938,7 +965,12 @@ const file_relay_relaypb_relay_proto_rawDesc = "" +
 	"\tresources\x18\x05 \x01(\rR\tresources\x12\x1a\n" +
 	"\baccepted\x18\x06 \x01(\rR\baccepted\x12;\n" +
 	"\x06unused\x18\a \x03(\v2#.meshwright.relay.v1.UnusedResourceR\x06unused\x12\x1b\n" +
-	"\theld_back\x18\b \x01(\tR\bheldBack\"\xaf\x01\n" +
+	"\theld_back\x18\b \x01(\tR\bheldBack\x12\x18\n" +
+	"\aversion\x18\t \x01(\tR\aversion\x12\x1b\n" +
+	"\tack_error\x18\n" +
+	" \x01(\tR\backError\x12\x1d\n" +
+	"\n" +
+	"read_error\x18\v \x01(\tR\treadError\"\xaf\x01\n" +
 	"\x06Istiod\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x18\n" +
@@ -976,27 +1008,24 @@ func file_relay_relaypb_relay_proto_rawDescGZIP() []byte {
 	return file_relay_relaypb_relay_proto_rawDescData
 }
 
-var (
-	file_relay_relaypb_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-	file_relay_relaypb_relay_proto_msgTypes  = make([]protoimpl.MessageInfo, 12)
-	file_relay_relaypb_relay_proto_goTypes   = []any{
-		UnusedResource_State(0),       // 0: meshwright.relay.v1.UnusedResource.State
-		(*JoinRequest)(nil),           // 1: meshwright.relay.v1.JoinRequest
-		(*RenewRequest)(nil),          // 2: meshwright.relay.v1.RenewRequest
-		(*Credentials)(nil),           // 3: meshwright.relay.v1.Credentials
-		(*Checkpoint)(nil),            // 4: meshwright.relay.v1.Checkpoint
-		(*TypeVersion)(nil),           // 5: meshwright.relay.v1.TypeVersion
-		(*SignedCheckpoint)(nil),      // 6: meshwright.relay.v1.SignedCheckpoint
-		(*LastKnownGood)(nil),         // 7: meshwright.relay.v1.LastKnownGood
-		(*StoredType)(nil),            // 8: meshwright.relay.v1.StoredType
-		(*ReportRequest)(nil),         // 9: meshwright.relay.v1.ReportRequest
-		(*Istiod)(nil),                // 10: meshwright.relay.v1.Istiod
-		(*UnusedResource)(nil),        // 11: meshwright.relay.v1.UnusedResource
-		(*ReportResponse)(nil),        // 12: meshwright.relay.v1.ReportResponse
-		(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
-	}
-)
-
+var file_relay_relaypb_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_relay_relaypb_relay_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_relay_relaypb_relay_proto_goTypes = []any{
+	(UnusedResource_State)(0),     // 0: meshwright.relay.v1.UnusedResource.State
+	(*JoinRequest)(nil),           // 1: meshwright.relay.v1.JoinRequest
+	(*RenewRequest)(nil),          // 2: meshwright.relay.v1.RenewRequest
+	(*Credentials)(nil),           // 3: meshwright.relay.v1.Credentials
+	(*Checkpoint)(nil),            // 4: meshwright.relay.v1.Checkpoint
+	(*TypeVersion)(nil),           // 5: meshwright.relay.v1.TypeVersion
+	(*SignedCheckpoint)(nil),      // 6: meshwright.relay.v1.SignedCheckpoint
+	(*LastKnownGood)(nil),         // 7: meshwright.relay.v1.LastKnownGood
+	(*StoredType)(nil),            // 8: meshwright.relay.v1.StoredType
+	(*ReportRequest)(nil),         // 9: meshwright.relay.v1.ReportRequest
+	(*Istiod)(nil),                // 10: meshwright.relay.v1.Istiod
+	(*UnusedResource)(nil),        // 11: meshwright.relay.v1.UnusedResource
+	(*ReportResponse)(nil),        // 12: meshwright.relay.v1.ReportResponse
+	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
+}
 var file_relay_relaypb_relay_proto_depIdxs = []int32{
 	13, // 0: meshwright.relay.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
 	5,  // 1: meshwright.relay.v1.Checkpoint.types:type_name -> meshwright.relay.v1.TypeVersion

@@ -89,15 +89,25 @@ func (node *Node) Get(t testing.TB, path string, into any) {
 // Run runs a client command of the binary against the node, and returns its output.
 func (node *Node) Run(t testing.TB, stdin string, args ...string) string {
 	t.Helper()
+	out, err := node.TryRun(t, stdin, args...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// TryRun is Run for a command that may fail. The error has the command's standard error.
+func (node *Node) TryRun(t testing.TB, stdin string, args ...string) (string, error) {
+	t.Helper()
 	cmd := exec.CommandContext(t.Context(), Binary(t), append(args, "--server", node.URL())...)
 	cmd.Stdin = strings.NewReader(stdin)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("meshwright %s: %v\n%s", strings.Join(args, " "), err, stderr.String())
+		return string(out), fmt.Errorf("meshwright %s: %w\n%s", strings.Join(args, " "), err, stderr.String())
 	}
-	return string(out)
+	return string(out), nil
 }
 
 // Object is a Kubernetes object of a bundle.

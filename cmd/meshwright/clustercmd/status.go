@@ -82,24 +82,20 @@ type fleetStatus struct {
 	Revision      intent.Revision `json:"revision"`
 	BuiltRevision intent.Revision `json:"builtRevision"`
 	Clusters      struct {
-		Total        int `json:"total"`
-		Connected    int `json:"connected"`
-		Disconnected int `json:"disconnected"`
-		NeverSeen    int `json:"neverSeen"`
-		Behind       int `json:"behind"`
-		WithProblems int `json:"withProblems"`
-		WithUnused   int `json:"withUnused"`
-		Unknown      int `json:"unknown"`
+		Total          int `json:"total"`
+		Connected      int `json:"connected"`
+		Disconnected   int `json:"disconnected"`
+		NeverSeen      int `json:"neverSeen"`
+		Behind         int `json:"behind"`
+		WithProblems   int `json:"withProblems"`
+		NeedsAttention int `json:"needsAttention"`
 	} `json:"clusters"`
-	Behind []struct {
-		Cluster      string `json:"cluster"`
-		Connectivity string `json:"connectivity"`
-		Lag          lag    `json:"lag"`
-	} `json:"behind"`
-	Unused []struct {
+	NeedsAttention []struct {
 		Cluster string `json:"cluster"`
-		Objects int    `json:"objects"`
-	} `json:"unused"`
+		State   string `json:"state"`
+		Message string `json:"message"`
+		Lag     lag    `json:"lag"`
+	} `json:"needsAttention"`
 	Orchestrators []struct {
 		Name     string `json:"name"`
 		Event    string `json:"event"`
@@ -113,35 +109,20 @@ func (s *fleetStatus) writeRows(w io.Writer) {
 	c := s.Clusters
 	cli.WriteRow(w, "CLUSTERS", "CONNECTED", "DISCONNECTED", "NEVER SEEN", "BEHIND", "WITH PROBLEMS", "REVISION", "BUILT")
 	cli.WriteRow(w, c.Total, c.Connected, c.Disconnected, c.NeverSeen, c.Behind, c.WithProblems, s.Revision, s.BuiltRevision)
-	if c.Unknown > 0 {
-		fmt.Fprintf(w, "The server has just started: it does not know yet whether %d clusters are behind.\n", c.Unknown)
-	}
 	s.writeOrchestrators(w)
-	s.writeUnused(w)
-	if len(s.Behind) == 0 {
+	if len(s.NeedsAttention) == 0 {
 		return
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "BEHIND", "CONNECTIVITY", "TYPES", "SINCE REVISION")
-	for _, b := range s.Behind {
-		cli.WriteRow(w, b.Cluster, b.Connectivity, b.Lag.Types, b.Lag.OldestRevision)
+	cli.WriteRow(w, "NEEDS ATTENTION", "STATE", "BEHIND SINCE REVISION", "MESSAGE")
+	for _, listed := range s.NeedsAttention {
+		var since any
+		if listed.Lag.Types > 0 {
+			since = listed.Lag.OldestRevision
+		}
+		cli.WriteRow(w, listed.Cluster, listed.State, since, listed.Message)
 	}
-	if more := c.Behind - len(s.Behind); more > 0 {
-		fmt.Fprintf(w, "and %d more\n", more)
-	}
-}
-
-// writeUnused prints the clusters whose istiods do not use all objects.
-func (s *fleetStatus) writeUnused(w io.Writer) {
-	if len(s.Unused) == 0 {
-		return
-	}
-	fmt.Fprintln(w)
-	cli.WriteRow(w, "WITH UNUSED OBJECTS", "OBJECTS")
-	for _, c := range s.Unused {
-		cli.WriteRow(w, c.Cluster, c.Objects)
-	}
-	if more := s.Clusters.WithUnused - len(s.Unused); more > 0 {
+	if more := c.NeedsAttention - len(s.NeedsAttention); more > 0 {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
 }
@@ -167,6 +148,8 @@ type versionAt struct {
 // clusterStatus is what a cluster's istiods were sent, and what they acknowledged.
 type clusterStatus struct {
 	Cluster      string          `json:"cluster"`
+	State        string          `json:"state"`
+	Message      string          `json:"message"`
 	Revision     intent.Revision `json:"revision"`
 	Delivery     string          `json:"delivery"`
 	Connectivity string          `json:"connectivity"`
@@ -262,8 +245,8 @@ func (r *relayReport) writeRows(w io.Writer) {
 }
 
 func (s *clusterStatus) writeRows(w io.Writer) {
-	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION")
-	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision)
+	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "STATE", "MESSAGE")
+	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.State, s.Message)
 	if len(s.Connections) > 0 {
 		fmt.Fprintln(w)
 		cli.WriteRow(w, "CONNECTION", "ISTIOD", "MEMBER", "SINCE")

@@ -24,7 +24,8 @@ import (
 const waitLong = `Wait until each cluster has what an intent gives it, or until an object is deleted.
 
 An intent is accepted when the istiod of each cluster has acknowledged its objects, or the cluster's installer has
-applied them. The command fails as soon as a cluster refuses an object, and when the time is over. Then it prints the
+applied them. Behind a relay, the relay has to report that istiod has them: until then the cluster is Sent or
+Unverified. The command fails as soon as a cluster refuses an object, and when the time is over. Then it prints the
 status of the intent.`
 
 func newWait(conn *cli.Connection) *cobra.Command {
@@ -82,29 +83,40 @@ func newWait(conn *cli.Connection) *cobra.Command {
 // waitUntilAccepted asks for the status of an intent, which the server holds back until it is
 // final, or for about a minute.
 func waitUntilAccepted(ctx context.Context, c *client.Client, path intent.Path, stderr io.Writer) error {
-	var last intentStatus
 	for wait := "false"; ; wait = "true" {
 		var status intentStatus
 		if err := c.Get(ctx, string(path)+"/status", url.Values{"wait": {wait}}, &status); err != nil {
-			if last.Clusters != nil {
-				printStatus(stderr, &last)
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				printLatestStatus(ctx, c, path, stderr)
 			}
 			return err
 		}
-		last = status
-		has := func(states ...string) bool {
-			return slices.ContainsFunc(status.Clusters, func(c clusterDelivery) bool { return slices.Contains(states, c.State) })
-		}
+		isFailed := func(c clusterDelivery) bool { return c.State == "Failed" }
+		isAwaited := func(c clusterDelivery) bool { return c.State != "Acknowledged" && c.State != "Applied" }
 		switch {
-		case has("Failed"):
+		case slices.ContainsFunc(status.Clusters, isFailed):
 			printStatus(stderr, &status)
 			return fmt.Errorf("%s has failed on a cluster", path)
-		case !has("Pending", "Sent"):
+		case !slices.ContainsFunc(status.Clusters, isAwaited):
 			if status.Message != "" {
 				fmt.Fprintln(stderr, status.Message)
 			}
 			return nil
 		}
+	}
+}
+
+// latestStatusTimeout limits the request that says why the time is over.
+const latestStatusTimeout = 15 * time.Second
+
+// printLatestStatus asks for the status once more after the deadline of ctx, and prints it. The
+// last response may be a minute old, and lack the reason.
+func printLatestStatus(ctx context.Context, c *client.Client, path intent.Path, w io.Writer) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), latestStatusTimeout)
+	defer cancel()
+	var status intentStatus
+	if c.Get(ctx, string(path)+"/status", nil, &status) == nil {
+		printStatus(w, &status)
 	}
 }
 

@@ -49,6 +49,14 @@ function drawCell(context, x, y, size, state, color, style) {
     context.stroke();
   } else if (state === 'Behind') { // half full
     context.fillRect(x + 1, y + size / 2, size - 2, size / 2 - 1);
+  } else if (state === 'Incomplete') { // a corner is missing
+    context.beginPath();
+    context.moveTo(x + 1, y + 1);
+    context.lineTo(x + 1, y + size - 1);
+    context.lineTo(x + size - 1, y + size - 1);
+    context.fill();
+  } else if (state === 'Unverified') { // a dot
+    context.fillRect(x + size / 3, y + size / 3, size / 3, size / 3);
   }
 }
 

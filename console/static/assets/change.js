@@ -272,11 +272,11 @@ function restorePanel(preview) {
     h('button', { type: 'submit' }, 'Plan the restore')));
 }
 
-const deliveryStates = { Pending: 'Behind', Sent: 'Behind', Acknowledged: 'InSync', Applied: 'InSync', Failed: 'Refused' };
+const deliveryStates = { Pending: 'Behind', Sent: 'Behind', Unverified: 'Unverified', Acknowledged: 'InSync', Applied: 'InSync', Failed: 'Refused' };
 
 function deliveryState(state) {
   const element = badge(deliveryStates[state]);
-  element.lastChild.textContent = { Pending: 'Waiting', Sent: 'Sent', Acknowledged: 'Accepted', Applied: 'Applied', Failed: 'Failed' }[state];
+  element.lastChild.textContent = { Pending: 'Waiting', Sent: 'Sent', Unverified: 'Unverified', Acknowledged: 'Accepted', Applied: 'Applied', Failed: 'Failed' }[state];
   return element;
 }
 

@@ -22,6 +22,7 @@ function findings(status, items) {
   const found = [];
   const add = (severity, title, message, intents = []) => found.push(h(`li.notice.${severity}`, icon(severity === 'refused' ? 'cross' : 'warning'),
     h('div', h('strong', title), message && h('p', message), intents.length > 0 && listIntents(intents))));
+  if (status.state === 'Unverified') add('warned', 'Nothing shows that the configuration is in effect', status.message);
   for (const type of status.types) {
     if (!type.rejected) continue;
     const named = items.filter(({ kind, metadata }) => kind === kindOf(type.type) && type.rejected.message.includes(metadata.name));
@@ -45,13 +46,13 @@ function originsOfNamed(items, named) {
   return object ? originsOf(object) : [];
 }
 
-const stateOfType = (type) => {
+const stateOfType = (type, status) => {
   if (type.rejected) return 'Refused';
   if (type.wanted && type.acknowledged?.version !== type.wanted) return 'Behind';
-  return 'InSync';
+  return status.viaRelay && status.state === 'Unverified' ? 'Unverified' : 'InSync'; // only the relay has acknowledged it
 };
 
-const deliveryLabels = { Refused: 'Refused', Behind: 'Not accepted yet', InSync: 'Accepted' };
+const deliveryLabels = { Refused: 'Refused', Unverified: 'Unverified', Behind: 'Not accepted yet', InSync: 'Accepted' };
 
 function deliveryBadge(state) {
   const element = badge(state);
@@ -62,11 +63,11 @@ function deliveryBadge(state) {
 /** Shows how far each kind of object is. Kinds without objects matter only while they are not accepted. */
 function delivery(status, items) {
   const present = new Set(items.map(({ kind }) => kind));
-  const order = ['Refused', 'Behind', 'InSync'];
-  const types = status.types.filter((type) => (type.wanted || type.sent) && (!items.length || present.has(kindOf(type.type)) || stateOfType(type) !== 'InSync'))
-    .sort((a, b) => order.indexOf(stateOfType(a)) - order.indexOf(stateOfType(b)));
+  const order = ['Refused', 'Behind', 'Unverified', 'InSync'];
+  const types = status.types.filter((type) => (type.wanted || type.sent) && (!items.length || present.has(kindOf(type.type)) || stateOfType(type, status) !== 'InSync'))
+    .sort((a, b) => order.indexOf(stateOfType(a, status)) - order.indexOf(stateOfType(b, status)));
   const rows = types.map((type) => h('tr',
-    h('th', { scope: 'row' }, kindOf(type.type)), h('td', deliveryBadge(stateOfType(type))),
+    h('th', { scope: 'row' }, kindOf(type.type)), h('td', deliveryBadge(stateOfType(type, status))),
     h('td', type.sent ? ago(type.sent.at) : h('span.faint', 'not sent')), h('td', type.acknowledged ? ago(type.acknowledged.at) : h('span.faint', 'not yet'))));
   if (status.installer) {
     const state = { Applied: 'InSync', Pending: 'Behind', Failed: 'Refused' }[status.installer.state];
@@ -91,7 +92,8 @@ function facts(status, cluster) {
 }
 
 function relayPanel(relay) {
-  return panel('Relay', h('p', `Release ${relay.version}, reported `, ago(relay.at), `. The istiods use ${count(relay.used)} of ${count(relay.objects, 'object')}.`),
+  const usage = relay.istiods.length ? `The istiods use ${count(relay.used)} of ${count(relay.objects, 'object')}.` : 'No istiod has told it which objects it uses.';
+  return panel('Relay', h('p', `Release ${relay.version}, reported `, ago(relay.at), `. ${usage}`),
     relay.istiods.length > 0 && table('Istiods', ['Istiod', 'Release', 'Proxies that are up to date'], relay.istiods.map((istiod) => h('tr',
       h('th', { scope: 'row' }, istiod.name), h('td', istiod.version), h('td', `${count(istiod.syncedProxies)} of ${count(istiod.proxies)}`)))));
 }
@@ -106,7 +108,7 @@ function complaintAbout(object, status) {
 const longestList = 200;
 
 function objectList(items, status, text) {
-  const types = Object.fromEntries(status.types.map((type) => [kindOf(type.type), stateOfType(type)]));
+  const types = Object.fromEntries(status.types.map((type) => [kindOf(type.type), stateOfType(type, status)]));
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const found = items.map((object) => ({ object, complaint: complaintAbout(object, status) }))
     .filter(({ object }) => words.every((word) => `${object.kind} ${object.metadata.namespace ?? ''}/${object.metadata.name}`.toLowerCase().includes(word)))
@@ -203,8 +205,7 @@ export async function render({ main, rest, signal }) {
       isOutdated = false;
       [status, cluster] = await Promise.all([get(`${path}/status`, signal), get(path, signal)]);
       await loadBundle();
-      const state = fleet.clusters.get(name)?.state ?? 'Unknown';
-      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services'), h('a', { href: `/ui/change?path=${path}` }, 'Change')), h('h1', name, badge(state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
+      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services'), h('a', { href: `/ui/change?path=${path}` }, 'Change')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);
       fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'What is wrong' }, found));
       fill(left, panel('Delivery', delivery(status, bundle.items)));

@@ -42,9 +42,8 @@ export const badge = (state) => h(`span.badge.${state}`, icon(states[state].icon
 
 /** What a row says about an edge, beside its state. */
 function detail(cluster) {
+  if (cluster.state === 'Away') return h('span', 'last seen ', ago(cluster.since), cluster.message && `; ${cluster.message}`);
   if (cluster.message) return h('span', { title: cluster.message }, cluster.message);
-  if (cluster.state === 'Away') return h('span', 'last seen ', ago(cluster.since));
-  if (cluster.problems) return `${count(cluster.problems, 'object')} could not be generated`;
   if (cluster.state === 'NeverSeen') return 'has never connected';
   return cluster.since && h('span.faint', 'connected ', ago(cluster.since));
 }

@@ -16,7 +16,7 @@ const phases = {
   RolledBack: { look: ['Refused', 'cross', 'Rolled back'], actions: [] },
   Superseded: { look: ['Refused', 'cross', 'Superseded'], actions: [] },
 };
-const states = { Refused: ['Refused', 'cross', 'refused'], Pending: ['Behind', 'clock', 'pending'], Away: ['Away', 'away', 'away'], Confirmed: ['InSync', 'check', 'confirmed'] };
+const states = { Refused: ['Refused', 'cross', 'refused'], Unverified: ['Unverified', 'question', 'unverified'], Pending: ['Behind', 'clock', 'pending'], Away: ['Away', 'away', 'away'], Confirmed: ['InSync', 'check', 'confirmed'] };
 const buttons = { pause: 'Pause', resume: 'Go on', promote: 'Skip this wait', abort: 'Abort and roll back' };
 const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', supersede: 'superseded' };
 

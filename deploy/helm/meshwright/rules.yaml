@@ -72,6 +72,14 @@ groups:
           summary: "A connected cluster has not taken its configuration for {{ $value | humanizeDuration }}."
           description: "Its istiod still uses the previous configuration."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-cluster-stays-pending
+      - alert: MeshwrightClusterUnverified
+        expr: max without (instance, pod) (meshwright_fleet_cluster_states{state="Unverified"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "In {{ $value }} clusters, nothing shows that the configuration is in effect."
+          description: "A relay has no istiod or can't ask it, or no installer has reported. `meshwright status` names the clusters and the reasons."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-cluster-is-unverified
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
         for: 5m

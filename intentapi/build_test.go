@@ -1,0 +1,174 @@
+package intentapi_test
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/raftstore"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// gatedSource holds the snapshot cache back. While the gate is closed, the cache makes a round
+// only when the test lets it.
+type gatedSource struct {
+	snapshot.Source
+	arrived chan struct{} // the cache waits at the gate
+	pass    chan struct{}
+	open    func()
+
+	mu       sync.Mutex // guards the rest
+	isClosed bool
+	onSince  func()
+}
+
+func (g *gatedSource) Set() *intent.Set {
+	g.mu.Lock()
+	isClosed := g.isClosed
+	g.mu.Unlock()
+	if isClosed {
+		select {
+		case g.arrived <- struct{}{}:
+			<-g.pass
+		case <-g.pass:
+		}
+	}
+	return g.Source.Set()
+}
+
+func (g *gatedSource) Since(revision intent.Revision) ([]intent.Transaction, bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.onSince != nil {
+		g.onSince()
+	}
+	return g.Source.Since(revision)
+}
+
+// startWithGate starts a server whose requests do not wait for the cache. The gate is open.
+func startWithGate(t *testing.T) (*server, *gatedSource) {
+	g := &gatedSource{arrived: make(chan struct{}), pass: make(chan struct{})}
+	g.open = sync.OnceFunc(func() { close(g.pass) })
+	s := startWithSource(t, func(store snapshot.Source) snapshot.Source {
+		g.Source = store
+		return g
+	}, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.RevisionTimeout, c.HoldTimeout, c.FleetInterval = time.Millisecond, time.Millisecond, 5*time.Millisecond
+	})
+	t.Cleanup(g.open)
+	eventually(t, "the first build", s.snapshots.IsReady)
+	return s, g
+}
+
+// close returns when the cache waits at the gate.
+func (g *gatedSource) close(s *server) {
+	g.mu.Lock()
+	g.isClosed = true
+	g.mu.Unlock()
+	s.snapshots.Watch(intent.ClusterPath("acme", "none")).Stop() // wakes the cache
+	<-g.arrived
+}
+
+// publishRevision lets the cache reach the store's revision without building any new cluster. The
+// cache does that when a round has used up its time on a watched cluster.
+func (g *gatedSource) publishRevision(s *server) {
+	g.mu.Lock()
+	g.onSince = func() {
+		s.t.Cleanup(s.snapshots.Watch(intent.ClusterPath("acme", "none")).Stop)
+		<-time.After(100 * time.Millisecond) // longer than a round
+		g.onSince = nil
+	}
+	g.mu.Unlock()
+	g.pass <- struct{}{}
+	<-g.arrived
+}
+
+// walkReadRoutes sends each GET request of the OpenAPI document. It returns those that fail with a
+// status of 5xx, with the status.
+func (s *server) walkReadRoutes() map[string]int {
+	failed := map[string]int{}
+	paths := s.openapi.tree["paths"].(map[string]any)
+	for _, template := range slices.Sorted(maps.Keys(paths)) {
+		if operation, ok := paths[template].(map[string]any)["get"].(map[string]any); ok {
+			path, _ := s.openapi.example(operation, template, "get")
+			if status := s.status("GET", path, ""); status >= 500 {
+				failed[path] = status
+			}
+		}
+	}
+	return failed
+}
+
+// checkNotBuilt checks that no reader calls the two clusters of the fleet good.
+func (s *server) checkNotBuilt(rollout string) {
+	t := s.t
+	t.Helper()
+	const unknown = "Unknown its configuration has not been built yet"
+	want := map[string]string{"acme/edge-1": unknown, "acme/edge-2": unknown}
+	diff(t, "the fleet", want, s.attention())
+	(&fleetWatcher{t: t.(*testing.T), events: s.stream(t.Context(), "/v2/status/watch")}).until(want)
+	for _, path := range []string{groupPath, tgPath, inboundPath, clientPath, accessPath} {
+		for _, c := range s.must(200, "GET", path+"/status", "").member(t, "clusters").([]any) {
+			on := c.(map[string]any)
+			diff(t, "the status of "+path, []any{"Pending", "its configuration has not been built yet"}, []any{on["state"], on["message"]})
+		}
+	}
+	diff(t, "the rollout", parse(t, `{"acme/edge-1":{"state":"Pending","message":"its configuration has not been built yet"}}`), s.must(200, "GET", rollout, "").member(t, "clusters"))
+	metrics := s.must(200, "GET", "/metrics", "").body
+	for _, line := range []string{`cluster_states{state="Unknown"} 2`, `cluster_states{state="InSync"} 0`, "behind_clusters 1"} {
+		if !strings.Contains(metrics, "\nmeshwright_fleet_"+line+"\n") {
+			t.Errorf("the metrics lack %s", line)
+		}
+	}
+}
+
+// TestNewClustersNotBuilt asks for everything when the cache is at the store's revision, and has
+// not come to the new clusters yet.
+func TestNewClustersNotBuilt(t *testing.T) {
+	s, gate := startWithGate(t)
+	gate.close(s)
+	s.fleet()
+	rollout := s.startCanary()
+	s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
+	gate.publishRevision(s)
+	if s.snapshots.Revision() != s.store.Set().Revision() || s.snapshots.Summary(intent.ClusterPath("acme", "edge-1")) != nil {
+		t.Fatal("the gate has not stopped the cache between the revision and the new clusters")
+	}
+	diff(t, "requests that fail", map[string]int{}, s.walkReadRoutes())
+	s.checkNotBuilt(rollout)
+
+	gate.open()
+	eventually(t, "the build", s.snapshots.IsComplete)
+	diff(t, "after the build", map[string]string{"acme/edge-1": "Acknowledged", "acme/edge-2": "Pending"}, s.states(inboundPath))
+}
+
+// TestRevisionNotBuilt asks for everything when the cache still has the configuration before a
+// change, which a cluster has acknowledged.
+func TestRevisionNotBuilt(t *testing.T) {
+	s, gate := startWithGate(t)
+	s.fleet()
+	s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
+	eventually(t, "the cluster to be in sync", func() bool { return s.attention()["acme/edge-1"] == "" })
+	gate.close(s)
+	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	rollout := s.startCanary()
+	for path, status := range s.walkReadRoutes() {
+		if isBundle := strings.HasSuffix(path, "/bundle") || strings.Contains(path, "/bundles/"); !isBundle || status != http.StatusGatewayTimeout {
+			t.Errorf("GET %s: %d", path, status)
+		}
+	}
+	s.must(504, "GET", edge1+"/bundle", "") // and never the old one
+	s.checkNotBuilt(rollout)
+	diff(t, "the cluster", "Behind", s.must(200, "GET", edge1+"/status", "").member(t, "state"))
+}
+
+// startCanary starts a rollout whose first wave is edge-1, and returns its path.
+func (s *server) startCanary() string {
+	return s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
+}

@@ -1,0 +1,66 @@
+package console
+
+import (
+	"fmt"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/access/accesstest"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+// TestGenerationProblems checks that a cluster needs attention when it has acknowledged all that it
+// was sent, and much could not be generated.
+func TestGenerationProblems(t *testing.T) {
+	node := startExample(t)
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL())
+	p.see("All 2 edges are in sync")
+
+	// The frontend on shop-2 calls 600 services on a cluster that has no gateway for such calls.
+	var documents strings.Builder
+	for i := range 599 {
+		fmt.Fprintf(&documents, "---\n{anchor: %s/s%d, spec: {app: catalog, appLabel: app=s%[2]d, serviceName: s%[2]d, port: 80, protocol: HTTP}}\n", path.Dir(catalog), i)
+		fmt.Fprintf(&documents, "---\n{anchor: %s/s%d/clients/frontend, spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}}\n", path.Dir(catalog), i)
+	}
+	node.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", "{metadata: {name: shop-1}, spec: {network: shop-1, authorities: [shop-1.edge.example]}}")
+	node.Run(t, documents.String(), "apply", "-f", "-")
+	p.see("2 of 2 edges need attention")
+	p.see("2 have generation problems")
+	p.see("it has 600 generation problems")
+	p.checkAccessibility("fleet with problems")
+	p.setColors("dark")
+	p.checkAccessibility("fleet with problems in the dark")
+	if status := node.Run(t, "", "status"); !strings.Contains(status, "edge/shop-2       Incomplete") {
+		t.Errorf("the status of the fleet is\n%s", status)
+	}
+	p.click("edge/shop-2")
+	p.see("An intent could not be carried out")
+	p.see("Incomplete")
+}
+
+// TestUnverifiedEdge checks that a relay without an istiod needs attention, and that no page calls
+// its objects accepted.
+func TestUnverifiedEdge(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	meshwright.NewRelay(t, "--hub", node.TLSAddr(), "--hub-ca", authority.CAFile, "--join-token", node.JoinToken(t, "edge/shop-1")).Launch(t)
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL())
+	p.see("1 is unverified")
+	p.see("no istiod is connected to the relay")
+	p.checkAccessibility("fleet with an unverified edge")
+	p.click("edge/shop-1")
+	p.see("Nothing shows that the configuration is in effect")
+	p.do("only unverified objects", "document.querySelector('.objects .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
+	p.setColors("dark")
+	p.checkAccessibility("an unverified edge in the dark")
+	p.open(node.URL() + "/ui/change?path=" + catalog)
+	p.see("Unverified")
+}

@@ -1,0 +1,93 @@
+package test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/istiod"
+	"github.com/meshwright/meshwright/test/meshwright"
+	"github.com/meshwright/meshwright/test/wait"
+)
+
+const noIstiod = "no istiod is connected to the relay"
+
+// startShopRelay starts a hub with the example, and a relay for its cluster shop-1.
+func startShopRelay(t *testing.T, flags ...string) (*meshwright.Node, *meshwright.Relay) {
+	t.Helper()
+	hub, relay := hubFlags(t)
+	h := meshwright.Start(t, hub...)
+	h.Run(t, "", "apply", "-f", exampleFile)
+	r := meshwright.NewRelay(t, append(append(relay, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1")), flags...)...)
+	r.Launch(t)
+	r.WaitReady(t)
+	return h, r
+}
+
+// waitForShopState waits until shop-1 has a state, and a message with a text.
+func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
+	t.Helper()
+	wait.Within(t, 2*wait.Limit, "the cluster to be "+state, func() error {
+		var got struct{ State, Message string }
+		if h.Get(t, "/v2/cluster-providers/edge/clusters/shop-1/status", &got); got.State != state || !strings.Contains(got.Message, text) {
+			return fmt.Errorf("it is %+v", got)
+		}
+		return nil
+	})
+}
+
+// TestRelayWithoutIstiod checks that nothing succeeds behind a relay whose istiod is missing, and
+// that everything does once a real one runs.
+func TestRelayWithoutIstiod(t *testing.T) {
+	t.Parallel()
+	debugAddr := meshwright.FreeAddr(t)
+	h, r := startShopRelay(t, "--istiod", "http://"+debugAddr)
+	path, body := counterResource(t, 1)
+	h.Put(t, path, body)
+	waitForShopState(t, h, "Unverified", noIstiod)
+	if status := h.Run(t, "", "status"); !strings.Contains(status, "edge/shop-1       Unverified") || !strings.Contains(status, noIstiod) {
+		t.Errorf("the status of the fleet is\n%s", status)
+	}
+	if _, err := h.TryRun(t, "", "wait", path, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "Unverified") || !strings.Contains(err.Error(), noIstiod) {
+		t.Errorf("wait: %v", err)
+	}
+	_, body = counterResource(t, 2)
+	rollout := h.StartRollout(t, http.MethodPut, path, body, `{"require":"accepted","waves":[{"clusters":["edge/shop-1"]}]}`)
+	wait.Until(t, "the rollout to say why it waits", func() error {
+		if status := h.Run(t, "", "rollout", "status", rollout); !strings.Contains(status, "Progressing") || !strings.Contains(status, "Unverified   "+noIstiod) {
+			return fmt.Errorf("its status is\n%s", status)
+		}
+		return nil
+	})
+
+	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})
+	h.WaitForRollout(t, rollout, "Succeeded", "")
+	h.Run(t, "", "wait", path, "--timeout", "2m")
+	waitForShopState(t, h, "InSync", "")
+}
+
+// TestRelayWithoutReadBack checks that a relay without --istiod passes on the acknowledgments of
+// its istiod, and their absence.
+func TestRelayWithoutReadBack(t *testing.T) {
+	t.Parallel()
+	const reservedPort = 8666
+	h, r := startShopRelay(t)
+	waitForShopState(t, h, "Unverified", noIstiod)
+	edge := &meshwright.Edge{Authority: "relay", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
+	edge.Connect(t)
+	waitForShopState(t, h, "InSync", "")
+	h.Put(t, catalog, fmt.Sprintf("{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}", reservedPort))
+	waitForShopState(t, h, "Unverified", "has rejected its ServiceEntry objects")
+	edge.Disconnect()
+	waitForShopState(t, h, "Unverified", noIstiod)
+}
+
+// TestRelayWithFailingReadBack has an istiod that acknowledges everything, and whose monitoring
+// port is closed.
+func TestRelayWithFailingReadBack(t *testing.T) {
+	t.Parallel()
+	h, r := startShopRelay(t, "--istiod", "http://127.0.0.1:1")
+	(&meshwright.Edge{Authority: "relay", Addrs: []string{r.XDSAddr()}}).Connect(t)
+	waitForShopState(t, h, "Unverified", "the relay can't find out what istiod uses: istiod at 127.0.0.1:1")
+}
