@@ -224,6 +224,20 @@ func TestHubCAIsReadAgain(t *testing.T) {
 	r.waitUntilConnected("edge/shop-1")
 }
 
+// TestUnwritableDirectoryKeepsToken checks that a relay which can't store a certificate exits
+// before it uses up its token.
+func TestUnwritableDirectoryKeepsToken(t *testing.T) {
+	t.Parallel()
+	h, dir := startHub(t), t.TempDir()
+	// Permissions don't stop root, so a directory is in the way of the relay's first write.
+	if err := os.MkdirAll(filepath.Join(dir, "relay-data", "identity.pem.probe", "obstacle"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	token := h.newToken("edge/shop-1")
+	checkFailure(t, h.startRelay(dir, nil, "--join-token", token).wait(), cli.ExitRefused, "--data-dir: the relay can't store its certificate")
+	h.startRelay(t.TempDir(), nil, "--join-token", token).waitUntilReady()
+}
+
 // TestStopWhileJoining checks that SIGTERM is no failure for a relay that waits for a hub.
 func TestStopWhileJoining(t *testing.T) {
 	t.Parallel()

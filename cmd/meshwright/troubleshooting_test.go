@@ -35,6 +35,12 @@ var symptoms = []symptom{
 	{section: "A cluster is `NeverSeen` or `Disconnected`", provoke: provokeUnknownAuthority},
 	{section: "A cluster stays `Pending`", provoke: provokePendingType},
 
+	{section: "A cluster is `Unverified`", row: "no istiod is connected to the relay", provoke: provokeMissingIstiod},
+	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test/unverified_test.go TestRelayWithoutReadBack"},
+	{section: "A cluster is `Unverified`", row: "the relay can't find out what istiod uses", provokedBy: "test/unverified_test.go TestRelayWithFailingReadBack"},
+	{section: "A cluster is `Unverified`", row: "the cluster's relay has never reported, or not since a time", provokedBy: "intentapi/syncstate_test.go TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi/syncstate_test.go TestClusterStates"},
+
 	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
 	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", unprovoked: needsEnvoy},
 	{section: "It is acknowledged, and the call still fails", row: "`503 UH`", unprovoked: needsEnvoy},
@@ -265,6 +271,12 @@ func provokeRejection(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.waitForOutput(shopStatus, "Gateway", "Rejected: unknown field")
+}
+
+func provokeMissingIstiod(t *testing.T) {
+	h := startHub(t)
+	h.startRelay(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
+	waitForLine(t, func() string { return h.mustRun("", "status") }, "edge/shop-1", "Unverified", "no istiod is connected to the relay")
 }
 
 func provokeUnplacedClient(t *testing.T) {
