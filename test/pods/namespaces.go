@@ -42,7 +42,7 @@ func checkPrerequisites() (missing []error) {
 		missing = append(missing, errors.New("a kubelet needs root"))
 	}
 	for _, group := range []struct{ programs, source string }{
-		{"containerd ctr runc iptables ip mount openssl", "`make install-containerd`"},
+		{"containerd ctr runc iptables ip ss mount openssl", "`make install-containerd`"},
 		{"etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy kubectl helm coredns", "`make install-kubernetes`"},
 	} {
 		for program := range strings.FieldsSeq(group.programs) {

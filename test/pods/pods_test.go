@@ -93,6 +93,16 @@ func (s *site) follow(t *testing.T, text string) {
 	s.shell.Run(t, s.block(t, text).Commands...)
 }
 
+// followForwarded is like follow, for a block whose first command forwards a port.
+func (s *site) followForwarded(t *testing.T, text string, port int) {
+	t.Helper()
+	commands := s.block(t, text).Commands
+	s.shell.Run(t, commands[0])
+	s.await(t, fmt.Sprintf("ss --no-header --listening --tcp src 127.0.0.1:%d", port), "LISTEN")
+	s.shell.Run(t, commands[1:]...)
+	s.shell.Exec(t, "kill $!; wait")
+}
+
 // await repeats a command of the terminal until it succeeds and its output matches a pattern.
 func (s *site) await(t *testing.T, command, pattern string) (output string) {
 	t.Helper()
@@ -182,11 +192,7 @@ metadata: { name: reviews, namespace: books }
 spec: { hosts: [reviews], http: [{ route: [{ destination: { host: reviews } }] }] }`)
 	s.shell.Exec(t, "kubectl create namespace books && kubectl create -f mesh.yaml && meshwright import edge/shop-1")
 	s.shell.Exec(t, "meshwright wait projects/imported/composite-apps/edge/v1/deployment-intent-groups/shop-1 --timeout 3m")
-	commands := s.block(t, "import hand-over").Commands
-	s.shell.Run(t, commands[0])
-	s.await(t, "true </dev/tcp/127.0.0.1/15014", "")
-	s.shell.Run(t, commands[1:]...)
-	s.shell.Exec(t, "kill $! && wait; true")
+	s.followForwarded(t, "import hand-over", 15014)
 	s.await(t, "kubectl -n books get virtualservices", "No resources found")
 	s.await(t, istiodConfig, `reviews\.books`)
 }
@@ -277,7 +283,7 @@ func (s *site) loseMajority(t *testing.T) {
 }
 
 func (s *site) shrink(t *testing.T) {
-	s.follow(t, "--set replicas=1")
+	s.followForwarded(t, "--set replicas=1", 9018)
 	s.awaitMembers(t, 1)
 	s.writer.check(t)
 }
