@@ -107,6 +107,10 @@ install-kubernetes:
 	@./test/install.sh conda $(BIN)/conda etcd=etcd=3.4.16 coredns=coredns=1.8.4 helm=kubernetes-helm=4.2.0 kubectl=kubernetes-client=1.34.3 \
 	  kube-apiserver=kubernetes-server=1.34.3 kubelet=kubernetes-node=1.34.3
 
+.PHONY: install-cosign
+install-cosign:
+	@./test/install.sh conda $(BIN)/conda cosign=cosign=3.0.4
+
 .PHONY: install-containerd
 install-containerd:
 	@./test/install.sh apt containerd runc /usr/lib/cni/bridge=containernetworking-plugins iptables ip=iproute2 openssl
@@ -137,7 +141,7 @@ screenshots: build install-chromium ## Take the pictures of the web console in d
 	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
 .PHONY: e2e
-e2e: build build-istiod build-telemetry test-alerts test-kubernetes test-pods test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to real pods.
+e2e: build build-istiod build-telemetry install-cosign test-alerts test-kubernetes test-pods test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to real pods.
 	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /faults -e /kubernetes -e /pods)
 	$(GOTEST) -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
 
