@@ -143,7 +143,7 @@ screenshots: build install-chromium ## Take the pictures of the web console in d
 .PHONY: e2e
 e2e: build build-istiod build-telemetry install-cosign test-alerts test-kubernetes test-pods test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to real pods.
 	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /faults -e /kubernetes -e /pods)
-	$(GOTEST) -count=1 -run '^TestKill$$' ./relay -kills $(KILLS)
+	$(GOTEST) -count=1 -run '^TestKill$$' ./server/relay -kills $(KILLS)
 
 .PHONY: test-kubernetes
 test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
@@ -164,7 +164,7 @@ test-flux: build install-kubernetes ## Have Flux install a bundle from the OCI r
 
 .PHONY: test-emco
 test-emco: install-kubernetes ## Test the contract with EMCO's orchestrator with a real etcd.
-	TEST_ETCD=etcd $(GOTEST) -count=1 ./orchestrator/emco
+	TEST_ETCD=etcd $(GOTEST) -count=1 ./intentapi/emco/contextupdate
 
 .PHONY: test-faults
 test-faults: build ## Kill, stop and disconnect real nodes, and break their disks (4 minutes).
@@ -230,7 +230,7 @@ bench-packages: ## Run the benchmarks of the packages. Compare the results with 
 
 .PHONY: bench-restart
 bench-restart: ## Measure the time and memory of a start with a million intents.
-	go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./node ./snapshot
+	go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./cmd/meshwright/node ./snapshot
 
 .PHONY: bench-peers
 bench-peers: build build-istiod ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.

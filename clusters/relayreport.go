@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // The numbers of proxies change all the time, and so do the ports in the text of a read error.

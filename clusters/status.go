@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Connectivity says whether a cluster's edges are connected.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Tracker records what each cluster's connections were sent and what they have

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const virtualServices, serviceEntries = "networking.istio.io/VirtualService", "networking.istio.io/ServiceEntry"

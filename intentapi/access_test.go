@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/access"
-	"github.com/meshwright/meshwright/access/accesstest"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/raftstore"
 )
 

@@ -13,15 +13,15 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/dnsupdate"
-	"github.com/meshwright/meshwright/generators"
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/bundle"
+	"github.com/meshwright/meshwright/clusters/dnsupdate"
 	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/intentapi/rest"
-	"github.com/meshwright/meshwright/orchestrator"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // Tracker knows what this node has sent to each cluster, and what the clusters have
@@ -46,7 +46,7 @@ type DNSNames interface {
 // Generators knows which external generators fail, and which have not answered yet.
 type Generators interface {
 	// GeneratorReport returns what the leader of the store knows.
-	GeneratorReport(context.Context, generators.Query) generators.Report
+	GeneratorReport(context.Context, plugin.Query) plugin.Report
 }
 
 // Config configures the API. The fields are required, except those that may be nil.
@@ -64,7 +64,7 @@ type Config struct {
 	LogLevel     *slog.LevelVar // of all loggers of this node; admins may change it
 
 	// Orchestrators returns what orchestrators know of this node. nil: there are none.
-	Orchestrators func() []orchestrator.Report
+	Orchestrators func() []lifecycle.Report
 
 	// SigningKey signs bundles. nil: they are not signed.
 	SigningKey ed25519.PrivateKey

@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // Backups writes and restores backups of the store.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/problem"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // notBuiltMessage is the message of a cluster that the snapshot cache has not reached. The cache

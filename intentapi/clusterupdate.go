@@ -12,11 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
-	"github.com/meshwright/meshwright/intentapi/manifest"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // postKeyValues sets the gateways of a cluster from EMCO's key-value pairs.

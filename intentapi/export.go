@@ -12,10 +12,10 @@ import (
 	"filippo.io/age"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/manifest"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
 )
 
 // exportQuery says which objects are requested, and for whom their private keys are sealed.

@@ -4,9 +4,9 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/rest"
-	"github.com/meshwright/meshwright/orchestrator"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 
 // fleetReport is the status of all clusters.
@@ -19,7 +19,7 @@ type fleetReport struct {
 	NeedsAttention []listedCluster     `json:"needsAttention"` // the worst first, at most one page
 	Silent         []string            `json:"silentMembers,omitempty"`
 
-	Orchestrators []orchestrator.Report `json:"orchestrators,omitempty"` // whether they know of the member that answers
+	Orchestrators []lifecycle.Report `json:"orchestrators,omitempty"` // whether they know of the member that answers
 
 	OldestUnacknowledgedRevision intent.Revision `json:"oldestUnacknowledgedRevision,omitempty"`
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/meshwright/meshwright/generators"
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // fleetView is what a node knows of all clusters at one revision. The status of the fleet, its
@@ -24,7 +24,7 @@ type fleetView struct {
 func (a *API) newFleetView(ctx context.Context, set *intent.Set) *fleetView {
 	return &fleetView{
 		set: set, now: a.Now(), snapshots: a.Snapshots, isBuilt: a.isBuilt(set.Revision()),
-		members: a.collectReports(ctx), generatorFailures: a.generatorReport(ctx, set, generators.Query{}).FailureCounts,
+		members: a.collectReports(ctx), generatorFailures: a.generatorReport(ctx, set, plugin.Query{}).FailureCounts,
 	}
 }
 

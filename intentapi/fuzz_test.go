@@ -11,11 +11,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/manifest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/intentapi/problem"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // fuzzCollection are collections to write to, by kind.

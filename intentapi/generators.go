@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/meshwright/meshwright/generators"
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/plugin"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // generatorReport asks the leader about external generators, if there are any.
-func (a *API) generatorReport(ctx context.Context, set *intent.Set, q generators.Query) generators.Report {
+func (a *API) generatorReport(ctx context.Context, set *intent.Set, q plugin.Query) plugin.Report {
 	if a.Generators == nil || set.Len(intent.KindGenerator) == 0 {
-		return generators.Report{}
+		return plugin.Report{}
 	}
 	q.Revision = set.Revision()
 	return a.Generators.GeneratorReport(ctx, q)
@@ -28,7 +28,7 @@ func (r *request) generatorStates(generator intent.Path) map[intent.Path]cluster
 			out[cluster] = d
 		}
 	}
-	report := r.generatorReport(r.Context, r.Set, generators.Query{Generator: generator})
+	report := r.generatorReport(r.Context, r.Set, plugin.Query{Generator: generator})
 	if !report.IsLeader {
 		for o := range r.Set.List(intent.KindCluster, "") {
 			add(o.Path, clusterDelivery{State: statePending, Message: "the leader of the store does not answer: try again"})
@@ -44,6 +44,6 @@ func (r *request) generatorStates(generator intent.Path) map[intent.Path]cluster
 }
 
 // describeFailure returns the failure of an external generator as a problem of its cluster.
-func describeFailure(f generators.Failure) resource.Problem {
+func describeFailure(f plugin.Failure) resource.Problem {
 	return resource.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that it gave last.", f.Message, f.Since.Format(time.RFC3339))}
 }

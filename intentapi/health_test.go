@@ -13,8 +13,8 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // clusterBody returns the body of edge-1 in a network.

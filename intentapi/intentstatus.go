@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/dnsupdate"
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/clusters/dnsupdate"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"

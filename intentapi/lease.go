@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 const leaseTemplate = "/v2/leases/{lease}"

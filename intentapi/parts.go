@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // update is a write of a part of an object: it makes the next version of the object out of

@@ -11,10 +11,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // getObject returns one object.

@@ -11,10 +11,10 @@ import (
 	"github.com/opencontainers/image-spec/specs-go"
 	oci "github.com/opencontainers/image-spec/specs-go/v1"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/bundle"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
 // This file serves the bundles as a read-only OCI registry: the pull category of the

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/meshwright/meshwright/access"
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )

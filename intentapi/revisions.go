@@ -6,13 +6,13 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
-	"github.com/meshwright/meshwright/intent/waves"
-	"github.com/meshwright/meshwright/intentapi/bundle"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
 // bundleRevision is a revision at which the bundle of a cluster changed.

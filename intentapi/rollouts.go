@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
-	"github.com/meshwright/meshwright/intent/waves"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/manifest"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
-	"github.com/meshwright/meshwright/rollout"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // rolloutReport is a rollout as clients see it.

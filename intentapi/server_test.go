@@ -20,10 +20,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/intentapi/rest"
-	"github.com/meshwright/meshwright/logging"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )

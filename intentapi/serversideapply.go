@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // maxManagerName limits the length of a field manager's name.

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/dnsupdate"
-	"github.com/meshwright/meshwright/generators"
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intentapi/bundle"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/clusters/dnsupdate"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plugin"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -73,7 +73,7 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 		out.Relay.Unused = r.visibleUnused(snap, out.Relay.Unused)
 	}
 	problems := snap.Problems("")
-	for _, f := range r.generatorReport(r.Context, r.Set, generators.Query{Cluster: p}).Failures {
+	for _, f := range r.generatorReport(r.Context, r.Set, plugin.Query{Cluster: p}).Failures {
 		problems = append(problems, describeFailure(f))
 	}
 	out.setState(r.Set, summary, len(problems), r.Now())

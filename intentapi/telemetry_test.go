@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )

@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
-	"github.com/meshwright/meshwright/intentapi/manifest"
-	"github.com/meshwright/meshwright/intentapi/problem"
-	"github.com/meshwright/meshwright/intentapi/rest"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // event is one change of one object.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // proposalID travels with a command in the log. By it, the node that proposed the

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // availableHosts returns the hosts of the nodes that are available.

@@ -1,5 +1,5 @@
 // This file writes and restores backups. What a backup holds is decided in
-// intent/record.go, and what a restore takes from it in intent/restore.go.
+// internal/intent/record.go, and what a restore takes from it in internal/intent/restore.go.
 
 package raftstore
 
@@ -10,7 +10,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/raftstore/logstore"
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // New nodes bootstrap a store together, and must never make a second one. A new node

@@ -12,10 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/logging"
-	"github.com/meshwright/meshwright/raftstore/logstore"
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // Config says how to open a [Store]. Start from [DefaultConfig].

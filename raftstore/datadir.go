@@ -9,9 +9,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/logging"
+	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/raftstore/archive"
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // dataDir has the open files of a data directory. DESIGN.md lists them.

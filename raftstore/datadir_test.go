@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 func TestDirectoryInUse(t *testing.T) {

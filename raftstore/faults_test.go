@@ -19,8 +19,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 var (

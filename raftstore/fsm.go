@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 

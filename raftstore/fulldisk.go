@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // freeSpaceInterval is how often a node looks whether its disk is full, or has room again.

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // groupCommit hands proposals to raft in groups, one after the other, so that all who

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestGroupCommit lets several writers write at the same time. Nearly all of them must

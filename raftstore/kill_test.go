@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // childEnv names the data directory to the process that is to be killed.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestMain lets the test binary be the process that TestKill kills.

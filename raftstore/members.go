@@ -10,8 +10,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // membershipTimeout bounds one change of the members.

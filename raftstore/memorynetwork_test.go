@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // memoryNetwork is a network in memory whose connections can be cut. It has no sockets, so

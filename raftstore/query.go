@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"sync"
 
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // HandleQuery sets the function that answers the queries about a topic which other

@@ -10,9 +10,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/raftstore/logstore"
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // Recovery describes what a node has of a store that lost its majority.

@@ -17,8 +17,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 var update = flag.Bool("update", false, "keep a data directory of this release, unless there is one of its format")

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/raftstore/archive"
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // writeSecret makes a data directory with a secret in its log, among deleted log

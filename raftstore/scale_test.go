@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/raftstore/transport"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 var cycles = flag.Int("cycles", 1, "how often TestGrowAndShrink goes from one member to five and back")

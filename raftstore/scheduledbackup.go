@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore/archive"
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // BackupSchedule says where, how often and how many backups a store makes by itself.

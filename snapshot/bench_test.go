@@ -5,8 +5,8 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/routing"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 // TestDebounce checks both bounds: a lone change waits for the first, and changes that keep coming for the second.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestDeletionLeavesNothing deletes random fleets, and checks that nothing is left in the

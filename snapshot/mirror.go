@@ -1,7 +1,7 @@
 package snapshot
 
 import (
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

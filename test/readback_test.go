@@ -23,16 +23,16 @@ import (
 	mcp "istio.io/api/mcp/v1alpha1"
 	security "istio.io/api/security/v1beta1"
 
-	readback "github.com/meshwright/meshwright/relay/istiod"
-	"github.com/meshwright/meshwright/relay/istiod/istiodtest"
-	"github.com/meshwright/meshwright/relay/relaypb"
+	readback "github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
+	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/wait"
 )
 
-const readbackData = "../relay/istiod/testdata/"
+const readbackData = "../clusters/istiod/testdata/"
 
 var record = flag.Bool("record", false, "TestReadBack writes the debug pages of istiod to "+readbackData+", for the tests of package relay/istiod")
 

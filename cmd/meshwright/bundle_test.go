@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/access"
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/access"
 )
 
 // signingKey makes a key, and writes the public half to a file.

@@ -20,8 +20,8 @@ import (
 	policy "k8s.io/api/policy/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/node"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
 // These are the folders of Helm charts.

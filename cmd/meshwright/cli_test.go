@@ -20,7 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
 const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"

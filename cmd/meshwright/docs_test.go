@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/internal/doctest"
 )
 
 var update = flag.Bool("update", false, "write the real output of commands into the documentation")

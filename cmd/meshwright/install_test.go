@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/access/accesstest"
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
 // kubeconfigFor returns a kubeconfig for the API server at a URL.

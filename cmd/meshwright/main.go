@@ -17,10 +17,10 @@ import (
 	"github.com/spf13/cobra"
 	_ "golang.org/x/crypto/x509roots/fallback" // The container image has no file of public CAs.
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/cmd/meshwright/clustercmd"
-	"github.com/meshwright/meshwright/cmd/meshwright/intentcmd"
-	"github.com/meshwright/meshwright/cmd/meshwright/nodecmd"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/clustercmd"
+	"github.com/meshwright/meshwright/cmd/internal/intentcmd"
+	"github.com/meshwright/meshwright/cmd/internal/nodecmd"
 )
 
 func main() {

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
 // process is the program in a process of its own.

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
 // otherPrograms are the programs whose flags are not checked when they follow the name.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/node"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
 // TestRecover loses two of three nodes, recovers the third, and lets a new one join.

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/logging"
-	"github.com/meshwright/meshwright/relay"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/server/relay"
 )
 
 const relayLong = `Run a relay in a member cluster, beside its istiods. It gets the cluster's configuration from a hub, and serves it to

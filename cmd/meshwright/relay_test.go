@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/access/accesstest"
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/node"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
 // testHub is a node that has the example fleet, and serves relays.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/internal/doctest"
 )
 
 // TestDocumentedSealedExport moves a fleet to another server with a key of the real age-keygen.

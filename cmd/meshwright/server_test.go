@@ -4,8 +4,8 @@ import (
 	"crypto/tls"
 	"testing"
 
-	"github.com/meshwright/meshwright/access/accesstest"
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
 // serverArgs returns the command line of a server on free ports. Later flags win.

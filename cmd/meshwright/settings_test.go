@@ -11,9 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
 
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/node"
-	"github.com/meshwright/meshwright/relay"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/server/relay"
 )
 
 // configure returns the configuration that `meshwright server` would run with.

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/access/accesstest"
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
-	"github.com/meshwright/meshwright/node"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
 // notifySocket is a socket like the one at which systemd hears of its services.

@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/meshwright/meshwright/access/accesstest"
-	"github.com/meshwright/meshwright/cmd/meshwright/cli"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
 // symptom is a section of docs/troubleshooting.md, or a row of one of its tables. It has one

@@ -1,6 +1,5 @@
 #!/bin/sh
-# Prints the packages and their imports as a Graphviz file. `make diagrams` draws it. Packages
-# that only those above them need are drawn as a part of these.
+# Prints the top-level folders and their imports as a Graphviz file. `make diagrams` draws it.
 set -eu
 cat <<'END'
 digraph packages {
@@ -10,11 +9,10 @@ digraph packages {
 END
 go list -f '{{range .Imports}}{{$.ImportPath}} {{.}}
 {{end}}' ./... | awk -v module="$(go list -m)/" '
-  index($1, module) == 1 && index($2, module) == 1 && $1 !~ /test$/ && $2 !~ /pb$/ {
+  index($1, module) == 1 && index($2, module) == 1 {
     gsub(module, "")
     for (i = 1; i <= 2; i++) {
-      sub("^cmd/meshwright/.*", "cmd/meshwright", $i); sub("^raftstore/.*", "raftstore", $i); sub("^intent/.*", "intent", $i)
-      sub("^intentapi/(rest|codec|bundle|openapi|emco)$", "intentapi", $i); sub("^snapshot/check/.*", "snapshot/check", $i)
+      sub("/.*", "", $i)
     }
     if ($1 != $2) printf "  \"%s\" -> \"%s\";\n", $1, $2
   }' | sort -u

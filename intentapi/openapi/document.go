@@ -8,8 +8,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/field"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // YAML is the document as it is written.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/intent/field"
-	"github.com/meshwright/meshwright/intentapi/problem"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // schema is the part of a JSON schema that is about form: the type of a value,

@@ -10,7 +10,7 @@ import (
 	"hash"
 	"io"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // WriteBackup writes a Set as a backup, which is encrypted if there is a key. The last 32

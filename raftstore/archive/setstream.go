@@ -1,5 +1,5 @@
 // This file writes and reads the format that Raft snapshots and backups have on disk.
-// What they hold is decided in intent/record.go.
+// What they hold is decided in internal/intent/record.go.
 
 package archive
 
@@ -18,7 +18,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Raft snapshots and backups hold a whole Set as a stream:

@@ -15,7 +15,7 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // testMagic is the start of a stream of the newest format.

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/raftstore/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // keptSnapshots is how many snapshots stay on the disk: the newest one, and one to

@@ -8,7 +8,7 @@ import (
 
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // An accessScope describes the calls that a rule applies to, apart from who calls. A call

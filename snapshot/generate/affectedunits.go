@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -11,9 +11,9 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/ambient"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/check/analysis"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
 )
 
 // putVirtualService returns a write of an Istio resource in group 0: a VirtualService that

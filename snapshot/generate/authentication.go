@@ -9,8 +9,8 @@ import (
 	security "istio.io/api/security/v1beta1"
 	apitype "istio.io/api/type/v1beta1"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/ambient"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

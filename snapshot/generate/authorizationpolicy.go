@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Objects of the fleet that TestDeletions changes.

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/validation"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -10,7 +10,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )

@@ -9,8 +9,8 @@ import (
 	apitype "istio.io/api/type/v1beta1"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/ambient"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/intent/routing"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // A servicePlan describes the service of an inbound from the point of view of one cluster. It

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/resource"

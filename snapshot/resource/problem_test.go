@@ -3,7 +3,7 @@ package resource
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Graph has callers and services, and the calls between them.

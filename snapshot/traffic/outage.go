@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/meshwright/meshwright/intent"
+	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/intent"
-	"github.com/meshwright/meshwright/snapshot/fleettest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/calls.txt")

@@ -21,8 +21,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/meshwright/meshwright/access/accesstest"
-	"github.com/meshwright/meshwright/relay/relaypb"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/meshwright"
 )

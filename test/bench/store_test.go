@@ -82,7 +82,7 @@ func TestB7(t *testing.T) {
 // TestB8 runs the benchmark of package node, which can fill a store in less time than REST would take.
 func TestB8(t *testing.T) {
 	run(t, newPart(t, "restart with 1,000,000 intents"), ours, func(r row) {
-		cmd := exec.CommandContext(r.Context(), "go", "test", "-C", "../..", "-run=^$", "-bench=Restart", "-benchtime=3x", "./node")
+		cmd := exec.CommandContext(r.Context(), "go", "test", "-C", "../..", "-run=^$", "-bench=Restart", "-benchtime=3x", "./cmd/meshwright/node")
 		out, err := cmd.CombinedOutput()
 		starts := regexp.MustCompile(`ready after .*`).FindAllString(string(out), -1)
 		if err != nil || len(starts) == 0 {

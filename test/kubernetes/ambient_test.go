@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/clusters"
-	readback "github.com/meshwright/meshwright/relay/istiod"
+	readback "github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/proxy"

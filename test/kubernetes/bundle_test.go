@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/wait"

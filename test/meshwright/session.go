@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/internal/doctest"
 )
 
 // NewSession starts a shell for the commands of the documentation. The binary is in its PATH,

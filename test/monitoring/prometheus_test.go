@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/wait"
 )

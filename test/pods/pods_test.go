@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/docs/doctest"
+	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/test/wait"
 )
 

@@ -16,9 +16,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/meshwright/meshwright/relay/checkpoint"
+	"github.com/meshwright/meshwright/server"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
-	"github.com/meshwright/meshwright/xds"
 )
 
 // edge is one client.
@@ -41,7 +41,7 @@ func (e *edge) follow(ctx context.Context, conn *grpc.ClientConn) error {
 	options := []grpc.CallOption{grpc.ForceCodecV2(codec{encoding.GetCodecV2("proto")}), grpc.MaxCallRecvMsgSize(1 << 30)}
 	if f.Protocol == Relay {
 		ctx = metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, "edge/"+Name(e.number))
-		options, types = append(options, grpc.UseCompressor(xds.Compressor)), append(slices.Clip(types), checkpoint.TypeURL)
+		options, types = append(options, grpc.UseCompressor(server.Compressor)), append(slices.Clip(types), checkpoint.TypeURL)
 	}
 	stream, err := conn.NewStream(ctx, method, "/"+service.ServiceName+"/"+method.StreamName, options...)
 	if err != nil {

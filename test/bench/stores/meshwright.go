@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/node"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
 )
 
 // meshwright is a store of Meshwright nodes with default settings, and an HTTP client

@@ -1,0 +1,26 @@
+package field_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// TestCheckRegexp checks that ordinary regular expressions are accepted, and
+// that short ones which compile to very large programs are refused.
+func TestCheckRegexp(t *testing.T) {
+	for expression, want := range map[string]bool{
+		`/items/[0-9]+(/.*)?`:             true,
+		`.*\.(png|jpe?g|gif|svg)`:         true,
+		`/[a-f0-9]{64}/[\p{L}\p{N}]{0,8}`: true,
+		`(a{1,100}){1,10}`:                true,
+		strings.Repeat(`a{1000}`, 20):     false,
+		`\pL{200}`:                        false,
+		`(.{500}){2}.{1000}`:              false,
+	} {
+		if message := field.CheckRegexp(expression); (message == "") != want {
+			t.Errorf("%.40s: %q, want it to be legal: %v", expression, message, want)
+		}
+	}
+}

@@ -1,0 +1,195 @@
+package routing
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// TrafficPolicy tells how clients distribute their calls among the instances of
+// a service.
+type TrafficPolicy struct {
+	LoadBalancing   *LoadBalancing   `json:"loadBalancing,omitempty"`
+	CircuitBreaking *CircuitBreaking `json:"circuitBreaking,omitempty"`
+	Locality        *Locality        `json:"locality,omitempty"`
+}
+
+// LoadBalancing is either a simple algorithm or a consistent hash.
+type LoadBalancing struct {
+	Type           string          `json:"type,omitempty"` // ROUND_ROBIN, LEAST_REQUEST, RANDOM, PASSTHROUGH
+	ConsistentHash *ConsistentHash `json:"consistentHash,omitempty"`
+	WarmupSeconds  int             `json:"warmupSeconds,omitempty"`
+}
+
+// ConsistentHash tells which part of a request determines the instance.
+type ConsistentHash struct {
+	HTTPHeader         string      `json:"httpHeader,omitempty"`
+	HTTPCookie         *HTTPCookie `json:"httpCookie,omitempty"`
+	HTTPQueryParameter string      `json:"httpQueryParameter,omitempty"`
+	UseSourceIP        bool        `json:"useSourceIp,omitempty"`
+	MinimumRingSize    uint64      `json:"minimumRingSize,omitempty"`
+}
+
+// HTTPCookie is the cookie for a consistent hash. Proxies set it if it is
+// missing.
+type HTTPCookie struct {
+	Name string `json:"name"`
+	Path string `json:"path,omitempty"`
+	TTL  string `json:"ttl,omitempty"` // duration; without one it is a session cookie
+}
+
+// CircuitBreaking limits the connections of each client and ejects failing
+// instances.
+type CircuitBreaking struct {
+	MaxConnections           int    `json:"maxConnections,omitempty"`
+	ConnectTimeout           string `json:"connectTimeout,omitempty"`
+	HTTP1MaxPendingRequests  int    `json:"http1MaxPendingRequests,omitempty"`
+	HTTP2MaxRequests         int    `json:"http2MaxRequests,omitempty"`
+	MaxRequestsPerConnection int    `json:"maxRequestsPerConnection,omitempty"`
+	Consecutive5xxErrors     *int   `json:"consecutive5xxErrors,omitempty"` // default 5
+	Interval                 string `json:"interval,omitempty"`
+	BaseEjectionTime         string `json:"baseEjectionTime,omitempty"`
+	MaxEjectionPercent       int    `json:"maxEjectionPercent,omitempty"`
+}
+
+// Locality tells how calls are distributed among the clusters that serve.
+type Locality struct {
+	Mode     string         `json:"mode,omitempty"` // local-first, weighted, none
+	Failover []Failover     `json:"failover,omitempty"`
+	Weights  map[string]int `json:"weights,omitempty" max:"1000"` // by "provider/cluster"
+}
+
+// Failover names the region that takes the calls when another one fails.
+type Failover struct {
+	From string `json:"from"`
+	To   string `json:"to"`
+}
+
+// Normalize replaces alternative spellings.
+func (t *TrafficPolicy) Normalize() {
+	if t == nil || t.LoadBalancing == nil {
+		return
+	}
+	lb := t.LoadBalancing
+	lb.Type = strings.ToUpper(lb.Type)
+	if lb.Type == "LEAST_CONN" {
+		lb.Type = "LEAST_REQUEST"
+	}
+}
+
+// Validate adds everything that is wrong with it.
+func (t *TrafficPolicy) Validate(v *field.Violations) {
+	if t == nil {
+		return
+	}
+	if t.LoadBalancing != nil {
+		t.LoadBalancing.Validate(v.In("loadBalancing"))
+	}
+	if t.CircuitBreaking != nil {
+		t.CircuitBreaking.Validate(v.In("circuitBreaking"))
+	}
+	if t.Locality != nil {
+		t.Locality.Validate(v.In("locality"))
+	}
+}
+
+// Validate adds everything that is wrong with it.
+func (l *LoadBalancing) Validate(v *field.Violations) {
+	v.In("type").OneOf(l.Type, "", "ROUND_ROBIN", "LEAST_REQUEST", "RANDOM", "PASSTHROUGH")
+	if l.Type != "" && l.ConsistentHash != nil {
+		v.Add("give either type or consistentHash, not both")
+	}
+	v.In("warmupSeconds").Check(field.CheckRange(l.WarmupSeconds, 0, 86400))
+	if l.WarmupSeconds > 0 && l.Type != "ROUND_ROBIN" && l.Type != "LEAST_REQUEST" {
+		v.In("warmupSeconds").Add("needs type ROUND_ROBIN or LEAST_REQUEST")
+	}
+	h := l.ConsistentHash
+	if h == nil {
+		return
+	}
+	at, set := v.In("consistentHash"), 0
+	for _, is := range []bool{h.HTTPHeader != "", h.HTTPCookie != nil, h.HTTPQueryParameter != "", h.UseSourceIP} {
+		if is {
+			set++
+		}
+	}
+	if set != 1 {
+		at.Add("give exactly one of httpHeader, httpCookie, httpQueryParameter, useSourceIp")
+	}
+	if h.HTTPHeader != "" {
+		at.In("httpHeader").Check(field.CheckToken(h.HTTPHeader))
+	}
+	at.In("httpQueryParameter").Check(field.CheckText(h.HTTPQueryParameter))
+	if c := h.HTTPCookie; c != nil {
+		at.In("httpCookie").In("name").Check(field.CheckToken(c.Name))
+		at.In("httpCookie").In("ttl").Check(field.CheckDuration(c.TTL))
+		if c.Path != "" && !strings.HasPrefix(c.Path, "/") {
+			at.In("httpCookie").In("path").Add("must start with /")
+		}
+	}
+	if h.MinimumRingSize > 1<<23 {
+		at.In("minimumRingSize").Add("must be at most %d", 1<<23)
+	}
+}
+
+// Validate adds everything that is wrong with it.
+func (c *CircuitBreaking) Validate(v *field.Violations) {
+	for _, n := range []struct {
+		field string
+		value int
+		most  int
+	}{
+		{"maxConnections", c.MaxConnections, 1<<31 - 1},
+		{"http1MaxPendingRequests", c.HTTP1MaxPendingRequests, 1<<31 - 1},
+		{"http2MaxRequests", c.HTTP2MaxRequests, 1<<31 - 1},
+		{"maxRequestsPerConnection", c.MaxRequestsPerConnection, 1 << 29},
+		{"maxEjectionPercent", c.MaxEjectionPercent, 100},
+	} {
+		v.In(n.field).Check(field.CheckRange(n.value, 0, n.most))
+	}
+	if c.Consecutive5xxErrors != nil {
+		v.In("consecutive5xxErrors").Check(field.CheckRange(*c.Consecutive5xxErrors, 0, 1<<31-1))
+	}
+	for _, d := range []struct{ field, value string }{
+		{"connectTimeout", c.ConnectTimeout}, {"interval", c.Interval}, {"baseEjectionTime", c.BaseEjectionTime},
+	} {
+		v.In(d.field).Check(field.CheckDuration(d.value))
+	}
+}
+
+// Validate adds everything that is wrong with it.
+func (l *Locality) Validate(v *field.Violations) {
+	v.In("mode").OneOf(l.Mode, "", "local-first", "weighted", "none")
+	for i, f := range l.Failover {
+		at := v.In("failover").At(i)
+		for _, s := range []struct{ field, value string }{{"from", f.From}, {"to", f.To}} {
+			if s.value == "" {
+				at.In(s.field).Add("must name a region")
+			}
+			at.In(s.field).Check(field.CheckLabelValue(s.value))
+		}
+		if f.From != "" && f.From == f.To {
+			at.Add("a region can't take over from itself")
+		}
+	}
+	if len(l.Weights) > 0 && l.Mode != "weighted" {
+		v.In("weights").Add("need mode weighted")
+	}
+	if len(l.Weights) == 0 && l.Mode == "weighted" {
+		v.In("weights").Add("must name the clusters when mode is weighted")
+	}
+	sum := 0
+	for _, name := range slices.Sorted(maps.Keys(l.Weights)) {
+		at := v.In("weights").In(name)
+		if field.CheckClusterName(name) != "" {
+			at.Add("must be keyed provider/cluster")
+		}
+		at.Check(field.CheckRange(l.Weights[name], 0, 100))
+		sum += l.Weights[name]
+	}
+	if len(l.Weights) > 0 && sum != 100 {
+		v.In("weights").Add("must sum to 100, sum to %d", sum)
+	}
+}

@@ -1,0 +1,140 @@
+package dnsupdate
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// State tells how far the records of a name have come.
+type State string
+
+// The states.
+const (
+	Published State = "Published" // the name server has the records
+	Pending   State = "Pending"   // they are on their way, or the name server can't be reached
+	Failed    State = "Failed"    // the name server refuses them, or somebody else has the name
+)
+
+// NameStatus is the state of the DNS records of one external name.
+type NameStatus struct {
+	Name    string    `json:"name"`
+	Records []Record  `json:"records"` // that the name should have
+	State   State     `json:"state"`
+	Message string    `json:"message,omitempty"` // what is wrong, and what to do about it
+	Since   time.Time `json:"since,omitzero"`
+}
+
+// Report is what one member knows about some names. Only the leader knows anything.
+type Report struct {
+	IsLeader bool                  `json:"isLeader,omitempty"`
+	Names    map[string]NameStatus `json:"names,omitempty"`
+}
+
+// Report returns what this member knows about some names.
+func (u *Updater) Report(names []string) Report {
+	r := Report{IsLeader: u.config.Store.IsLeader(), Names: map[string]NameStatus{}}
+	zones := u.currentZones()
+	for _, name := range names {
+		z := zoneOf(zones, name)
+		if z == nil {
+			if zones != nil || len(u.config.Settings.Zones) == 0 {
+				r.Names[name] = NameStatus{Name: name, State: Failed, Message: "the DNS settings of the leader have no zone for this name: add one to the file that --dns-config names"}
+			}
+			continue
+		}
+		if status, ok := z.status(name); ok {
+			r.Names[name] = status
+		}
+	}
+	return r
+}
+
+// Status returns the state of those names that the server publishes itself, in order. It
+// asks the leader.
+func (u *Updater) Status(ctx context.Context, set *intent.Set, names []string) []NameStatus {
+	var out []NameStatus
+	notes := map[string]string{}
+	for _, name := range names {
+		records, omitted := recordsOf(set, name)
+		if len(records) == 0 {
+			continue // no cluster has provider rfc2136, or the problems of the cluster say what is missing
+		}
+		out = append(out, NameStatus{Name: name, Records: records, State: Pending})
+		if len(omitted) > 0 {
+			notes[name] = fmt.Sprintf("the gateways at %s are left out: a DNS name has either addresses or one other name", strings.Join(omitted, ", "))
+		}
+	}
+	if len(out) == 0 {
+		return out
+	}
+	leader := u.askLeader(ctx, out)
+	for i := range out {
+		s := &out[i]
+		known, ok := leader.Names[s.Name]
+		switch {
+		case !leader.IsLeader:
+			s.Message = "the leader of the store does not answer: try again"
+		case ok && (known.State == Failed || equalRecords(known.Records, s.Records)):
+			s.State, s.Message, s.Since = known.State, known.Message, known.Since
+		}
+		if s.Message == "" {
+			s.Message = notes[s.Name]
+		}
+	}
+	return out
+}
+
+func (u *Updater) askLeader(ctx context.Context, of []NameStatus) Report {
+	names := make([]string, len(of))
+	for i, s := range of {
+		names[i] = s.Name
+	}
+	if own := u.Report(names); own.IsLeader || u.config.AskMembers == nil {
+		return own
+	}
+	for _, report := range u.config.AskMembers(ctx, names) {
+		if report.IsLeader {
+			return report
+		}
+	}
+	return Report{}
+}
+
+type metrics struct {
+	updates *prometheus.CounterVec
+}
+
+func newMetrics(reg prometheus.Registerer, settings Settings, zones func() []*zone) *metrics {
+	m := &metrics{updates: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "meshwright_dnsupdate_messages_total", Help: "Dynamic updates sent to name servers, by zone and result: accepted, refused, or failed without an answer.",
+	}, []string{"zone", "result"})}
+	for _, z := range settings.Zones {
+		for _, result := range []string{"accepted", "refused", "failed"} {
+			m.updates.WithLabelValues(z.Name, result) // begins at 0, so that the first one counts as an increase
+		}
+	}
+	reg.MustRegister(m.updates, &nameCollector{zones})
+	return m
+}
+
+// nameCollector counts the names of each zone when Prometheus asks.
+type nameCollector struct{ zones func() []*zone }
+
+var namesDesc = prometheus.NewDesc("meshwright_dnsupdate_names",
+	"Names that the leader publishes or withdraws, by zone and state. Other members have none.", []string{"zone", "state"}, nil)
+
+func (c *nameCollector) Describe(ch chan<- *prometheus.Desc) { ch <- namesDesc }
+
+func (c *nameCollector) Collect(ch chan<- prometheus.Metric) {
+	for _, z := range c.zones() {
+		for state, n := range z.counts() {
+			ch <- prometheus.MustNewConstMetric(namesDesc, prometheus.GaugeValue, float64(n), z.settings.Name, strings.ToLower(string(state)))
+		}
+	}
+}

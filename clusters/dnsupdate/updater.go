@@ -1,0 +1,199 @@
+package dnsupdate
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/generate"
+)
+
+// Store is the replicated store.
+type Store interface {
+	Set() *intent.Set
+	// Changed returns a channel that is closed when Set next changes.
+	Changed() <-chan struct{}
+	// Since returns the transactions after a revision, in order. It returns false if
+	// it no longer has all of them.
+	Since(intent.Revision) ([]intent.Transaction, bool)
+	// IsLeader reports whether this member leads the store, as far as it knows.
+	IsLeader() bool
+	// Barrier waits until this member has everything that was committed before.
+	Barrier(context.Context) error
+	WaitReady(context.Context) error
+}
+
+// Config configures an Updater.
+type Config struct {
+	Store    Store
+	Settings Settings // without zones, nothing is published
+	// AskMembers asks the other members for their reports on some names.
+	AskMembers func(ctx context.Context, names []string) []Report
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Updater publishes external names while this member leads the store.
+type Updater struct {
+	config  Config
+	metrics *metrics
+
+	mu    sync.Mutex // guards zones
+	zones []*zone    // nil while this member does not lead
+}
+
+// New returns an Updater, which works while Run runs.
+func New(c Config) *Updater {
+	u := &Updater{config: c}
+	u.metrics = newMetrics(c.Registerer, c.Settings, u.currentZones)
+	return u
+}
+
+// leaderInterval is the time between two checks whether this member leads.
+const leaderInterval = 500 * time.Millisecond
+
+// Run publishes names until ctx ends.
+func (u *Updater) Run(ctx context.Context) error {
+	if err := u.config.Store.WaitReady(ctx); err != nil || len(u.config.Settings.Zones) == 0 {
+		return nil //nolint:nilerr // the store reports its failure itself
+	}
+	for ctx.Err() == nil {
+		// The barrier succeeds only if the other members agree that this one leads,
+		// and makes sure that it knows all intents: it would withdraw the others.
+		if u.config.Store.IsLeader() && u.config.Store.Barrier(ctx) == nil {
+			u.lead(ctx)
+		}
+		sleep(ctx, leaderInterval)
+	}
+	return nil
+}
+
+// lead publishes names until this member no longer leads the store.
+func (u *Updater) lead(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	set := u.config.Store.Set()
+	owner := u.config.Settings.Owner
+	if owner == "" {
+		owner = set.StoreID()
+	}
+	var zones []*zone
+	for _, settings := range u.config.Settings.Zones {
+		zones = append(zones, newZone(settings, owner, &u.config, u.metrics))
+	}
+	u.setZones(zones)
+	u.publish(set, externalNames(set))
+	var running sync.WaitGroup
+	for _, z := range zones {
+		running.Go(func() { z.run(ctx) })
+	}
+	defer func() {
+		cancel()
+		running.Wait()
+		u.setZones(nil)
+	}()
+	u.config.Logger.Info("this member updates the DNS zones", "zones", len(zones))
+	for tick := time.NewTicker(leaderInterval); ; {
+		changed := u.config.Store.Changed()
+		if next := u.config.Store.Set(); next != set {
+			u.publish(next, u.affectedNames(set, next))
+			set = next
+			sleep(ctx, changeDelay)
+		}
+		select {
+		case <-ctx.Done():
+			tick.Stop()
+			return
+		case <-tick.C:
+			if !u.config.Store.IsLeader() {
+				tick.Stop()
+				return
+			}
+		case <-changed:
+		}
+	}
+}
+
+// publish tells the zones which records some names should have.
+func (u *Updater) publish(set *intent.Set, names map[string]bool) {
+	zones := u.currentZones()
+	for name := range names {
+		if z := zoneOf(zones, name); z != nil {
+			records, _ := recordsOf(set, name)
+			z.set(name, records)
+		}
+	}
+}
+
+// externalNames returns all external names of a Set.
+func externalNames(set *intent.Set) map[string]bool {
+	names := map[string]bool{}
+	for inbound := range set.List(intent.KindInbound, "") {
+		if host := set.ExternalHost(inbound); host != "" {
+			names[host] = true
+		}
+	}
+	return names
+}
+
+// affectedNames returns the external names that the changes between two Sets concern.
+func (u *Updater) affectedNames(old, next *intent.Set) map[string]bool {
+	transactions, ok := u.config.Store.Since(old.Revision())
+	if !ok || next.Revision() < old.Revision() {
+		names := externalNames(next)
+		for _, z := range u.currentZones() {
+			for _, name := range z.publishedNames() {
+				names[name] = true
+			}
+		}
+		return names
+	}
+	names := map[string]bool{}
+	units, _ := generate.UnitsAffectedBy(old, next, generate.ChangesOf(transactions))
+	for _, unit := range units {
+		for _, set := range []*intent.Set{old, next} {
+			if o := set.Get(unit); o != nil && o.Kind() == intent.KindInbound {
+				names[set.ExternalHost(o)] = true
+			}
+		}
+	}
+	delete(names, "")
+	return names
+}
+
+func (u *Updater) currentZones() []*zone {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.zones
+}
+
+func (u *Updater) setZones(zones []*zone) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.zones = zones
+}
+
+// zoneOf returns the smallest zone that a name belongs to, or nil.
+func zoneOf(zones []*zone, name string) *zone {
+	var best *zone
+	for _, z := range zones {
+		if z.contains(name) && (best == nil || len(z.settings.Name) > len(best.settings.Name)) {
+			best = z
+		}
+	}
+	return best
+}
+
+// recordsOf returns the records that a name should have, and the host names of gateways
+// that they can't lead to.
+func recordsOf(set *intent.Set, name string) (records []Record, omitted []string) {
+	wanted, omitted := generate.DNSRecords(set, name)
+	for _, r := range wanted {
+		records = append(records, Record{Type: r.RecordType, Values: slices.Clone(r.Targets)})
+	}
+	return records, omitted
+}

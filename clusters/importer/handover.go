@@ -1,0 +1,162 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/clusters/istiod"
+)
+
+// HandOver deletes objects from a cluster's API server that all of its istiods get from Meshwright.
+type HandOver struct {
+	Cluster    Cluster
+	Kubernetes *installer.APIServer
+	Istiods    *istiod.Reader
+	// Patience is how long istiods may take to get the objects from Meshwright.
+	Patience time.Duration
+	// SettleTime is what istiods get to hear of deletions, before they are asked whether they
+	// still have the objects.
+	SettleTime time.Duration
+	// OnDeleted is called with the objects that were deleted, once the istiods have been asked.
+	OnDeleted func([]Item)
+}
+
+// steps is the number of steps in which objects are deleted, if there are enough.
+const steps = 20
+
+// Run deletes the objects of items that are [Taken] in steps. If an istiod loses one of them, Run creates the objects of that step again and
+// stops. It can be stopped at any time and run again with the objects that are left.
+func (h *HandOver) Run(ctx context.Context, items []Item) error {
+	if len(items) == 0 {
+		return nil
+	}
+	if err := h.waitForIstiods(ctx, items); err != nil {
+		return err
+	}
+	for step := range slices.Chunk(items, (len(items)+steps-1)/steps) {
+		err := h.deleteObjects(ctx, step)
+		if err == nil {
+			if err = sleep(ctx, h.SettleTime); err != nil {
+				return err
+			}
+			err = h.checkIstiods(ctx, step)
+		}
+		if err != nil {
+			_, restoreErr := TakeBack(context.WithoutCancel(ctx), h.Kubernetes, Objects(step))
+			return errors.Join(err, restoreErr)
+		}
+		h.OnDeleted(step)
+	}
+	return nil
+}
+
+// Objects returns the objects of some items.
+func Objects(items []Item) (out []*unstructured.Unstructured) {
+	for _, item := range items {
+		out = append(out, item.Object)
+	}
+	return out
+}
+
+func (h *HandOver) deleteObjects(ctx context.Context, items []Item) error {
+	for _, o := range Objects(items) {
+		err := h.Kubernetes.Delete(ctx, o)
+		if apierrors.IsConflict(err) {
+			return fmt.Errorf("%s has changed in the cluster meanwhile: import it again", Name(o))
+		}
+		if err != nil {
+			return fmt.Errorf("delete %s: %w", Name(o), err)
+		}
+	}
+	return nil
+}
+
+// waitForIstiods waits until all istiods use Meshwright's copies of the objects.
+func (h *HandOver) waitForIstiods(ctx context.Context, items []Item) error {
+	for end := time.Now().Add(h.Patience); ; {
+		err := h.checkIstiods(ctx, items)
+		if err == nil || time.Now().After(end) || errors.As(err, new(*releaseError)) {
+			return err
+		}
+		if err := sleep(ctx, h.SettleTime); err != nil {
+			return err
+		}
+	}
+}
+
+// checkIstiods returns an error unless all istiods use Meshwright's copies of the objects.
+func (h *HandOver) checkIstiods(ctx context.Context, items []Item) error {
+	found, err := h.Istiods.List(ctx)
+	if err != nil {
+		return err
+	}
+	for _, i := range found {
+		if err := checkRelease(i); err != nil {
+			return err
+		}
+		has := map[objectKey]*istiod.Object{}
+		for n := range i.Objects {
+			o := &i.Objects[n]
+			group, _, _ := strings.Cut(o.APIVersion, "/")
+			has[objectKey{group, o.Kind, o.Metadata.Namespace, o.Metadata.Name}] = o
+		}
+		for _, item := range items {
+			if err := h.checkCopy(item.Object, has[keyOf(item.delivered)]); err != nil {
+				return fmt.Errorf("istiod at %s %w", i.Address, err)
+			}
+		}
+	}
+	return nil
+}
+
+// checkCopy returns an error unless an istiod's copy of an object is Meshwright's, and means the
+// same. The error continues a sentence about the istiod.
+func (h *HandOver) checkCopy(o *unstructured.Unstructured, has *istiod.Object) error {
+	t, _ := typeOf(o)
+	switch {
+	case has == nil:
+		return fmt.Errorf("does not have %s: see `meshwright status %s`", Name(o), h.Cluster.Path.ClusterName())
+	case !has.IsFromMeshwright():
+		return fmt.Errorf("uses the API server's copy of %s: in its meshConfig.configSources, Meshwright must come before k8s://", Name(o))
+	case !equalSpecs(t, o.GetNamespace(), h.Cluster.Spec.ClusterDomain, specOf(o), has.Spec):
+		return fmt.Errorf("has another version of %s than the API server: import it again", Name(o))
+	}
+	return nil
+}
+
+// releaseError says that an istiod is too old.
+type releaseError struct{ istiod.Inventory }
+
+func (e *releaseError) Error() string {
+	return fmt.Sprintf("istiod at %s is %s: releases before 1.%d can lose a service when one of two copies of its ServiceEntry is deleted, so upgrade it first", e.Address, e.Release, minMinor)
+}
+
+// minMinor is the first release 1.x that keeps a service when one of two copies goes.
+const minMinor = 30
+
+func checkRelease(i istiod.Inventory) error {
+	_, rest, _ := strings.Cut(i.Release, ".")
+	text, _, _ := strings.Cut(rest, ".")
+	if minor, err := strconv.Atoi(text); err == nil && minor < minMinor {
+		return &releaseError{i}
+	}
+	return nil // the release of a private build is unknown
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}

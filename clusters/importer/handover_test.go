@@ -1,0 +1,84 @@
+package importer
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/client-go/rest"
+
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/clusters/istiod"
+)
+
+const (
+	ofMeshwright = "0123456789abcdef01234567" // a version as Meshwright gives them
+	ofKubernetes = "7"
+	sameSpec     = `{"host":"reviews.shop.svc.cluster.local"}`
+)
+
+// TestHandOver checks when an object is deleted from the API server, and that it is created again if
+// the istiod loses it. The tests with a real istiod are in test/kubernetes.
+func TestHandOver(t *testing.T) {
+	for name, c := range map[string]struct {
+		release, version, spec string
+		losesIt                bool
+		want                   []string // requests that change something
+		err                    string
+	}{
+		"Meshwright's copy":     {"1.31.0", ofMeshwright, sameSpec, false, []string{"DELETE"}, ""},
+		"a private build":       {"unknown", ofMeshwright, sameSpec, false, []string{"DELETE"}, ""},
+		"lost with the other":   {"1.31.0", ofMeshwright, sameSpec, true, []string{"DELETE", "POST"}, "does not have DestinationRule shop/reviews"},
+		"the API server's copy": {"1.31.0", ofKubernetes, sameSpec, false, nil, "uses the API server's copy of DestinationRule shop/reviews"},
+		"another version":       {"1.31.0", ofMeshwright, `{"host":"ratings"}`, false, nil, "has another version of DestinationRule shop/reviews than the API server"},
+		"an old release":        {"1.29.6", ofMeshwright, sameSpec, false, nil, "is 1.29.6: releases before 1.30 can lose a service"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var changes []string
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				switch {
+				case r.URL.Path == "/version":
+					fmt.Fprintf(w, "%s-abc-Clean", c.release)
+				case r.URL.Path == "/debug/configz" && c.losesIt && len(changes) > 0:
+					fmt.Fprint(w, "[]")
+				case r.URL.Path == "/debug/configz":
+					fmt.Fprintf(w, `[{"kind":"DestinationRule","apiVersion":"networking.istio.io/v1","metadata":{"namespace":"shop","name":"reviews","resourceVersion":%q},"spec":%s}]`, c.version, c.spec)
+				case r.Method != http.MethodGet:
+					changes = append(changes, r.Method)
+					fmt.Fprint(w, "{}")
+				default:
+					fmt.Fprint(w, `{"resources":[{"name":"destinationrules","kind":"DestinationRule","namespaced":true}]}`)
+				}
+			}))
+			defer server.Close()
+
+			cluster := testCluster()
+			const object = `{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: reviews, namespace: shop%s}, spec: {host: reviews}}`
+			cluster.Bundle = parseObjects(t, fmt.Sprintf(object, ", annotations: {meshwright.io/intents: /v2/x}"))
+			config := istiod.DefaultConfig()
+			config.URLs = []string{server.URL}
+			istiods, err := istiod.New(config)
+			if err != nil {
+				t.Fatal(err)
+			}
+			kubernetes, err := installer.NewAPIServer(&rest.Config{Host: server.URL})
+			if err != nil {
+				t.Fatal(err)
+			}
+			deleted := 0
+			h := HandOver{Cluster: cluster, Kubernetes: kubernetes, Istiods: istiods, SettleTime: time.Millisecond, OnDeleted: func(items []Item) { deleted += len(items) }}
+			err = h.Run(t.Context(), NewPlan(parseObjects(t, fmt.Sprintf(object, "")), cluster))
+			if (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
+				t.Errorf("got the error %v, want %q", err, c.err)
+			}
+			if diff := cmp.Diff(c.want, changes); diff != "" || (deleted == 1) != (err == nil) {
+				t.Errorf("%d objects are reported, and the API server got (-want +got):\n%s", deleted, diff)
+			}
+		})
+	}
+}

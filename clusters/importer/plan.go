@@ -1,0 +1,321 @@
+package importer
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Cluster is what Meshwright knows of the cluster that has the objects.
+type Cluster struct {
+	Path   intent.Path
+	Spec   *intent.ClusterSpec
+	Bundle []unstructured.Unstructured // what Meshwright gives it now
+
+	// The following say what objects have an effect in the cluster. Each is nil if it is unknown.
+	Ambient   map[string]bool // the namespaces in ambient mode
+	Workloads []Workload
+	Services  []unstructured.Unstructured
+}
+
+// Decision says what becomes of an object.
+type Decision string
+
+// The decisions.
+const (
+	Take   Decision = "take"   // it becomes an Istio resource
+	Update Decision = "update" // its Istio resource is an older version, and is replaced
+	Taken  Decision = "taken"  // it is an Istio resource already
+	Leave  Decision = "leave"  // it stays in the cluster alone
+	Refuse Decision = "refuse" // something has to be done about it first
+)
+
+// Item is the plan for one object.
+type Item struct {
+	Object   *unstructured.Unstructured
+	Decision Decision
+	Reason   string      // why it is left or refused, or what to know about one that is taken
+	Intent   intent.Path // the Istio resource that it becomes, or "" for none
+	IsXDS    bool        // istiod gets it over xDS, so that the API server's copy can go
+
+	delivered *unstructured.Unstructured // what the cluster gets instead, or nil; an intent may give it another name
+}
+
+// Plan says what becomes of each object, in the order of their kinds and names.
+type Plan []Item
+
+// NewPlan plans the import of objects. It changes nothing.
+func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
+	delivered := map[objectKey]*unstructured.Unstructured{}
+	generated := map[objectKey][]*unstructured.Unstructured{} // by kind and namespace
+	for i := range cluster.Bundle {
+		o := &cluster.Bundle[i]
+		delivered[keyOf(o)] = o
+		generated[keyOf(o).withoutName()] = append(generated[keyOf(o).withoutName()], o)
+	}
+	var plan Plan
+	missingHosts := cluster.findMissingHosts(objects)
+	first := map[objectKey]*unstructured.Unstructured{}
+	for i := range objects {
+		key := keyOf(&objects[i])
+		item := cluster.plan(&objects[i], delivered[key])
+		if item.Decision == Take && !isNamedByOthers[key.kind] {
+			cluster.findGenerated(&item, generated[key.withoutName()])
+		}
+		if first[key] == nil {
+			first[key] = &objects[i]
+		} else if item.Decision != Leave {
+			cluster.rejectRepeated(&item, first[key])
+		}
+		if item.Intent != "" {
+			item.addRemark(cluster.findNoWorkload(item.Object))
+			item.addRemark(missingHosts[objectID{key.kind, key.namespace, key.name}])
+		}
+		plan = append(plan, item)
+	}
+	slices.SortStableFunc(plan, func(a, b Item) int {
+		return cmp.Or(cmp.Compare(typeOrder(a.Object), typeOrder(b.Object)),
+			cmp.Compare(a.Object.GetNamespace(), b.Object.GetNamespace()), cmp.Compare(a.Object.GetName(), b.Object.GetName()))
+	})
+	return plan
+}
+
+// addRemark adds what to know about an object that is taken.
+func (i *Item) addRemark(text string) {
+	if i.Reason != "" && text != "" {
+		i.Reason += "; "
+	}
+	i.Reason += text
+}
+
+// objectKey identifies an object in its cluster, whatever the version of its API.
+type objectKey struct{ group, kind, namespace, name string }
+
+func keyOf(o *unstructured.Unstructured) objectKey {
+	kind := o.GroupVersionKind()
+	return objectKey{kind.Group, kind.Kind, o.GetNamespace(), o.GetName()}
+}
+
+func (k objectKey) withoutName() objectKey { return objectKey{k.group, k.kind, k.namespace, ""} }
+
+func typeOf(o *unstructured.Unstructured) (*resource.Type, bool) {
+	kind := o.GroupVersionKind()
+	return resource.TypeByGroupKind(kind.Group, kind.Kind)
+}
+
+func typeOrder(o *unstructured.Unstructured) resource.TypeID {
+	if t, ok := typeOf(o); ok {
+		return t.ID
+	}
+	return resource.TypeCount
+}
+
+// intentsAnnotation has the intents of the objects that Meshwright delivers.
+const intentsAnnotation = "meshwright.io/intents"
+
+// plan decides what becomes of an object. delivered is what the cluster gets under the same
+// name, or nil.
+func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
+	item := Item{Object: o, Decision: Leave}
+	t, isKnown := typeOf(o)
+	if !isKnown || !t.IsXDS() && t.Group != resource.GatewayAPI {
+		item.Reason = "it is not configuration of Istio"
+		return item
+	}
+	if _, isOurs := o.GetAnnotations()[intentsAnnotation]; isOurs {
+		item.Reason = "Meshwright has generated it"
+		return item
+	}
+	if owners := o.GetOwnerReferences(); len(owners) > 0 {
+		item.Reason = fmt.Sprintf("it belongs to %s %s, which would create it again", owners[0].Kind, owners[0].Name)
+		return item
+	}
+	if reason := reasonsToLeave[t.ID]; reason != "" {
+		item.Reason = reason
+		return item
+	}
+	item.IsXDS, item.Intent, item.Decision, item.Reason = t.IsXDS(), c.intentFor(t, o), Take, c.remark(t, o)
+	if c.Ambient[o.GetNamespace()] && slices.Contains(ztunnelTypes, t.ID) {
+		item.IsXDS, item.Reason = false, "it stays in the API server too, from which alone ztunnel gets it"
+	}
+	if delivered == nil {
+		return item
+	}
+	origin := originOf(delivered)
+	switch {
+	case c.isSame(t, o, delivered):
+		item.Decision, item.Intent, item.delivered = Taken, origin, delivered
+	case origin == item.Intent:
+		item.Decision = Update
+	default:
+		item.Decision, item.Intent = Refuse, ""
+		item.Reason = fmt.Sprintf("the cluster gets another object of this name from %s: delete or rename one of them", origin)
+	}
+	return item
+}
+
+// rejectRepeated leaves out an object that files have twice, perhaps in two versions of the API.
+// If the two differ, nobody but the user knows which one the cluster has.
+func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
+	t, _ := typeOf(item.Object)
+	item.Intent, item.IsXDS, item.delivered = "", false, nil
+	item.Decision, item.Reason = Leave, "it is given twice"
+	if !c.isSame(t, item.Object, first) {
+		item.Decision, item.Reason = Refuse, "another object of this name is given before it: remove one of them"
+	}
+}
+
+// originOf returns the first of the intents from which a delivered object comes.
+func originOf(delivered *unstructured.Unstructured) intent.Path {
+	first, _, _ := strings.Cut(delivered.GetAnnotations()[intentsAnnotation], ",")
+	return intent.Path(first)
+}
+
+// isNamedByOthers has the kinds whose names matter, because other objects refer to them.
+var isNamedByOthers = map[string]bool{"Gateway": true, "VirtualService": true, "WorkloadEntry": true}
+
+// findGenerated finds an object of another name that means the same, and which an intent generates.
+func (c *Cluster) findGenerated(item *Item, generated []*unstructured.Unstructured) {
+	t, _ := typeOf(item.Object)
+	for _, o := range generated {
+		if strings.HasPrefix(o.GetName(), intent.GeneratedPrefix) && c.isSame(t, item.Object, o) {
+			item.Decision, item.Intent, item.delivered = Taken, originOf(o), o
+			return
+		}
+	}
+}
+
+// reasonsToLeave has the kinds that only the API server can give istiod.
+var reasonsToLeave = map[resource.TypeID]string{
+	resource.EnvoyFilter:   "istiod would apply it twice while there are two copies: to move it, delete it here and write it as an Istio resource",
+	resource.WasmPlugin:    "istiod takes it only from the API server: to move it, write it as a TrafficExtension",
+	resource.WorkloadGroup: "workloads register only with those of the API server",
+}
+
+// ztunnelTypes are those that istiod reads from the API server for namespaces in ambient mode.
+var ztunnelTypes = []resource.TypeID{resource.ServiceEntry, resource.WorkloadEntry, resource.PeerAuthentication, resource.AuthorizationPolicy}
+
+// managers are the marks of programs that create what is missing.
+var managers = []struct{ mark, name string }{
+	{"meta.helm.sh/release-name", "the Helm release"},
+	{"argocd.argoproj.io/tracking-id", "the Argo CD application"},
+	{"argocd.argoproj.io/instance", "the Argo CD application"},
+	{"kustomize.toolkit.fluxcd.io/name", "the Flux Kustomization"},
+}
+
+// remark returns what to know about an object that is taken, or "".
+func (c *Cluster) remark(t *resource.Type, o *unstructured.Unstructured) string {
+	var remarks []string
+	labels := o.GetLabels()
+	revision := ""
+	if c.Spec.Istio != nil {
+		revision = c.Spec.Istio.Revision
+	}
+	if chosen := labels[resource.RevisionLabel]; chosen != "" && chosen != cmp.Or(revision, "default") {
+		remarks = append(remarks, fmt.Sprintf("only istiods of revision %s use it", chosen))
+	}
+	for _, m := range managers {
+		if name := cmp.Or(o.GetAnnotations()[m.mark], labels[m.mark]); name != "" {
+			remarks = append(remarks, fmt.Sprintf("take it out of %s %s too, or it comes back", m.name, strings.SplitN(name, ":", 2)[0]))
+			break
+		}
+	}
+	if !t.IsXDS() {
+		remarks = append(remarks, "it stays in the API server, where `meshwright install` keeps it up to date")
+	}
+	return strings.Join(remarks, "; ")
+}
+
+// Group is the deployment intent group of the objects that are imported from a cluster.
+func (c *Cluster) Group() intent.Path {
+	return intent.Path(fmt.Sprintf("/v2/projects/imported/composite-apps/%s/v1/deployment-intent-groups/%s", c.Path.Segment(2), c.Path.Name()))
+}
+
+// RootNamespace is the namespace of the cluster's mesh-wide objects.
+func (c *Cluster) RootNamespace() string {
+	if c.Spec.Istio != nil && c.Spec.Istio.RootNamespace != "" {
+		return c.Spec.Istio.RootNamespace
+	}
+	return "istio-system"
+}
+
+// intentFor returns the path of the Istio resource for an object. The objects of a namespace are
+// together.
+func (c *Cluster) intentFor(t *resource.Type, o *unstructured.Unstructured) intent.Path {
+	kind := strings.ToLower(t.Kind)
+	if t.ID == resource.KubernetesGateway {
+		kind = "kubernetesgateway"
+	}
+	return c.Group() + intent.Path("/traffic-group-intents/"+o.GetNamespace()+"/istio-resources/"+shortName(kind+"-"+o.GetName()))
+}
+
+const (
+	maxName    = 63 // of an intent
+	hashLength = 16
+)
+
+// shortName cuts a name that is too long for an intent. A hash keeps it unique.
+func shortName(name string) string {
+	if len(name) <= maxName {
+		return name
+	}
+	sum := sha256.Sum256([]byte(name))
+	return strings.TrimRight(name[:maxName-hashLength-1], "-.") + "-" + hex.EncodeToString(sum[:])[:hashLength]
+}
+
+// isSame reports whether two versions of an object mean the same.
+func (c *Cluster) isSame(t *resource.Type, a, b *unstructured.Unstructured) bool {
+	if !t.IsXDS() {
+		return reflect.DeepEqual(a.Object["spec"], b.Object["spec"])
+	}
+	return equalSpecs(t, a.GetNamespace(), c.Spec.ClusterDomain, specOf(a), specOf(b))
+}
+
+// lastApplied is the annotation in which kubectl keeps what was applied last.
+const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+
+// State returns the state of the Istio resource for the object, which says how old the object is:
+// istiod prefers the older of two that conflict.
+func (i *Item) State() *intent.ObjectState {
+	return &intent.ObjectState{CreatedAt: i.Object.GetCreationTimestamp().Time}
+}
+
+// Body returns the Istio resource for the object.
+func (c *Cluster) Body(item Item) json.RawMessage {
+	o := item.Object
+	annotations := o.GetAnnotations()
+	delete(annotations, lastApplied)
+	body, err := json.Marshal(map[string]any{
+		"metadata": map[string]any{"name": item.Intent.Name()},
+		"spec": intent.IstioResourceSpec{
+			Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: c.Path.Segment(2), Cluster: c.Path.Name()}}},
+			Resource: intent.KubernetesObject{
+				APIVersion: o.GetAPIVersion(), Kind: o.GetKind(), Spec: specOf(o),
+				Metadata: intent.KubernetesMetadata{Name: o.GetName(), Namespace: o.GetNamespace(), Labels: o.GetLabels(), Annotations: annotations},
+			},
+		},
+	})
+	if err != nil {
+		panic("encode an object that was JSON: " + err.Error())
+	}
+	return body
+}
+
+// Name names an object in messages.
+func Name(o *unstructured.Unstructured) string {
+	if o.GetNamespace() == metav1.NamespaceNone {
+		return o.GetKind() + " " + o.GetName()
+	}
+	return o.GetKind() + " " + o.GetNamespace() + "/" + o.GetName()
+}

@@ -1,0 +1,136 @@
+package installer
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// The labels and annotations of the ApplySet specification, by which kubectl and others
+// know what belongs together:
+// https://github.com/kubernetes/enhancements/tree/master/keps/sig-cli/3659-kubectl-apply-prune
+const (
+	idLabel              = "applyset.kubernetes.io/id"
+	partOfLabel          = "applyset.kubernetes.io/part-of"
+	toolingAnnotation    = "applyset.kubernetes.io/tooling"
+	kindsAnnotation      = "applyset.kubernetes.io/contains-group-kinds"
+	namespacesAnnotation = "applyset.kubernetes.io/additional-namespaces"
+)
+
+// Our own.
+const (
+	appliedByLabel     = "meshwright.io/applied-by" // on every object that the installer applies
+	clusterAnnotation  = "meshwright.io/cluster"
+	storeAnnotation    = "meshwright.io/store"
+	revisionAnnotation = "meshwright.io/revision"
+)
+
+// RecordName is the name of the ConfigMap that says what is installed.
+const RecordName = "meshwright-installer"
+
+// record is what the installer remembers from one round to the next. It is in the
+// annotations of a ConfigMap, which is the parent of the ApplySet. The ConfigMap has no
+// data.
+type record struct {
+	namespace string // of the ConfigMap
+
+	cluster  string // that the bundle is for: provider/cluster
+	store    string // that the last bundle came from
+	revision intent.Revision
+
+	kinds      map[schema.GroupKind]bool // of which there are, or may be, objects that the installer has applied
+	namespaces map[string]bool           // in which these are
+
+	saved map[string]string // the annotations that the ConfigMap has
+}
+
+// id returns the value of the labels that mark the installer's objects.
+func (r *record) id() string {
+	sum := sha256.Sum256([]byte(RecordName + "." + r.namespace + ".ConfigMap."))
+	return "applyset-" + base64.RawURLEncoding.EncodeToString(sum[:]) + "-v1"
+}
+
+// object returns the ConfigMap without its content.
+func (r *record) object() *unstructured.Unstructured {
+	return newObject(schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}, r.namespace, RecordName)
+}
+
+// loadRecord reads the record. Before the first round it is empty.
+func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record, error) {
+	r := &record{namespace: namespace, kinds: map[schema.GroupKind]bool{}, namespaces: map[string]bool{}}
+	live, err := api.get(ctx, r.object(), "")
+	if err != nil {
+		return nil, fmt.Errorf("read the ConfigMap %s/%s, which says what is installed: %w", namespace, RecordName, err)
+	}
+	if live == nil {
+		return r, nil
+	}
+	annotations := live.GetAnnotations()
+	r.saved = annotations
+	if tool, _, _ := strings.Cut(annotations[toolingAnnotation], "/"); tool != "meshwright" {
+		return nil, fmt.Errorf("the ConfigMap %s/%s was not made by meshwright: rename it, or use another --namespace", namespace, RecordName)
+	}
+	r.cluster, r.store = annotations[clusterAnnotation], annotations[storeAnnotation]
+	revision, err := strconv.ParseUint(annotations[revisionAnnotation], 10, 64)
+	if err != nil {
+		return nil, fmt.Errorf("the ConfigMap %s/%s has the annotation %s=%q: must be a revision", namespace, RecordName, revisionAnnotation, annotations[revisionAnnotation])
+	}
+	r.revision = intent.Revision(revision)
+	for kind := range strings.SplitSeq(annotations[kindsAnnotation], ",") {
+		if kind != "" {
+			r.kinds[schema.ParseGroupKind(kind)] = true
+		}
+	}
+	for namespace := range strings.SplitSeq(annotations[namespacesAnnotation], ",") {
+		if namespace != "" {
+			r.namespaces[namespace] = true
+		}
+	}
+	return r, nil
+}
+
+// save writes the record, if it has changed.
+func (r *record) save(ctx context.Context, api *APIServer) error {
+	o := r.object()
+	var kinds []string
+	for kind := range r.kinds {
+		kinds = append(kinds, kind.String())
+	}
+	slices.Sort(kinds)
+	others := maps.Clone(r.namespaces)
+	delete(others, r.namespace) // the specification takes it for granted
+	delete(others, "")
+	o.SetLabels(map[string]string{idLabel: r.id()})
+	annotations := map[string]string{
+		toolingAnnotation: "meshwright/v1", kindsAnnotation: strings.Join(kinds, ","),
+		namespacesAnnotation: strings.Join(slices.Sorted(maps.Keys(others)), ","),
+		clusterAnnotation:    r.cluster, storeAnnotation: r.store, revisionAnnotation: r.revision.String(),
+	}
+	if maps.Equal(annotations, r.saved) {
+		return nil
+	}
+	o.SetAnnotations(annotations)
+	if _, _, err := api.apply(ctx, o, applyOptions{force: true}); err != nil {
+		return fmt.Errorf("write the ConfigMap %s/%s, which says what is installed: %w", r.namespace, RecordName, err)
+	}
+	r.saved = annotations
+	return nil
+}
+
+// isPredecessorOf reports whether a bundle comes from the same store as the last one, or
+// from one that continues it. After a restore or a recovery the revisions of a store go on
+// with a leap, so that they differ from all that were there before. The backup may be
+// older than the last bundle, and so the leap may look a little shorter.
+func (r *record) isPredecessorOf(b *Bundle) bool {
+	return r.store == "" || r.store == b.Store || b.Revision >= r.revision+intent.RevisionGap/2
+}

@@ -1,0 +1,258 @@
+package istiod
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/check"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// maxReads is how often an istiod's objects are read before what it lacks is reported.
+const maxReads = 3
+
+// idleFactor keeps istiods idle: reading the objects takes at most one part in this many of
+// an istiod's time while nothing changes.
+const idleFactor = 50
+
+// maxPause is how long an istiod is left alone at most after it has failed to list its objects.
+const maxPause = 5 * time.Minute
+
+// compare updates what is known of an istiod.
+func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot, c Config) error {
+	release, err := p.readRelease(ctx)
+	if err != nil {
+		return err
+	}
+	if i.proxies, err = p.countProxies(ctx); err != nil {
+		return err
+	}
+	if release == i.release && snap == i.snapshot && time.Since(i.readAt) < max(c.ReadInterval, idleFactor*i.readTime) {
+		return nil
+	}
+	if time.Now().Before(i.retryAt) {
+		return i.failure
+	}
+	if release != i.release {
+		i.release, i.fields = release, nil
+	}
+	for reads := 1; ; reads++ {
+		last, start := i.unused, time.Now()
+		hasNew, err := i.readObjects(ctx, p, snap)
+		if i.failure = err; err != nil {
+			i.retryAt = time.Now().Add(min(idleFactor*time.Since(start), maxPause)) // it may be too busy to answer
+			return err
+		}
+		i.readTime = time.Since(start)
+		if !hasNew || reads == maxReads {
+			break
+		}
+		i.unused = last // istiod may not have come to it yet
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(c.SettleTime):
+		}
+	}
+	i.snapshot, i.readAt = snap, time.Now()
+	return nil
+}
+
+// readObjects finds out which resources istiod does not use, and reports whether it used any
+// of them before.
+func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snapshot) (hasNew bool, err error) {
+	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
+	err = p.eachObject(ctx, func(o Object) {
+		group, _, _ := strings.Cut(o.APIVersion, "/")
+		t, ok := resource.TypeByGroupKind(group, o.Kind)
+		if !ok {
+			return
+		}
+		sent := snap.XDSResources(t.ID).Get(o.Metadata.Namespace + "/" + o.Metadata.Name)
+		if sent == nil || found[sent] {
+			return
+		}
+		found[sent] = true
+		if f := i.compareObject(sent, &o, fields); f.reason != "" {
+			unused[sent] = f
+		}
+	})
+	if err != nil {
+		return false, err
+	}
+	i.fields = fields
+	var kinds map[string]bool
+	for _, t := range resource.XDSTypes {
+		for sent := range snap.XDSResources(t.ID).All() {
+			if found[sent] {
+				continue
+			}
+			if kinds == nil {
+				if kinds, err = p.readKinds(ctx); err != nil {
+					return false, err
+				}
+			}
+			unused[sent] = finding{relaypb.UnusedResource_DROPPED, i.explainMissing(sent, kinds, len(found) == 0)}
+		}
+	}
+	for sent := range unused {
+		if _, isKnown := i.unused[sent]; !isKnown {
+			hasNew = true
+		}
+	}
+	i.unused = unused
+	return hasNew, nil
+}
+
+// compareObject compares a resource with istiod's object of the same name. The finding is
+// empty if istiod uses the resource. The function keeps in fields what it has found out about
+// the resource's fields, so that this is done once.
+func (i *istiod) compareObject(sent *resource.Resource, o *Object, fields map[*resource.Resource]string) finding {
+	switch {
+	case o.Metadata.ResourceVersion == sent.Version:
+		field, isKnown := i.fields[sent]
+		if !isKnown {
+			field = findIgnoredField(sent, o.Spec)
+		}
+		fields[sent] = field
+		if field == "" {
+			return finding{}
+		}
+		return finding{relaypb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s does not know %s, and uses the object without it", i.release, field)}
+	case isContentHash(o.Metadata.ResourceVersion):
+		return finding{relaypb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s keeps an older version of it: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
+	case hasSpec(sent, o.Spec): // an installer may have applied the same object to the cluster
+		return finding{}
+	}
+	return finding{relaypb.UnusedResource_SHADOWED, "istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"}
+}
+
+// explainMissing says why istiod does not have a resource. hasNone says that it has no
+// resource at all.
+func (i *istiod) explainMissing(o *resource.Resource, kinds map[string]bool, hasNone bool) string {
+	revision := o.Labels[resource.RevisionLabel]
+	switch {
+	case !kinds[o.Type.Group+"/"+o.Type.Kind]:
+		return fmt.Sprintf("istiod %s does not know the kind %s", i.release, o.Type.Kind)
+	case hasNone:
+		return fmt.Sprintf("the istiod at %s has none of the objects: the relay must be one of its meshConfig.configSources", i.address)
+	case revision != "":
+		return fmt.Sprintf("it is labeled %s: %s, and no istiod of that revision has it", resource.RevisionLabel, revision)
+	}
+	return fmt.Sprintf("istiod %s drops it: %s", i.release, explainRefusal(o, "Error adding a new resource"))
+}
+
+// explainRefusal says why istiod refuses an object, or where to find it: istiod itself tells
+// only its log.
+func explainRefusal(o *resource.Resource, logged string) string {
+	spec, err := o.Spec()
+	if err == nil {
+		err = check.Validate(&resource.Config{Type: o.Type, Namespace: o.Namespace, Name: o.Name, Labels: o.Labels, Annotations: o.Annotations, Spec: spec})
+	}
+	if err != nil {
+		return err.Error()
+	}
+	return fmt.Sprintf("its log has the reason, after %q", logged)
+}
+
+// isContentHash reports whether a version is one that Meshwright gives resources. Those of
+// Kubernetes are decimal numbers.
+func isContentHash(version string) bool {
+	return len(version) == 24 && strings.Trim(version, "0123456789abcdef") == ""
+}
+
+// hasSpec reports whether istiod's object has the spec of a resource.
+func hasSpec(sent *resource.Resource, shown json.RawMessage) bool {
+	want, err := sent.Spec()
+	if err != nil {
+		return false
+	}
+	got := sent.Type.NewSpec()
+	return protojson.Unmarshal(shown, got) == nil && proto.Equal(want, got)
+}
+
+// findIgnoredField returns the first field or enum value of a resource that istiod has left
+// out of its own object, because its release does not know it. It returns "" if there is none.
+func findIgnoredField(sent *resource.Resource, shown json.RawMessage) string {
+	var object map[string]any
+	spec, err := sent.Spec()
+	if err != nil || json.Unmarshal(shown, &object) != nil {
+		return "" // can't happen: the resource was built from a spec, and the page was valid JSON
+	}
+	if path := ignoredField(spec.ProtoReflect(), object); path != "" {
+		return "the field " + path
+	}
+	return ""
+}
+
+// ignoredField is findIgnoredField for one message.
+func ignoredField(m protoreflect.Message, shown map[string]any) string {
+	fields := m.Descriptor().Fields()
+	for i := range fields.Len() {
+		f := fields.Get(i)
+		if !m.Has(f) {
+			continue
+		}
+		value, ok := shown[f.JSONName()]
+		if !ok {
+			return f.JSONName()
+		}
+		if path, isIgnored := ignoredValue(f, m.Get(f), value); isIgnored {
+			return f.JSONName() + path
+		}
+	}
+	return ""
+}
+
+// ignoredValue is findIgnoredField for the value of one field. The path starts with what
+// follows the field's name.
+func ignoredValue(f protoreflect.FieldDescriptor, value protoreflect.Value, shown any) (path string, isIgnored bool) {
+	switch {
+	case f.IsMap():
+		entries, _ := shown.(map[string]any)
+		value.Map().Range(func(key protoreflect.MapKey, element protoreflect.Value) bool {
+			path, isIgnored = ignoredElement(f.MapValue(), element, entries[key.String()])
+			path = "." + key.String() + path
+			return !isIgnored
+		})
+	case f.IsList():
+		elements, _ := shown.([]any)
+		for i := range min(value.List().Len(), len(elements)) {
+			if path, isIgnored = ignoredElement(f, value.List().Get(i), elements[i]); isIgnored {
+				return "[" + strconv.Itoa(i) + "]" + path, true
+			}
+		}
+	default:
+		return ignoredElement(f, value, shown)
+	}
+	return path, isIgnored
+}
+
+// ignoredElement is ignoredValue for a value that is neither a list nor a map.
+func ignoredElement(f protoreflect.FieldDescriptor, value protoreflect.Value, shown any) (path string, isIgnored bool) {
+	if f.Enum() != nil {
+		_, isIgnored = shown.(float64) // istiod shows the name of a value that it knows
+		if v := f.Enum().Values().ByNumber(value.Enum()); isIgnored && v != nil {
+			path = "=" + string(v.Name())
+		}
+		return path, isIgnored
+	}
+	if f.Message() == nil || f.Message().ParentFile().Package() == "google.protobuf" {
+		return "", false // Duration, Struct and the like have a JSON format of their own
+	}
+	fields, _ := shown.(map[string]any)
+	if path := ignoredField(value.Message(), fields); path != "" {
+		return "." + path, true
+	}
+	return "", false
+}

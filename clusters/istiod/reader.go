@@ -1,0 +1,174 @@
+// Package istiod finds out what istiods use of the configuration that they were sent. An
+// istiod acknowledges whatever it gets, even what it drops. So a relay reads istiod's debug
+// pages, and compares them with the snapshot that it serves.
+package istiod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Config says which istiods to ask, and how often.
+type Config struct {
+	// URLs are those of the istiods' monitoring ports, such as
+	// http://istiod.istio-system:15014. If a host has several addresses, as that of a
+	// headless Service has, there is an istiod at each.
+	URLs []string
+	// TokenFile has the token of a Kubernetes service account, for the audience istio-ca. istiod shows its debug pages
+	// only to service accounts of its own namespace, or to callers on its own host, who need
+	// no token. The file is read again for each comparison, because Kubernetes replaces it.
+	TokenFile string
+	// RelayVersion is the version of this program.
+	RelayVersion string
+
+	// Timeout is for each page of an istiod.
+	Timeout time.Duration
+	// SettleTime is what an istiod gets to use what it was just sent.
+	SettleTime time.Duration
+	// ReadInterval is how often an istiod's objects are read while nothing new is sent: other
+	// sources may change. It is longer for an istiod that needs long to list its objects.
+	ReadInterval time.Duration
+}
+
+// DefaultConfig returns a Config without istiods.
+func DefaultConfig() Config {
+	return Config{Timeout: 30 * time.Second, SettleTime: time.Second, ReadInterval: 10 * time.Second}
+}
+
+// Validate returns an error that names the first field with an unusable value.
+func (c Config) Validate() error {
+	for _, text := range c.URLs {
+		u, err := url.Parse(text)
+		if err != nil || u.Scheme != "http" || u.Port() == "" || strings.Trim(u.Path, "/") != "" {
+			return fmt.Errorf("istiod: %q is not the URL of a monitoring port, such as http://istiod.istio-system:15014", text)
+		}
+	}
+	if c.Timeout <= 0 || c.SettleTime < 0 || c.ReadInterval < 0 {
+		return errors.New("istiod config: Timeout must be positive, SettleTime and ReadInterval not negative")
+	}
+	return nil
+}
+
+// Reader asks istiods. Only one goroutine may use it.
+type Reader struct {
+	config  Config
+	client  *http.Client
+	istiods map[string]*istiod // by address
+}
+
+// istiod is what is known of one of them.
+type istiod struct {
+	address string // host:port
+	release string
+	proxies proxyCount
+
+	snapshot *snapshot.Snapshot // that its objects were compared with
+	readAt   time.Time
+	readTime time.Duration // that it took to list its objects
+	failure  error         // why its objects could not be read the last time, or nil
+	retryAt  time.Time     // when to try again
+	unused   map[*resource.Resource]finding
+	fields   map[*resource.Resource]string // the field that the release does not know, "" if it knows all
+}
+
+// finding says why an istiod does not use a resource as it was sent.
+type finding struct {
+	state  relaypb.UnusedResource_State
+	reason string
+}
+
+// New returns a Reader. The error is that of [Config.Validate].
+func New(config Config) (*Reader, error) {
+	if err := config.Validate(); err != nil {
+		return nil, err
+	}
+	// Connections to the addresses of pods need no proxy.
+	return &Reader{config: config, client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute}}, istiods: map[string]*istiod{}}, nil
+}
+
+// maxUnused is how many unused resources a report names.
+const maxUnused = 20
+
+// Compare asks all istiods what they use of a snapshot. It may be called as often as every few
+// seconds. After a change it gives istiods some time, so it can take seconds itself. The
+// report is never nil. It is about the istiods that have answered, and the error about the
+// others.
+func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*relaypb.ReportRequest, error) {
+	addresses, err := r.findAddresses(ctx)
+	errs := []error{err}
+	token, err := r.readToken()
+	errs = append(errs, err)
+	known := r.istiods
+	r.istiods = map[string]*istiod{}
+	var asked []*istiod
+	for _, address := range addresses {
+		i := known[address]
+		if i == nil {
+			i = &istiod{address: address}
+		}
+		r.istiods[address] = i
+		if err := i.compare(ctx, &pages{r.client, address, token, r.config.Timeout}, snap, r.config); err != nil {
+			errs = append(errs, fmt.Errorf("istiod at %s: %w", address, err))
+			continue
+		}
+		asked = append(asked, i)
+	}
+	return r.report(snap, asked), errors.Join(errs...)
+}
+
+// report sums up what the istiods use.
+func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *relaypb.ReportRequest {
+	out := &relaypb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), RelayVersion: r.config.RelayVersion}
+	for _, i := range asked {
+		out.Istiods = append(out.Istiods, &relaypb.Istiod{
+			Name: i.address, Version: i.release,
+			Proxies: i.proxies.all, SyncedProxies: i.proxies.synced, Sidecars: i.proxies.sidecars, Ztunnels: i.proxies.ztunnels,
+		})
+	}
+	types := slices.SortedFunc(slices.Values(resource.XDSTypes), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
+	for _, t := range types {
+		for o := range snap.XDSResources(t.ID).All() {
+			out.Resources++
+			f, isUnused := findUnused(o, asked)
+			if !isUnused {
+				if len(asked) > 0 {
+					out.Accepted++
+				}
+				continue
+			}
+			if len(out.Unused) < maxUnused {
+				out.Unused = append(out.Unused, &relaypb.UnusedResource{Kind: t.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
+			}
+		}
+	}
+	return out
+}
+
+// findUnused returns why one of the istiods does not use a resource. A resource that is
+// labeled for one revision of istiod is only for the istiods of that revision.
+func findUnused(o *resource.Resource, asked []*istiod) (finding, bool) {
+	var first finding
+	count := 0
+	for _, i := range asked {
+		if f, ok := i.unused[o]; ok {
+			if count == 0 {
+				first = f
+			}
+			count++
+		}
+	}
+	if o.Labels[resource.RevisionLabel] != "" {
+		return first, count > 0 && count == len(asked)
+	}
+	return first, count > 0
+}

@@ -1,0 +1,253 @@
+package istiod_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/testing/protocmp"
+
+	"github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
+	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// pages are the debug pages of an istiod, by path. Those in testdata are of a real one:
+// TestReadBack in the folder test has sent it the objects in sent.yaml, and saves its pages
+// when it is run with -record.
+type pages map[string]string
+
+func recordedPages(t *testing.T, snap *snapshot.Snapshot) pages {
+	t.Helper()
+	p := pages{}
+	for _, path := range []string{"/version", "/debug/syncz", "/debug/configz", "/debug/resourcesz"} {
+		text, err := os.ReadFile(filepath.Join("testdata", filepath.Base(path)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		p[path] = string(text)
+	}
+	// The versions may have been others when the pages were recorded.
+	for _, typ := range resource.XDSTypes {
+		for o := range snap.XDSResources(typ.ID).All() {
+			version := regexp.MustCompile(`("kind": "` + o.Type.Kind + `",[^{}]*{\s*"name": "` + o.Name + `",[^{}]*"resourceVersion": ")[0-9a-f]{24}"`)
+			p["/debug/configz"] = version.ReplaceAllString(p["/debug/configz"], `${1}`+o.Version+`"`)
+		}
+	}
+	return p
+}
+
+// with returns the pages with a text replaced in one of them.
+func (p pages) with(path, old, replacement string) pages {
+	out := pages{}
+	for k, v := range p {
+		out[k] = v
+	}
+	if !strings.Contains(out[path], old) {
+		panic(path + " does not contain " + old)
+	}
+	out[path] = strings.Replace(out[path], old, replacement, 1)
+	return out
+}
+
+// serve serves pages until the test ends. The first requests get the first version of the
+// pages, the next ones the second, and so on; the last version stays.
+func serve(t *testing.T, versions ...pages) (url string) {
+	t.Helper()
+	reads := 0
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		text, ok := versions[min(reads, len(versions)-1)][r.URL.Path]
+		if r.URL.Path == "/debug/configz" {
+			reads++
+		}
+		switch {
+		case !ok:
+			http.NotFound(w, r)
+		case strings.HasPrefix(text, "Bearer ") && r.Header.Get("Authorization") != text:
+			w.WriteHeader(http.StatusUnauthorized)
+		case strings.HasPrefix(text, "Bearer "):
+			_, _ = w.Write([]byte("[]"))
+		default:
+			_, _ = w.Write([]byte(text))
+		}
+	}))
+	t.Cleanup(srv.Close)
+	return srv.URL
+}
+
+// compare asks istiods, and returns the report without their addresses.
+func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config), urls ...string) (*relaypb.ReportRequest, error) {
+	t.Helper()
+	c := istiod.DefaultConfig()
+	c.URLs, c.RelayVersion, c.SettleTime = urls, "1.4.0", time.Millisecond
+	if change != nil {
+		change(&c)
+	}
+	r, err := istiod.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := r.Compare(t.Context(), snap)
+	for _, i := range report.Istiods {
+		i.Name = "ISTIOD"
+	}
+	return report, err
+}
+
+func readReport(t *testing.T) *relaypb.ReportRequest {
+	t.Helper()
+	text, err := os.ReadFile("testdata/report.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	report := &relaypb.ReportRequest{}
+	if err := protojson.Unmarshal(text, report); err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+// TestRecordedPages compares what a real istiod was sent with what it has shown.
+func TestRecordedPages(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	got, err := compare(t, snap, nil, serve(t, recordedPages(t, snap)))
+	if diff := cmp.Diff(readReport(t), got, protocmp.Transform()); diff != "" || err != nil {
+		t.Errorf("error %v, report (-want +got):\n%s", err, diff)
+	}
+}
+
+// TestReasons changes the pages of the real istiod, and checks what the report then says of
+// one object that the istiod used.
+func TestReasons(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	recorded := recordedPages(t, snap).with("/version", "unknown", "1.29.6")
+	version := snap.XDSResources(resource.DestinationRule).Get("shop/used").Version
+	const configz, isRule = "/debug/configz", `"kind": "DestinationRule"`
+	for name, test := range map[string]struct {
+		istiods [][]pages
+		want    string // state and reason
+	}{
+		"used":                {[][]pages{{recorded}}, ""},
+		"used by both":        {[][]pages{{recorded}, {recorded}}, ""},
+		"dropped by one":      {[][]pages{{recorded}, {recorded.with(configz, isRule, `"kind": "X"`)}}, `DROPPED istiod 1.29.6 drops it: its log has the reason, after "Error adding a new resource"`},
+		"a moment later":      {[][]pages{{recorded.with(configz, isRule, `"kind": "X"`), recorded}}, ""},
+		"the kind is unknown": {[][]pages{{recorded.with(configz, isRule, `"kind": "X"`).with("/debug/resourcesz", `"DestinationRule"`, `"X"`)}}, "DROPPED istiod 1.29.6 does not know the kind DestinationRule"},
+		"an older version":    {[][]pages{{recorded.with(configz, version, strings.Repeat("a1", 12))}}, `DROPPED istiod 1.29.6 keeps an older version of it: its log has the reason, after "Error updating an existing resource"`},
+		"the cluster's own":   {[][]pages{{recorded.with(configz, version, "4711").with(configz, `"maxEjectionPercent": 10`, `"maxEjectionPercent": 20`)}}, "SHADOWED istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"},
+		"the same object":     {[][]pages{{recorded.with(configz, version, "4711")}}, ""},
+		"an unknown field":    {[][]pages{{recorded.with(configz, `"maxEjectionPercent": 10`, `"x": 1`)}}, "DROPPED istiod 1.29.6 does not know the field trafficPolicy.outlierDetection.maxEjectionPercent, and uses the object without it"},
+		"an unknown value":    {[][]pages{{recorded.with(configz, `"UPGRADE"`, `2`)}}, "DROPPED istiod 1.29.6 does not know the field trafficPolicy.connectionPool.http.h2UpgradePolicy=UPGRADE, and uses the object without it"},
+		"none of the objects": {[][]pages{{recorded.with(configz, recorded[configz], "[]")}}, "DROPPED the istiod at ISTIOD has none of the objects: the relay must be one of its meshConfig.configSources"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var urls []string
+			for _, versions := range test.istiods {
+				urls = append(urls, serve(t, versions...))
+			}
+			report, err := compare(t, snap, nil, urls...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := ""
+			for _, u := range report.Unused {
+				if u.Kind == "DestinationRule" {
+					got = u.State.String() + " " + regexp.MustCompile(`127.0.0.1:\d+`).ReplaceAllString(u.Reason, "ISTIOD")
+				}
+			}
+			if diff := cmp.Diff(test.want, got); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestIstiodOfOtherRevision checks that an object for one revision of istiod need not be at
+// the others.
+func TestIstiodOfOtherRevision(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	stable := recordedPages(t, snap)
+	canary := stable.with("/debug/configz", "[", `[{"kind":"Gateway","apiVersion":"networking.istio.io/v1","metadata":{"namespace":"shop","name":"canary","resourceVersion":"`+
+		snap.XDSResources(resource.Gateway).Get("shop/canary").Version+`"},"spec":{"selector":{"a":"b"},"servers":[{"port":{"number":80,"name":"http","protocol":"HTTP"},"hosts":["*"]}]}},`)
+	report, err := compare(t, snap, nil, serve(t, stable), serve(t, canary))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := readReport(t)
+	want.Istiods, want.Unused, want.Accepted = append(want.Istiods, want.Istiods[0]), want.Unused[1:], want.Accepted+1
+	if diff := cmp.Diff(want, report, protocmp.Transform()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+// TestUnreadableIstiods checks what the error says of istiods that can't be asked, and that the
+// report is about the others.
+func TestUnreadableIstiods(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	recorded := recordedPages(t, snap)
+	locked := recorded.with("/debug/syncz", recorded["/debug/syncz"], "Bearer secret")
+	token := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(token, []byte("secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	withToken := func(c *istiod.Config) { c.TokenFile = token }
+	for name, test := range map[string]struct {
+		url    string
+		change func(*istiod.Config)
+		want   string // in the error
+	}{
+		"a token":            {serve(t, locked), withToken, ""},
+		"no token":           {serve(t, locked), nil, "the relay needs the token of a service account in istiod's namespace"},
+		"no token file":      {serve(t, recorded), func(c *istiod.Config) { c.TokenFile = token + "x" }, "read the token for istiod"},
+		"no debug pages":     {serve(t, pages{"/version": "1.29.6-0-Clean"}), nil, "ENABLE_DEBUG_ON_HTTP must not be false"},
+		"half a page":        {serve(t, recorded.with("/debug/configz", "\n]", "")), nil, "read /debug/configz: "},
+		"not JSON":           {serve(t, recorded.with("/debug/syncz", recorded["/debug/syncz"], "<html>")), nil, "read /debug/syncz: it is not a JSON array"},
+		"nobody listens":     {"http://127.0.0.1:1", nil, "connection refused"},
+		"an unresolved host": {"http://istiod.invalid:15014", nil, "find the istiods: lookup istiod.invalid"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			report, err := compare(t, snap, test.change, test.url, serve(t, recorded))
+			if test.want == "" && err != nil || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
+				t.Errorf("error %v, want %q", err, test.want)
+			}
+			if err != nil && strings.Contains(err.Error(), "secret") {
+				t.Errorf("the error has the token: %v", err)
+			}
+			if report.Accepted != readReport(t).Accepted || len(report.Istiods) == 0 {
+				t.Errorf("the report is not about the other istiod: %v", report)
+			}
+		})
+	}
+	report, err := compare(t, snap, nil, "http://127.0.0.1:1")
+	want := &relaypb.ReportRequest{Cluster: "edge/shop-1", Revision: 7, RelayVersion: "1.4.0", Resources: 10}
+	if diff := cmp.Diff(want, report, protocmp.Transform()); diff != "" || err == nil {
+		t.Errorf("without any istiod: error %v, report (-want +got):\n%s", err, diff)
+	}
+}
+
+func TestConfig(t *testing.T) {
+	for url, isValid := range map[string]bool{
+		"http://istiod.istio-system:15014":  true,
+		"http://istiod.istio-system:15014/": true,
+		"http://[::1]:15014":                true,
+		"http://istiod.istio-system":        false,
+		"https://istiod.istio-system:15014": false,
+		"http://istiod:15014/debug":         false,
+		"istiod:15014":                      false,
+		"%":                                 false,
+	} {
+		c := istiod.DefaultConfig()
+		c.URLs = []string{url}
+		if _, err := istiod.New(c); (err == nil) != isValid {
+			t.Errorf("%s: %v", url, err)
+		}
+	}
+}

@@ -1,0 +1,206 @@
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	promapi "github.com/prometheus/client_golang/api/prometheus/v1"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/generate"
+)
+
+// Store is the replicated store.
+type Store interface {
+	Set() *intent.Set
+	Since(intent.Revision) ([]intent.Transaction, bool)
+	Propose(context.Context, intent.Command) (intent.Result, error)
+	IsLeader() bool
+}
+
+// Config holds what a Controller needs.
+type Config struct {
+	Store     Store
+	Snapshots *snapshot.Cache
+	// States returns the states of the [WatchedClusters] of a rollout, by provider/cluster.
+	States        func(context.Context, *intent.Set, *intent.Object) map[string]ClusterState
+	PrometheusURL string // "" if there is none
+	Logger        *slog.Logger
+	Registerer    prometheus.Registerer
+}
+
+const (
+	// Author is the name under which the controller acts.
+	Author = "meshwright"
+
+	checkInterval  = 250 * time.Millisecond
+	idleFactor     = 10 // in a large fleet, a pause is so many times as long as the check before it
+	metricInterval = 10 * time.Second
+)
+
+// Controller moves rollouts on while its node leads the store.
+type Controller struct {
+	config      Config
+	prometheus  promapi.API
+	failures    prometheus.Counter
+	watches     map[intent.Path]*watch
+	permittedAt time.Time // when permitDeletions last ran
+}
+
+// watch is what this leader has seen of an active rollout.
+type watch struct {
+	verified *intent.Set                        // at which its steps were safe
+	lasted   map[string]map[State]time.Duration // by cluster
+	seenAt   time.Time
+	phase    waves.Phase
+
+	queriedAt time.Time
+	failingAt time.Time // since when only the metric is missing
+}
+
+// NewController returns a Controller. It does nothing until Run is called.
+func NewController(config Config) (*Controller, error) {
+	c := &Controller{config: config, watches: map[intent.Path]*watch{}}
+	metrics := promauto.With(config.Registerer)
+	metrics.NewGaugeFunc(prometheus.GaugeOpts{Name: "meshwright_rollouts_active", Help: "Rollouts that have not ended."},
+		func() float64 { return float64(len(config.Store.Set().ActiveRollouts())) })
+	c.failures = metrics.NewCounter(prometheus.CounterOpts{Name: "meshwright_rollout_failures_total", Help: "Rollouts that this node has aborted because they failed."})
+	var err error
+	c.prometheus, err = newPrometheus(config.PrometheusURL)
+	return c, err
+}
+
+// Run checks the rollouts until ctx ends.
+func (c *Controller) Run(ctx context.Context) error {
+	for {
+		start := time.Now()
+		c.check(ctx)
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(min(max(checkInterval, idleFactor*time.Since(start)), 5*time.Second)):
+		}
+	}
+}
+
+func (c *Controller) check(ctx context.Context) {
+	if !c.config.Store.IsLeader() || !c.config.Snapshots.IsReady() {
+		clear(c.watches)
+		return
+	}
+	set, known := c.config.Store.Set(), c.watches
+	c.watches = map[intent.Path]*watch{}
+	for _, o := range set.ActiveRollouts() {
+		c.watches[o.Path] = cmp.Or(known[o.Path], &watch{})
+		if c.config.Snapshots.Revision() < o.Revision() {
+			continue // the clusters would seem to have what they should
+		}
+		if d := c.decide(ctx, set, o, c.watches[o.Path]); d.Action != "" {
+			c.act(ctx, o, d)
+		}
+	}
+	c.permitDeletions(ctx, set)
+}
+
+func (c *Controller) decide(ctx context.Context, set *intent.Set, o *intent.Object, w *watch) Decision {
+	r := o.Spec.(*intent.RolloutSpec)
+	if r.Progress.Phase == waves.Paused {
+		*w = watch{}
+		return Decision{}
+	}
+	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, set, o) {
+		if err := Verify(set, o); err != nil {
+			return Decision{waves.Abort, "a later write contradicts it: " + err.Error()}
+		}
+	}
+	w.verified = set
+	states := c.config.States(ctx, set, o)
+	w.observe(r.Progress.Phase, states, time.Now())
+	d := Decide(r, states, time.Now())
+	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
+		return c.applyMetric(ctx, r, w, d)
+	}
+	return d
+}
+
+// isAffected reports whether the writes since an older Set may concern the intents of a rollout.
+func (c *Controller) isAffected(old, set *intent.Set, o *intent.Object) bool {
+	if old == nil || old.Revision() == set.Revision() {
+		return old == nil
+	}
+	transactions, isKnown := c.config.Store.Since(old.Revision())
+	next, changes := stagedChange(set, o)
+	own, _ := generate.UnitsAffectedBy(set, next, changes)
+	written, _ := generate.UnitsAffectedBy(old, next, generate.ChangesOf(transactions))
+	return !isKnown || slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
+}
+
+// observe adds to the states how long each has lasted since the cluster last confirmed, so that a
+// cluster whose connection flaps is late some time, too. A rollback starts the clocks again.
+func (w *watch) observe(phase waves.Phase, states map[string]ClusterState, now time.Time) {
+	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
+		w.lasted = map[string]map[State]time.Duration{}
+	}
+	for name, c := range states {
+		switch lasted := w.lasted[name]; {
+		case c.State == Confirmed:
+			delete(w.lasted, name)
+		case lasted == nil:
+			w.lasted[name] = map[State]time.Duration{}
+		default:
+			lasted[c.State] += now.Sub(w.seenAt)
+			c.For = lasted[c.State]
+			states[name] = c
+		}
+	}
+	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
+		w.failingAt = time.Time{}
+	}
+}
+
+// applyMetric asks Prometheus now and then while a wave soaks, and once more at the end. A wave
+// never passes without a value.
+func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *watch, d Decision) Decision {
+	isOver := d.Action == waves.Promote
+	if time.Since(w.queriedAt) < metricInterval && (!isOver || !w.failingAt.IsZero()) {
+		return Decision{}
+	}
+	w.queriedAt = time.Now()
+	violation, err := checkMetric(ctx, c.prometheus, r)
+	switch {
+	case violation != "":
+		return Decision{waves.Abort, fmt.Sprintf("in wave %d %s", r.Progress.CurrentStep().Wave, violation)}
+	case err == nil:
+		return d
+	case isOver && w.failingAt.IsZero():
+		w.failingAt = w.queriedAt
+	case isOver && time.Since(w.failingAt) >= waves.Duration(r.Strategy.Timeout):
+		return Decision{waves.Abort, "Prometheus has given no value of the metric for " + r.Strategy.Timeout + ": the log of the leader says why"}
+	}
+	c.config.Logger.Warn("the metric of a rollout is not known", "error", err.Error())
+	return Decision{}
+}
+
+// act proposes a decision. If that fails, the next check decides again.
+func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
+	control := &intent.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
+	_, err := c.config.Store.Propose(ctx, intent.Command{Kind: intent.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
+	log := c.config.Logger.With("rollout", o.Path.Name(), "reason", d.Reason)
+	switch {
+	case err != nil:
+		log.Warn("a rollout could not be moved on, the leader will try again", "error", err.Error())
+	case d.Action == waves.Abort:
+		c.failures.Inc()
+		log.Warn("a rollout has failed and is rolled back")
+	default:
+		log.Info("a rollout goes on")
+	}
+}

@@ -1,0 +1,137 @@
+package rollout
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Decision is what a rollout should do next.
+type Decision struct {
+	Action waves.Action // "" to wait
+	Reason string       // for the action, or what the rollout waits for
+}
+
+func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Sprintf(format, args...)} }
+
+// maxRollbackWait is how long a rollback waits for a connected cluster that no other depends on.
+const maxRollbackWait = 30 * time.Second
+
+// Decide returns what an active rollout should do, given the states of its [WatchedClusters]. It
+// does not know the strategy's metric. It is pure.
+func Decide(r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
+	p := &r.Progress
+	switch p.Phase {
+	case waves.Paused:
+		return wait("it waits to be resumed or aborted")
+	case waves.RollingBack:
+		return decideRollback(r, states)
+	}
+	if reason := findFailure(r, states); reason != "" {
+		return Decision{waves.Abort, reason}
+	}
+	if p.Phase == waves.Progressing {
+		return decideStep(r, states)
+	}
+	if end := p.Since.Add(waves.Duration(r.Strategy.Soak)); now.Before(end) {
+		return wait("wave %d soaks until %s", p.CurrentStep().Wave, end.Format(time.RFC3339))
+	}
+	return Decision{waves.Promote, fmt.Sprintf("wave %d has soaked", p.CurrentStep().Wave)}
+}
+
+// failure returns why a cluster that gets the change has failed, or "".
+func (c ClusterState) failure(s *waves.Strategy) string {
+	switch isLate := c.For >= waves.Duration(s.Timeout); {
+	case c.State == Refused:
+		return "refuses the change: " + c.Message
+	case (c.State == Pending || c.State == Unverified) && isLate:
+		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
+	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
+		return "has been away for " + s.Timeout
+	}
+	return ""
+}
+
+func (c ClusterState) isAbsent(s *waves.Strategy) bool {
+	return c.State == Away && c.For >= waves.Duration(s.Absent.After)
+}
+
+// findFailure returns why the rollout has failed, or "". Earlier waves count, too: a cluster may
+// refuse the change when it returns.
+func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
+	failures := 0
+	for _, step := range r.Progress.Steps[:r.Progress.Reached] {
+		for _, name := range step.Clusters {
+			reason := states[name].failure(&r.Strategy)
+			if reason == "" {
+				continue
+			}
+			if failures++; failures > r.Strategy.MaxFailures || slices.Contains(step.Required[waves.Progressing], name) {
+				return fmt.Sprintf("%s in wave %d %s", name, step.Wave, reason)
+			}
+		}
+	}
+	return ""
+}
+
+// decideStep decides whether enough clusters of the current step have confirmed the change.
+func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision {
+	p, s, step := &r.Progress, &r.Strategy, r.Progress.CurrentStep()
+	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
+		return wait("it waits for %s, which clients on other clusters need", listClusters(servers))
+	}
+	confirmed, confirmedInWave := 0, 0
+	for _, reached := range p.Steps[:p.Reached] {
+		n := len(slices.DeleteFunc(slices.Clone(reached.Clusters), func(name string) bool { return states[name].State != Confirmed }))
+		if confirmed += n; reached.Wave == step.Wave {
+			confirmedInWave += n
+		}
+	}
+	// Until one cluster has confirmed it, nothing shows that the change works.
+	skipsAbsent := s.Absent.Policy == waves.Skip && confirmed > 0 || s.Absent.WaitFor > 0 && confirmedInWave >= s.Absent.WaitFor
+	missing := unconfirmed(step.Clusters, states)
+	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
+		return states[name].failure(s) != "" || skipsAbsent && states[name].isAbsent(s)
+	})
+	switch {
+	case len(awaited) > 0:
+		return wait("it waits for %s", listClusters(awaited))
+	case confirmed == 0 && len(missing) == 0:
+		return Decision{waves.Abort, "the clusters that should try the change were deleted"}
+	case confirmed == 0:
+		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
+	case len(missing) > 0:
+		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(missing))}
+	}
+	return Decision{waves.Promote, listClusters(step.Clusters) + " confirmed the change"}
+}
+
+// decideRollback decides whether the step before the current one can lose the change, too.
+func decideRollback(r *intent.RolloutSpec, states map[string]ClusterState) Decision {
+	step := r.Progress.CurrentStep()
+	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
+		return wait("it waits for %s to get back what clients on other clusters need", listClusters(servers))
+	}
+	missing := unconfirmed(step.Clusters, states)
+	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
+		return states[name].For >= maxRollbackWait || states[name].isAbsent(&r.Strategy)
+	})
+	switch {
+	case len(awaited) > 0:
+		return wait("it waits for %s to go back", listClusters(awaited))
+	case len(missing) > 0:
+		return Decision{waves.Promote, "the rollback goes on without " + listClusters(missing)}
+	}
+	return Decision{waves.Promote, listClusters(step.Clusters) + " went back"}
+}
+
+// unconfirmed returns those of some clusters that have not confirmed. Deleted ones have no state.
+func unconfirmed(names []string, states map[string]ClusterState) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		c, exists := states[name]
+		return !exists || c.State == Confirmed
+	})
+}

@@ -1,0 +1,159 @@
+package rollout
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// The model moves a service from c0 to c3, while c1 and c2 call it.
+const oldServer, newServer, modelClusters = 0, 3, 4
+
+// A world is one state of the model: the real store, and simulated edges.
+type world struct {
+	set     *intent.Set
+	edges   [modelClusters]edge
+	pending *intent.Command // that a leader has decided on, and that may be committed at any later time
+	path    string          // how the world came about
+}
+
+type edge struct{ hasChange, isAway, refuses bool }
+
+// explorer visits all worlds that one rollout can lead to.
+type explorer struct {
+	*testing.T
+	rollout intent.Path
+	old     intent.Spec // of the group
+}
+
+func (m *explorer) progress(w world) *waves.Progress { return &specOf(w.set, m.rollout).Progress }
+
+func (m *explorer) isOffered(w world, i int) bool {
+	return w.set.ForCluster(fleettest.ClusterPath(i)).Get(fleettest.GroupPath(0)).Spec != m.old
+}
+
+func (m *explorer) isStale(w world) bool {
+	return w.pending.Control.IfMatch[0] != w.set.Get(m.rollout).Metadata.ResourceVersion
+}
+
+// key is equal for worlds with the same future.
+func (m *explorer) key(w world) string {
+	key := fmt.Sprint(m.progress(w).Phase, m.progress(w).Reached, w.edges)
+	if w.pending != nil {
+		key += fmt.Sprint(w.pending.Control.Action, m.isStale(w))
+	}
+	return key
+}
+
+// decide asks the real Decide, after each state has lasted for some time.
+func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
+	states := map[string]ClusterState{}
+	for i, e := range w.edges {
+		state := Pending
+		switch {
+		case e.hasChange == m.isOffered(w, i):
+			state = Confirmed
+		case e.isAway:
+			state = Away
+		case e.refuses && !e.hasChange:
+			state = Refused
+		}
+		states[fleettest.ClusterPath(i).ClusterName()] = ClusterState{State: state, For: lasted}
+	}
+	return Decide(specOf(w.set, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
+}
+
+// successors returns all that can happen next.
+func (m *explorer) successors(w world) (out []world) {
+	add := func(what string, change func(*world)) {
+		next := w
+		change(&next)
+		next.path += ", " + what
+		out = append(out, next)
+	}
+	for i, e := range w.edges {
+		add(fmt.Sprint("c", i, " comes or goes"), func(w *world) { w.edges[i].isAway = !e.isAway })
+		if offered := m.isOffered(w, i); !e.isAway && offered != e.hasChange && !e.refuses {
+			m.checkPull(w, i, offered)
+			add(fmt.Sprint("c", i, " pulls"), func(w *world) { w.edges[i].hasChange = offered })
+		}
+	}
+	for _, action := range []waves.Action{waves.Pause, waves.Resume, waves.Abort} {
+		add(string(action), func(w *world) { w.set, _, _ = w.set.Apply(control(w.set, m.rollout, action)) })
+	}
+	if w.pending != nil {
+		next, _, err := w.set.Apply(*w.pending)
+		if (err != nil) != m.isStale(w) {
+			m.Fatalf("a decision must count exactly if the rollout has not moved since, got %v after %s", err, w.path)
+		}
+		add("commit", func(w *world) { w.set, w.pending = next, nil })
+		add("the leader dies", func(w *world) { w.pending = nil })
+	}
+	for _, lasted := range []time.Duration{0, time.Hour} {
+		if m.progress(w).Phase.IsFinal() || m.decide(w, lasted) == "" {
+			continue
+		}
+		c := control(w.set, m.rollout, m.decide(w, lasted))
+		c.Control.IfMatch = []string{w.set.Get(m.rollout).Metadata.ResourceVersion}
+		add("the leader decides to "+string(c.Control.Action), func(w *world) { w.pending = &c })
+	}
+	return out
+}
+
+// checkPull checks that a client is sent only to a server that has the service.
+func (m *explorer) checkPull(w world, i int, getsChange bool) {
+	if i != oldServer && i != newServer && (getsChange && !w.edges[newServer].hasChange || !getsChange && w.edges[oldServer].hasChange) {
+		m.Fatalf("c%d needs what its server lacks after %s", i, w.path)
+	}
+}
+
+// checkEnd checks that the change is stored for all clusters or for none.
+func (m *explorer) checkEnd(w world, policy waves.AbsencePolicy) {
+	phase := m.progress(w).Phase
+	for i, e := range w.edges {
+		if phase.IsFinal() && m.isOffered(w, i) != (phase == waves.Succeeded) || phase == waves.Succeeded && policy != waves.Skip && !e.hasChange {
+			m.Fatalf("the rollout is %s, but c%d is %+v after %s", phase, i, e, w.path)
+		}
+	}
+	isQuiet := phase != waves.Paused && !phase.IsFinal() && !slices.ContainsFunc([]int{0, 1, 2, 3}, func(i int) bool {
+		return w.edges[i].isAway || w.edges[i].hasChange != m.isOffered(w, i) && !w.edges[i].refuses
+	})
+	if isQuiet && m.decide(w, time.Hour) == "" {
+		m.Fatalf("all edges have answered, and the rollout is stuck after %s", w.path)
+	}
+}
+
+// TestModel checks every interleaving of edges that pull, refuse, leave and return, of an operator,
+// and of leaders that die or whose decisions arrive late.
+func TestModel(t *testing.T) {
+	for _, policy := range []waves.AbsencePolicy{waves.Wait, waves.Skip, waves.Late} {
+		store := fleettest.Fleet(t, modelClusters)
+		store.MustApply(t, place(t, []int{oldServer}, []int{1, 2}))
+		strategy := firstWave("c1")
+		strategy.Soak, strategy.Absent.Policy = "1m", policy
+		m := &explorer{T: t, old: store.Set().Get(fleettest.GroupPath(0)).Spec}
+		m.rollout = start(t, store, strategy, place(t, []int{newServer}, []int{1, 2}))
+		queue := slices.Repeat([]world{{set: store.Set(), path: string(policy)}}, modelClusters+1)
+		for i := range modelClusters {
+			queue[i].edges[i].refuses = true
+		}
+		seen, phases := map[string]bool{}, map[waves.Phase]bool{}
+		for ; len(queue) > 0; queue = queue[1:] {
+			phases[m.progress(queue[0]).Phase] = true
+			m.checkEnd(queue[0], policy)
+			for _, next := range m.successors(queue[0]) {
+				if key := m.key(next); !seen[key] {
+					seen[key], queue = true, append(queue, next)
+				}
+			}
+		}
+		if t.Logf("%s: %d states", policy, len(seen)); len(phases) != 6 {
+			t.Errorf("%s: the model reaches only %v", policy, phases)
+		}
+	}
+}

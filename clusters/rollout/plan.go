@@ -1,0 +1,190 @@
+package rollout
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+// impact is what a change means for the order of clusters.
+type impact struct {
+	units        []intent.Path
+	clusters     []intent.Path        // whose objects change, in path order
+	dependencies []traffic.Dependency // between these
+}
+
+func newImpact(old, next *intent.Set, changes []intent.Change) (*impact, error) {
+	var out impact
+	var err error
+	out.units, _ = generate.UnitsAffectedBy(old, next, changes)
+	if out.clusters, err = snapshot.ChangedClusters(old, next, changes); err != nil {
+		return nil, err
+	}
+	if out.dependencies, err = traffic.Dependencies(old, next, out.units); err != nil {
+		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
+	}
+	out.dependencies = slices.DeleteFunc(out.dependencies, func(d traffic.Dependency) bool {
+		return !hasPath(out.clusters, d.Client) || !hasPath(out.clusters, d.Server)
+	})
+	return &out, nil
+}
+
+func hasPath(sorted []intent.Path, p intent.Path) bool {
+	_, found := slices.BinarySearch(sorted, p)
+	return found
+}
+
+// Plan returns the steps in which clusters get the changes between two Sets, and warnings about
+// where they differ from the strategy, which must be valid. There are no steps if no cluster's
+// objects change. A refusal is an [intent.Error].
+func Plan(old, next *intent.Set, changes []intent.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
+	change, err := newImpact(old, next, changes)
+	if err != nil || len(change.clusters) == 0 {
+		return nil, nil, err
+	}
+	if err := change.checkOverlap(old, old.ActiveRollouts()); err != nil {
+		return nil, nil, err
+	}
+	chosen, err := change.chooseWaves(old, s.Waves)
+	if err != nil {
+		return nil, nil, err
+	}
+	o, err := newOrder(change.clusters, chosen, change.dependencies)
+	if err != nil { // clusters that fail over to each other can't all come first
+		o, err = newOrder(change.clusters, chosen, withoutFailover(change.dependencies))
+		warnings = append(warnings, "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused")
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if steps = o.steps(); steps[0].Wave > 1 {
+		return nil, nil, intent.Errorf(intent.Invalid, "the first wave has no cluster that can start with the change: choose among %s", listClusters(steps[0].Clusters))
+	}
+	return steps, append(warnings, o.warnings()...), nil
+}
+
+func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
+	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
+}
+
+// stagedChange returns the Set with the change of an active rollout, and what differs in it.
+func stagedChange(set *intent.Set, rollout *intent.Object) (*intent.Set, []intent.Change) {
+	next := set.WithRollout(rollout)
+	return next, set.ChangesTo(next, next.StagedPaths()[rollout.Path])
+}
+
+// checkOverlap refuses a change of a service that another rollout changes, too. The order of
+// each holds only without the other.
+func (i *impact) checkOverlap(set *intent.Set, others []*intent.Object) error {
+	for _, o := range others {
+		next, changes := stagedChange(set, o)
+		theirs, _ := generate.UnitsAffectedBy(set, next, changes)
+		if slices.ContainsFunc(theirs, func(p intent.Path) bool { return p.Kind() == intent.KindInbound && hasPath(i.units, p) }) {
+			return intent.Errorf(intent.Conflict, "rollout %s affects the same services: wait for it to end, or abort it", o.Path.Name())
+		}
+	}
+	return nil
+}
+
+// chooseWaves returns the wave that the user asks for, for each cluster that changes.
+func (i *impact) chooseWaves(set *intent.Set, all []waves.Wave) (map[intent.Path]int, error) {
+	chosen, candidates := map[intent.Path]int{}, i.candidates()
+	for n, w := range all {
+		named, err := namedClusters(set, w)
+		if err != nil {
+			return nil, intent.Errorf(intent.Invalid, "wave %d %s", n+1, err)
+		}
+		share := (w.Percent*len(candidates) + 99) / 100
+		for _, cluster := range candidates {
+			if chosen[cluster] == 0 && (len(chosen) < share || hasPath(named, cluster)) {
+				chosen[cluster] = n + 1
+			}
+		}
+	}
+	for _, cluster := range candidates {
+		chosen[cluster] = cmp.Or(chosen[cluster], len(all)+1)
+	}
+	return chosen, nil
+}
+
+// candidates returns the clusters in the order in which shares take them: those that few others
+// depend on first, and then by a hash, which spreads a share over regions and is always the same.
+func (i *impact) candidates() []intent.Path {
+	partners, hashes := map[intent.Path]int{}, map[intent.Path]uint32{}
+	for _, d := range i.dependencies {
+		partners[d.Client]++
+		partners[d.Server]++
+	}
+	for _, cluster := range i.clusters {
+		hashes[cluster] = crc32.ChecksumIEEE([]byte(cluster))
+	}
+	return slices.SortedStableFunc(slices.Values(i.clusters), func(a, b intent.Path) int {
+		return cmp.Or(cmp.Compare(partners[a], partners[b]), cmp.Compare(hashes[a], hashes[b]))
+	})
+}
+
+// namedClusters returns the clusters that a wave lists or selects, in path order. A misspelled
+// name is an error: it would make a later wave larger.
+func namedClusters(set *intent.Set, w waves.Wave) ([]intent.Path, error) {
+	out := set.SelectClusters(intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: w.MatchLabels}})
+	if len(w.MatchLabels) > 0 && len(out) == 0 {
+		return nil, errors.New("selects labels that no cluster has")
+	}
+	for _, name := range w.Clusters {
+		cluster := intent.ParseClusterName(name)
+		if set.Get(cluster) == nil {
+			return nil, fmt.Errorf("names the cluster %s, which does not exist", name)
+		}
+		out = append(out, cluster)
+	}
+	slices.Sort(out)
+	return out, nil
+}
+
+// Verify returns why the steps of an active rollout are no longer safe after later writes, or nil.
+// Clusters that are in no step get the change at the end.
+func Verify(set *intent.Set, rollout *intent.Object) error {
+	next, changes := stagedChange(set, rollout)
+	if _, err := generate.ValidateChanges(set, next, changes, nil); err != nil {
+		return err
+	}
+	change, err := newImpact(set, next, changes)
+	if err != nil {
+		return err
+	}
+	active := set.ActiveRollouts()
+	if err := change.checkOverlap(set, active[:slices.Index(active, rollout)]); err != nil {
+		return err
+	}
+	steps := rollout.Spec.(*intent.RolloutSpec).Progress.Steps
+	stepOf := func(cluster intent.Path) int {
+		if i := slices.IndexFunc(steps, func(s waves.Step) bool { return s.Has(cluster.ClusterName()) }); i >= 0 {
+			return i
+		}
+		return len(steps)
+	}
+	for _, d := range withoutFailover(change.dependencies) {
+		if first, second := inOrder(d); stepOf(first) > stepOf(second) {
+			return fmt.Errorf("%s now has to get the change before %s, because of calls to %s", first.ClusterName(), second.ClusterName(), d.Host)
+		}
+	}
+	return nil
+}
+
+// listClusters names the first few of some clusters.
+func listClusters(names []string) string {
+	const most = 3
+	if len(names) > most+1 {
+		return fmt.Sprintf("%s and %d others", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,132 @@
+package rollout
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+var rulePath = fleettest.InboundPath(0, 0) + "/routing-rules/split"
+
+// place returns the group with its servers and clients on some clusters.
+func place(t *testing.T, servers, clients []int) intent.Op {
+	spec := &intent.GroupSpec{Namespace: "shop", Placements: []intent.Placement{{App: "server"}, {App: "client"}}}
+	for i, numbers := range [][]int{servers, clients} {
+		for _, n := range numbers {
+			spec.Placements[i].Clusters = append(spec.Placements[i].Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: fmt.Sprint("c", n)})
+		}
+	}
+	return fleettest.PutOp(t, fleettest.GroupPath(0), spec)
+}
+
+// split returns a rule that gives each version the same share.
+func split(t *testing.T, versions ...string) intent.Op {
+	spec := &intent.RoutingRuleSpec{}
+	for _, v := range versions {
+		spec.Split = append(spec.Split, routing.Split{Weight: 100 / len(versions), Version: &routing.Version{Labels: map[string]string{"version": v}}})
+	}
+	return fleettest.PutOp(t, rulePath, spec)
+}
+
+// firstWave returns a strategy that starts with one cluster.
+func firstWave(cluster string) waves.Strategy {
+	return waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/" + cluster}}}}
+}
+
+// startCommand plans a rollout.
+func startCommand(set *intent.Set, s waves.Strategy, ops ...intent.Op) (c intent.Command, warnings []string, err error) {
+	s.Normalize()
+	c = intent.Command{Kind: intent.Transact, At: fleettest.Epoch, Ops: ops}
+	next, result, err := set.Apply(c)
+	if err != nil {
+		return c, nil, err
+	}
+	c.Rollout = &intent.RolloutPlan{Strategy: s}
+	c.Rollout.Steps, warnings, err = Plan(set, next, result.Changes, &s)
+	return c, warnings, err
+}
+
+func start(t *testing.T, store *fleettest.MemoryStore, s waves.Strategy, ops ...intent.Op) intent.Path {
+	t.Helper()
+	c, _, err := startCommand(store.Set(), s, ops...)
+	if err := errors.Join(err, store.Run(c)); err != nil {
+		t.Fatal(err)
+	}
+	return intent.RolloutPath(store.Set().Revision())
+}
+
+func specOf(set *intent.Set, rollout intent.Path) *intent.RolloutSpec {
+	return set.Get(rollout).Spec.(*intent.RolloutSpec)
+}
+
+// control returns an action that comes a second after the last one.
+func control(set *intent.Set, rollout intent.Path, action waves.Action) intent.Command {
+	return intent.Command{Kind: intent.ControlRollout, At: specOf(set, rollout).Progress.Since.Add(time.Second), Control: &intent.RolloutControl{Rollout: rollout, Action: action}}
+}
+
+func TestPlan(t *testing.T) {
+	center, shops := []int{0}, []int{1, 2, 3}
+	star, half := place(t, center, shops), waves.Strategy{Waves: []waves.Wave{{Percent: 25}, {Percent: 50}}}
+	const moved = ", so that no client needs what its server lacks"
+	type ops = []intent.Op
+	for _, tc := range []struct {
+		name           string
+		before, change ops
+		strategy       waves.Strategy
+		want           []string
+	}{
+		{"a new version reaches the server first", ops{star}, ops{split(t, "v1", "v2")}, firstWave("c2"), []string{"1: c0", "1: c2", "2: c1 c3", "wave 1 also has c0" + moved}},
+		{"an old one leaves it last", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, firstWave("c2"), []string{"1: c2", "2: c1 c3", "2: c0"}},
+		{"shares take clients first", ops{star, split(t, "v1", "v2")}, ops{split(t, "v2")}, half, []string{"1: c1", "2: c3", "3: c2", "3: c0"}},
+		{"a service moves", ops{star}, ops{place(t, []int{4}, shops)}, firstWave("c1"), []string{"1: c4", "1: c1", "2: c2 c3", "2: c0", "wave 1 also has c4" + moved}},
+		{"one client of many servers waits for them", ops{place(t, shops, center)}, ops{split(t, "v1")}, waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/c0"}, MatchLabels: map[string]string{"index": "1"}}}}, []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also has c0" + moved}},
+		{"clusters fail over to each other", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
+		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.global would fail whichever gets the change first: roll out what it adds and then what it removes, or put c0, c1, c2, c3 into one wave"}},
+		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"the first wave has no cluster that can start with the change: choose among c0"}},
+		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			store := fleettest.Fleet(t, 5)
+			store.MustApply(t, tc.before...)
+			c, warnings, err := startCommand(store.Set(), tc.strategy, tc.change...)
+			var got []string
+			for _, step := range c.Rollout.Steps {
+				got = append(got, fmt.Sprintf("%d: %s", step.Wave, strings.Join(step.Clusters, " ")))
+			}
+			if got = append(got, warnings...); err != nil {
+				got = append(got, err.Error())
+			}
+			if diff := cmp.Diff(strings.Join(tc.want, "\n"), strings.ReplaceAll(strings.Join(got, "\n"), "edge/", "")); diff != "" {
+				t.Errorf("(-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// TestVerify checks that a rollout outlasts a new client cluster, but not a new server cluster that its
+// first clients would need.
+func TestVerify(t *testing.T) {
+	store := fleettest.Fleet(t, 4)
+	rollout := start(t, store, firstWave("c1"), split(t, "v1", "v2"))
+	for _, tc := range []struct {
+		write intent.Op
+		want  string
+	}{
+		{place(t, []int{0}, []int{1, 2}), "<nil>"},
+		{place(t, []int{0, 3}, []int{1, 2}), "edge/c3 now has to get the change before edge/c1, because of calls to svc0.shop.global"},
+	} {
+		store.MustApply(t, tc.write)
+		if got := fmt.Sprint(Verify(store.Set(), store.Set().Get(rollout))); got != tc.want {
+			t.Errorf("got %s, want %s", got, tc.want)
+		}
+	}
+}

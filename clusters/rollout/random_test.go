@@ -1,0 +1,120 @@
+package rollout
+
+import (
+	"bytes"
+	"fmt"
+	"log/slog"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore/archive"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// hashes returns the version of everything that each cluster gets.
+func hashes(set *intent.Set, summaryOf func(intent.Path) *snapshot.Summary) map[intent.Path]string {
+	out := map[intent.Path]string{}
+	for o := range set.List(intent.KindCluster, "") {
+		out[o.Path] = summaryOf(o.Path).Version(func(*resource.Type) bool { return true })
+	}
+	return out
+}
+
+func runCache(t *testing.T, store *fleettest.MemoryStore) *snapshot.Cache {
+	config := snapshot.DefaultConfig()
+	config.Source, config.Logger = store, slog.Default()
+	cache := snapshot.New(config)
+	var running sync.WaitGroup
+	running.Go(func() { cache.Run(t.Context()) })
+	t.Cleanup(running.Wait)
+	return cache
+}
+
+// reloaded returns the Set as a node has it after a restart.
+func reloaded(t *testing.T, set *intent.Set) *intent.Set {
+	var file bytes.Buffer
+	if _, err := archive.WriteSet(t.Context(), &file, set); err != nil {
+		t.Fatal(err)
+	}
+	out, err := archive.ReadSet(&file, intent.NewestFormat)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// TestRandomRollouts turns one random fleet into another, by plain writes and by rollouts that overlap in
+// time. At each revision the cache, a restarted node and the history must agree on what each cluster gets,
+// and a step must change nothing for other clusters.
+func TestRandomRollouts(t *testing.T) {
+	for _, seed := range fleettest.FleetSeeds() {
+		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
+			roll, size := fleettest.SeededDice(seed), fleettest.FleetSize{Clusters: 5, Groups: 2, PerGroup: 2, Namespaces: 2}
+			store := fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Store
+			size.PerGroup++
+			writes := fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Writes
+			cache := runCache(t, store)
+			defer cache.Watch(fleettest.ClusterPath(0)).Stop()
+			built := func(set *intent.Set) map[intent.Path]string {
+				return hashes(set, func(c intent.Path) *snapshot.Summary { return cache.Build(set, c).Summary() })
+			}
+			past := map[intent.Revision]map[intent.Path]string{store.Set().Revision(): built(store.Set())}
+			for range 80 {
+				old := store.Set()
+				c := randomCommand(old, roll, writes)
+				if store.Run(c) != nil || store.Set() == old {
+					continue
+				}
+				set := store.Set()
+				for advanced := cache.Advanced(); cache.Revision() < set.Revision() || !cache.IsComplete(); advanced = cache.Advanced() {
+					<-advanced
+				}
+				past[set.Revision()] = built(reloaded(t, set))
+				if diff := cmp.Diff(past[set.Revision()], hashes(set, cache.Summary)); diff != "" {
+					t.Fatalf("revision %d (-restarted +cache):\n%s", set.Revision(), diff)
+				}
+				for cluster, hash := range past[set.Revision()] {
+					if c.Control != nil && hash != past[old.Revision()][cluster] && gets(old, c.Control.Rollout, cluster) == gets(set, c.Control.Rollout, cluster) {
+						t.Fatalf("%s of %s has changed %s", c.Control.Action, c.Control.Rollout, cluster)
+					}
+				}
+			}
+			for revision, want := range past {
+				earlier, _ := store.Set().AsOf(revision)
+				if diff := cmp.Diff(want, built(earlier)); diff != "" {
+					t.Fatalf("revision %d (-then +history):\n%s", revision, diff)
+				}
+			}
+			if len(store.Set().Rollouts()) == 0 {
+				t.Error("no rollout has started")
+			}
+		})
+	}
+}
+
+func gets(set *intent.Set, rollout, cluster intent.Path) bool {
+	p := specOf(set, rollout).Progress
+	return p.Phase == waves.Succeeded || p.HasReached(cluster.ClusterName())
+}
+
+// randomCommand returns a write, the start of a rollout or an action. It may be illegal.
+func randomCommand(set *intent.Set, roll fleettest.Dice, writes []intent.Op) intent.Command {
+	if active := set.ActiveRollouts(); len(active) > 0 && roll("act", 5) < 2 {
+		return control(set, active[roll("on", len(active))].Path, []waves.Action{waves.Abort, waves.Promote}[min(1, roll("action", 6))])
+	}
+	op := writes[roll("write", len(writes))]
+	if op.Path.Inbound() != "" && roll("delete", 5) == 0 {
+		op = fleettest.RemoveOp(op.Path)
+	}
+	c, _, err := startCommand(set, waves.Strategy{Waves: []waves.Wave{{Percent: 40}}}, op)
+	if err != nil || roll("plain", 3) == 0 {
+		c.Rollout = nil
+	}
+	return c
+}

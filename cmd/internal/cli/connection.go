@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+// Connection holds the flags that say how a command reaches the server.
+type Connection struct {
+	flags  *pflag.FlagSet
+	env    Environment
+	config client.Config
+}
+
+// connectionAnnotation marks these flags. Help describes them apart from a command's
+// own flags.
+const connectionAnnotation = "connection"
+
+// NewConnection makes the flags. env has the variables that can set them.
+func NewConnection(env Environment) *Connection {
+	c := &Connection{env: env, flags: pflag.NewFlagSet("connection", pflag.ContinueOnError)}
+	c.flags.StringVar(&c.config.Server, "server", "http://127.0.0.1:9018", "`URL` of the server's REST address.")
+	c.flags.StringVar(&c.config.CAFile, "ca-file", "", "PEM `file` of the authorities that may have issued the server's certificate. The default is the system's authorities.")
+	c.flags.StringVar(&c.config.CertFile, "cert-file", "", "PEM `file` of the client certificate, for a server that asks for one.")
+	c.flags.StringVar(&c.config.KeyFile, "key-file", "", "PEM `file` of the key of --cert-file.")
+	c.flags.StringVar(&c.config.Token, "token", "", "The `token` that says who you are. Other users of this machine can read command lines, so prefer the variable or --token-file.")
+	c.flags.StringVar(&c.config.TokenFile, "token-file", "", "The `file` that holds the token.")
+	c.flags.DurationVar(&c.config.Timeout, "timeout", 30*time.Second, "How long to wait for an answer.")
+	AddVariables(c.flags)
+	c.flags.VisitAll(func(f *pflag.Flag) { f.Annotations[connectionAnnotation] = nil })
+	return c
+}
+
+// AddTo gives a command the connection's flags.
+func (c *Connection) AddTo(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().AddFlagSet(c.flags)
+	return cmd
+}
+
+// ReadVariables sets the flags that the command line left out from the environment.
+func (c *Connection) ReadVariables(flags *pflag.FlagSet) error {
+	return fillFlags(flags, c.env, settingsFile{})
+}
+
+// Variable returns an environment variable, "" if it is not set.
+func (c *Connection) Variable(name string) string { return c.env[name] }
+
+// Config returns what the flags and the environment say.
+func (c *Connection) Config() (client.Config, error) {
+	if err := c.ReadVariables(c.flags); err != nil {
+		return client.Config{}, err
+	}
+	return c.config, nil
+}
+
+// Open makes the client that the flags and the environment describe. It sends
+// nothing yet.
+func (c *Connection) Open() (*client.Client, error) {
+	config, err := c.Config()
+	if err != nil {
+		return nil, err
+	}
+	opened, err := client.New(config)
+	if err != nil {
+		return nil, Usagef("%w", err)
+	}
+	return opened, nil
+}

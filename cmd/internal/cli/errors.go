@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+// The exit codes, which help explains.
+const (
+	ExitOK          = 0
+	ExitRefused     = 1
+	ExitUsage       = 2
+	ExitUnreachable = 3
+	ExitFindings    = 79 // istioctl's
+)
+
+// exitHelp is shown with the root command. Scripts rely on these codes.
+const exitHelp = `Exit codes:
+  0  The command succeeded.
+  1  The server refused the request, or the work failed.
+  2  The command line or a file has a mistake. Nothing was sent.
+  3  No server answered, or it can't serve the request now. Try again.
+  79 analyze has found errors.`
+
+// usageError is a mistake in what the user wrote. Nothing was sent.
+type usageError struct{ err error }
+
+func (e *usageError) Error() string { return e.err.Error() }
+func (e *usageError) Unwrap() error { return e.err }
+
+// Usagef makes an error about what the user wrote. Nothing was sent.
+func Usagef(format string, args ...any) error {
+	return &usageError{fmt.Errorf(format, args...)}
+}
+
+// ErrDifferent is what a comparison found. The command has printed the rest.
+var ErrDifferent = errors.New("there are differences")
+
+// FailedComparison returns the error of a comparison that failed: its exit code must not be
+// the one for differences.
+func FailedComparison(err error) error {
+	if ExitCode(err) == ExitRefused {
+		return Usagef("%w", err)
+	}
+	return err
+}
+
+// FindingsError says that analyze has done its work, and has found errors.
+type FindingsError struct{ Errors int }
+
+func (e *FindingsError) Error() string {
+	if e.Errors == 1 {
+		return "Istio's analyzers have found an error"
+	}
+	return fmt.Sprintf("Istio's analyzers have found %d errors", e.Errors)
+}
+
+// ExitCode is the exit code for the error that a command returned.
+func ExitCode(err error) int {
+	var usage *usageError
+	var unreachable *client.UnreachableError
+	var unavailable *installer.UnavailableError
+	var refused *client.Problem
+	var findings *FindingsError
+	switch {
+	case err == nil:
+		return ExitOK
+	case errors.As(err, &usage):
+		return ExitUsage
+	case errors.As(err, &findings):
+		return ExitFindings
+	case errors.As(err, &unreachable), errors.As(err, &unavailable):
+		return ExitUnreachable
+	case errors.As(err, &refused) && refused.IsTemporary():
+		return ExitUnreachable
+	}
+	return ExitRefused
+}

@@ -1,0 +1,193 @@
+package clustercmd
+
+import (
+	"context"
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+const bundleLong = `Print every object that a cluster gets: as YAML for ` + "`kubectl apply -f -`" + `, as a JSON List, or as a table of names.
+
+With --out the objects go to a directory, for example of a Git repository: one file each, and a
+kustomization.yaml that lists them. The next run changes only what differs, and removes the files of
+objects that are gone. It leaves other files alone.
+
+A server with a --signing-key-file signs the bundle. --verify-key refuses a bundle that it has not signed. --out writes
+the signature into the directory, for ` + "`meshwright bundle verify`" + `. --signature keeps that of what is printed, for openssl.`
+
+func newBundle(conn *cli.Connection) *cobra.Command {
+	f := cli.FormatYAML
+	var kinds, out, verifyKey, signature string
+	var revision uint64
+	cmd := &cobra.Command{
+		Use:   "bundle PROVIDER/CLUSTER",
+		Short: "Print the Istio and Kubernetes objects of a cluster",
+		Long:  bundleLong,
+		Example: "  meshwright bundle edge/shop-2 -o table\n" +
+			"  meshwright bundle edge/shop-2 | kubectl apply -f -\n" +
+			"  meshwright bundle edge/shop-2 --out clusters/shop-2",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, err := documents.ClusterPath(args[0])
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			if out != "" && cmd.Flags().Changed("output") {
+				return cli.Usagef("--out writes YAML files: leave out --output")
+			}
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			r := client.Request{Method: http.MethodGet, Path: string(path) + "/bundle", Query: url.Values{}}
+			if kinds != "" {
+				r.Query.Set("kinds", kinds)
+			}
+			if cmd.Flags().Changed("revision") {
+				r.Query.Set("revision", strconv.FormatUint(revision, 10))
+			}
+			if f == cli.FormatYAML {
+				r.Accept = "application/yaml"
+			}
+			if out != "" && signature != "" {
+				return cli.Usagef("--out writes the signature into the directory: leave out --signature")
+			}
+			body, signed, err := readSigned(cmd.Context(), c, r, verifyKey)
+			if err != nil {
+				return err
+			}
+			if out != "" {
+				return exportBundle(cmd.OutOrStdout(), cmd.ErrOrStderr(), out, path.ClusterName(), body, signed)
+			}
+			if signature != "" {
+				if signed == nil {
+					return errUnsigned
+				}
+				if err := os.WriteFile(signature, signed, 0o644); err != nil {
+					return err
+				}
+			}
+			return printBundle(cmd.OutOrStdout(), f, body)
+		},
+	}
+	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`: ServiceEntry,... A minus leaves a kind out: -Namespace.")
+	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this `revision` of the store.")
+	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
+	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` of the public key. Refuse a bundle that was not signed with it.")
+	cmd.Flags().StringVar(&signature, "signature", "", "Write the signature of the bundle, 64 bytes, to this `file`.")
+	cmd.AddCommand(newBundleRevisions(conn), newBundleVerify())
+	return conn.AddTo(cmd)
+}
+
+// readSigned reads a bundle and its signature, which is nil if there is none. With a key
+// file, it verifies the signature.
+func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile string) (body, signature []byte, err error) {
+	resp, err := c.Send(ctx, r)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer resp.Body.Close()
+	if body, err = io.ReadAll(resp.Body); err != nil {
+		return nil, nil, err
+	}
+	signature = bundleSignature(resp)
+	if keyFile != "" {
+		err = verifyBundle(keyFile, body, signature)
+	}
+	return body, signature, err
+}
+
+// bundleSignature returns the signature of a response, or nil if it has none.
+func bundleSignature(resp *http.Response) []byte {
+	signature, err := base64.StdEncoding.DecodeString(resp.Header.Get("Meshwright-Signature"))
+	if err != nil || len(signature) != ed25519.SignatureSize {
+		return nil
+	}
+	return signature
+}
+
+var errUnsigned = errors.New("the server does not sign bundles: start it with --signing-key-file")
+
+// verifyBundle returns an error unless the signature of a bundle was made with the private
+// key to the public one in a file.
+func verifyBundle(keyFile string, body, signature []byte) error {
+	key, err := readVerifyKey(keyFile)
+	switch {
+	case err != nil:
+		return err
+	case signature == nil:
+		return errUnsigned
+	case !ed25519.Verify(key, body, signature):
+		return fmt.Errorf("the bundle is not signed with the key in %s", keyFile)
+	}
+	return nil
+}
+
+// verifyDelivery is like verifyBundle, but also refuses a bundle that was signed for another
+// cluster, store or revision than the response has.
+func verifyDelivery(keyFile, cluster string, resp *http.Response, body []byte) error {
+	if err := verifyBundle(keyFile, body, bundleSignature(resp)); err != nil {
+		return err
+	}
+	key, err := readVerifyKey(keyFile)
+	if err != nil {
+		return err
+	}
+	h := resp.Header
+	text := access.DeliveryText(cluster, h.Get("Meshwright-Store"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
+	signature, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature"))
+	if err != nil || !ed25519.Verify(key, text, signature) {
+		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s: it is another cluster's, or an earlier one", cluster, h.Get("Meshwright-Revision"))
+	}
+	return nil
+}
+
+func readVerifyKey(file string) (ed25519.PublicKey, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("--verify-key: %w", err)
+	}
+	key, err := access.ParsePublicKey(text)
+	if err != nil {
+		return nil, fmt.Errorf("--verify-key %s: %w", file, err)
+	}
+	return key, nil
+}
+
+// printBundle prints the server's answer, which is YAML for that format and a v1
+// List for the others.
+func printBundle(w io.Writer, f cli.Format, body []byte) error {
+	if f == cli.FormatYAML {
+		_, err := w.Write(body)
+		return err
+	}
+	var list struct {
+		Items []cli.KubernetesObject `json:"items"`
+	}
+	if err := json.Unmarshal(body, &list); err != nil {
+		return fmt.Errorf("read the bundle: %w", err)
+	}
+	return cli.PrintValue(w, f, json.RawMessage(body), func(w io.Writer) {
+		cli.WriteRow(w, "KIND", "NAMESPACE", "NAME")
+		for _, o := range list.Items {
+			cli.WriteRow(w, o.Kind, o.Metadata.Namespace, o.Metadata.Name)
+		}
+	})
+}

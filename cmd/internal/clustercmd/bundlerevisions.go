@@ -1,0 +1,55 @@
+package clustercmd
+
+import (
+	"io"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const bundleRevisionsLong = `Print the revisions at which the bundle of a cluster changed, newest first, and how many objects it had then.
+
+` + "`meshwright bundle PROVIDER/CLUSTER --revision N`" + ` prints the bundle of any revision N. The server knows earlier bundles
+as long as it keeps the changes since then.`
+
+func newBundleRevisions(conn *cli.Connection) *cobra.Command {
+	f, limit := cli.FormatTable, 0
+	cmd := &cobra.Command{
+		Use:               "revisions PROVIDER/CLUSTER",
+		Short:             "Print when the bundle of a cluster changed",
+		Long:              bundleRevisionsLong,
+		Example:           "  meshwright bundle revisions edge/shop-2",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, err := documents.ClusterPath(args[0])
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			return cli.PrintPages(cmd, conn, string(path)+"/bundle/revisions", url.Values{}, limit, f, writeBundleRevisions)
+		},
+	}
+	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddLimitFlag(cmd, &limit)
+	return conn.AddTo(cmd)
+}
+
+// bundleRevision is a revision at which a bundle changed.
+type bundleRevision struct {
+	Revision intent.Revision
+	At       time.Time
+	Hash     string
+	Objects  int
+}
+
+func writeBundleRevisions(w io.Writer, revisions []bundleRevision) {
+	cli.WriteRow(w, "REVISION", "AT", "OBJECTS", "HASH")
+	for _, r := range revisions {
+		cli.WriteRow(w, r.Revision, cli.FormatTime(r.At), r.Objects, r.Hash)
+	}
+}

@@ -1,0 +1,225 @@
+package clustercmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// bundleSource gets the bundles of a cluster from a server.
+type bundleSource struct {
+	config        client.Config
+	path          string // of the cluster
+	query         url.Values
+	configuration string // the file with the cluster's record, "" for none
+	verifyKey     string // the file with the public key that bundles must be signed with, "" for none
+
+	client *client.Client // nil before the first request and after a failure
+	sent   string         // the record that the server has
+}
+
+// holdTime is a little longer than a server holds a request for a change.
+const holdTime = 90 * time.Second
+
+func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*bundleSource, error) {
+	if _, err := conn.Open(); err != nil { // checks the flags
+		return nil, err
+	}
+	config, err := conn.Config()
+	if err != nil {
+		return nil, err
+	}
+	provider, name, _ := strings.Cut(cluster, "/")
+	s := &bundleSource{config: config, path: string(intent.ClusterPath(provider, name)), query: url.Values{}, verifyKey: o.verifyKey}
+	if s.verifyKey != "" {
+		if _, err := readVerifyKey(s.verifyKey); err != nil {
+			return nil, cli.Usagef("%w", err)
+		}
+	}
+	s.config.Timeout += holdTime
+	if o.channel != "all" {
+		s.query.Set("channel", o.channel)
+	}
+	if !o.dryRun {
+		s.configuration = o.configuration
+	}
+	if _, err := s.readConfiguration(); err != nil {
+		return nil, cli.Usagef("%w", err)
+	}
+	return s, nil
+}
+
+// send sends a request. After a failure, the next one reads the files with the token and
+// the certificates again: they may have been renewed. If the server refuses a credential
+// that it took before, that happens at once.
+func (s *bundleSource) send(ctx context.Context, r client.Request) (*http.Response, error) {
+	for isNew := s.client == nil; ; isNew = true {
+		if s.client == nil {
+			c, err := client.New(s.config)
+			if err != nil {
+				return nil, err
+			}
+			s.client = c
+		}
+		resp, err := s.client.Send(ctx, r)
+		if err == nil || hasStatus(err, http.StatusNotModified) {
+			return resp, err
+		}
+		s.client.Close()
+		s.client = nil
+		if isNew || !hasStatus(err, http.StatusUnauthorized) {
+			return nil, err
+		}
+	}
+}
+
+// hasStatus reports whether an error is an answer with a status.
+func hasStatus(err error, status int) bool {
+	var answer *client.Problem
+	return errors.As(err, &answer) && answer.Status == status
+}
+
+// Fetch implements [installer.Source]. It sends the cluster's record if that has changed.
+func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundle, error) {
+	configuration, err := s.readConfiguration()
+	if err != nil {
+		return nil, err
+	}
+	r := client.Request{Method: http.MethodGet, Path: s.path + "/bundle", Query: maps.Clone(s.query)}
+	switch {
+	case configuration != s.sent:
+		r.Method, r.Body = http.MethodPost, []byte(configuration)
+	case etag != "":
+		r.Query.Set("etag", etag)
+		r.Query.Set("watch", "true")
+	}
+	resp, err := s.send(ctx, r)
+	if hasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the server holds no more requests, but may answer this one at once
+		r.Query.Del("watch")
+		if now, nowErr := s.send(ctx, r); nowErr == nil {
+			resp, err = now, nil
+		}
+	}
+	switch {
+	case hasStatus(err, http.StatusNotModified):
+		return nil, nil
+	case client.IsNotFound(err):
+		s.sent = "" // the server has forgotten the cluster, so register it again
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	bundle, err := readBundle(resp, s.verifyKey, intent.Path(s.path).ClusterName())
+	if err != nil {
+		return nil, fmt.Errorf("read the bundle from %s: %w", s.config.Server, err)
+	}
+	s.sent = configuration
+	return bundle, nil
+}
+
+// readConfiguration returns the cluster's record as JSON, or "" if there is no file.
+func (s *bundleSource) readConfiguration() (string, error) {
+	if s.configuration == "" {
+		return "", nil
+	}
+	text, err := os.ReadFile(s.configuration)
+	if err != nil {
+		return "", fmt.Errorf("--cluster-configuration: %w", err)
+	}
+	record, err := yaml.YAMLToJSON(text)
+	if err != nil {
+		return "", fmt.Errorf("--cluster-configuration %s: %w", s.configuration, err)
+	}
+	if string(record) == "null" {
+		return "", fmt.Errorf("--cluster-configuration: %s is empty", s.configuration)
+	}
+	return string(record), nil
+}
+
+// readBundle reads a bundle. It takes nothing for one that a proxy could have sent. With a
+// key file, it takes only what was signed with that key for the cluster.
+func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bundle, error) {
+	text, err := io.ReadAll(resp.Body)
+	if err != nil {
+		return nil, err
+	}
+	if verifyKey != "" {
+		if err := verifyDelivery(verifyKey, cluster, resp, text); err != nil {
+			return nil, err
+		}
+	}
+	var list struct {
+		Kind  string           `json:"kind"`
+		Items []map[string]any `json:"items"`
+	}
+	if err := json.Unmarshal(text, &list); err != nil {
+		return nil, err
+	}
+	revision, err := strconv.ParseUint(resp.Header.Get("Meshwright-Revision"), 10, 64)
+	b := &installer.Bundle{
+		ETag: strings.Trim(strings.TrimPrefix(resp.Header.Get("ETag"), "W/"), `"`), Store: resp.Header.Get("Meshwright-Store"), Revision: intent.Revision(revision),
+	}
+	if err != nil || list.Kind != "List" || b.Store == "" || b.ETag == "" {
+		return nil, errors.New("the answer is no List with the headers ETag, Meshwright-Store and Meshwright-Revision: does a proxy remove them?")
+	}
+	for _, item := range list.Items {
+		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: item})
+	}
+	return b, nil
+}
+
+// maxReported bounds the objects of one report, so that it is not too large for the
+// server. Those that failed come first.
+const maxReported = 2000
+
+// Report implements [installer.Source].
+func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results []installer.Result) error {
+	type reported struct {
+		Kind      string `json:"kind"`
+		Namespace string `json:"namespace,omitempty"`
+		Name      string `json:"name"`
+		State     string `json:"state"`
+		Message   string `json:"message,omitempty"`
+	}
+	states := map[installer.Effect]string{installer.Failed: "Failed", installer.Deleted: "Deleted", installer.Released: "Deleted"}
+	objects := []reported{}
+	for _, r := range results {
+		o := reported{r.Kind, r.Namespace, r.Name, states[r.Effect], r.Message}
+		if o.State == "" {
+			o.State = "Applied"
+		}
+		if len(o.Message) > 300 {
+			o.Message = strings.ToValidUTF8(o.Message[:300], "")
+		}
+		objects = append(objects, o)
+	}
+	slices.SortStableFunc(objects, func(a, b reported) int { return strings.Compare(b.State, a.State) })
+	body, err := json.Marshal(map[string]any{"revision": b.Revision, "hash": b.ETag, "objects": objects[:min(len(objects), maxReported)]})
+	if err != nil {
+		return err
+	}
+	resp, err := s.send(ctx, client.Request{Method: http.MethodPost, Path: s.path + "/reports", Body: body})
+	if err == nil {
+		resp.Body.Close()
+	}
+	return err
+}

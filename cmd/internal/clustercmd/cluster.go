@@ -1,0 +1,128 @@
+package clustercmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const clusterLong = `Decide about the relays of a cluster: which may join, whose certificates still count, and whether they may delete most
+of what the cluster has.`
+
+const tokenLong = `Print a join token for a relay. The relay exchanges it for a certificate, which it renews by itself. A token is good for
+one relay. The server can't show it again.
+
+The token alone goes to standard output, and the rest to standard error.`
+
+const revokeLong = `Revoke the certificates of a cluster's relays, and its join tokens. The relays lose their connection at once, and the
+cluster keeps the configuration that it has. To let a relay in again, start it with a new join token.`
+
+const permitDeletesLong = `Let the relays of a cluster apply an update that deletes most of what the cluster has. A relay takes such an update for
+a mistake and holds it back. The permit is for all updates up to now.`
+
+func newCluster(conn *cli.Connection) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "cluster",
+		Short:   "Let relays join a cluster, and revoke them",
+		Long:    clusterLong,
+		Example: "  meshwright cluster token edge/shop-1",
+		Args:    cobra.NoArgs,
+		RunE:    cli.ShowHelp,
+	}
+	cmd.AddCommand(newJoinToken(conn),
+		newRelayChange(conn, "revoke", "revoke-relays", "Revoke the certificates of a cluster's relays", revokeLong, func(relay intent.RelaySpec) string {
+			return "revoked the certificates that were issued before " + cli.FormatTime(relay.CertificatesValidFrom)
+		}),
+		newRelayChange(conn, "permit-deletes", "permit-deletes", "Let relays delete most of what a cluster has", permitDeletesLong, func(relay intent.RelaySpec) string {
+			return "permitted all deletions up to revision " + relay.DeletionsPermittedUntil.String()
+		}))
+	return cmd
+}
+
+func newJoinToken(conn *cli.Connection) *cobra.Command {
+	var validFor time.Duration
+	cmd := &cobra.Command{
+		Use:   "token PROVIDER/CLUSTER",
+		Short: "Print a join token for a relay",
+		Long:  tokenLong,
+		Example: "  meshwright cluster token edge/shop-1\n" +
+			"  meshwright cluster token edge/shop-1 --valid-for 24h > token",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var token struct {
+				Cluster, Token string
+				ExpiresAt      time.Time
+				Warnings       []string
+			}
+			request := map[string]any{"spec": map[string]any{"validFor": validFor.String()}}
+			if err := postToCluster(cmd, conn, args[0], "join-tokens", request, &token); err != nil {
+				return err
+			}
+			for _, warning := range token.Warnings {
+				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", warning)
+			}
+			fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one relay of cluster %s join, until %s. Start the relay in the cluster:\n"+
+				"  meshwright relay --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the server's --xds-tls-addr, as the cluster reaches it.\n", token.Cluster, cli.FormatTime(token.ExpiresAt))
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), token.Token)
+			return err
+		},
+	}
+	cmd.Flags().DurationVar(&validFor, "valid-for", time.Hour, "How long the token can be used, at most 168h.")
+	return conn.AddTo(cmd)
+}
+
+// newRelayChange makes a command that changes what the server knows of a cluster's relays.
+// describe says what was done.
+func newRelayChange(conn *cli.Connection, name, action, short, long string, describe func(intent.RelaySpec) string) *cobra.Command {
+	return conn.AddTo(&cobra.Command{
+		Use:               name + " PROVIDER/CLUSTER",
+		Short:             short,
+		Long:              long,
+		Example:           "  meshwright cluster " + name + " edge/shop-1",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var changed struct{ Spec intent.RelaySpec }
+			if err := postToCluster(cmd, conn, args[0], action, nil, &changed); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", args[0], describe(changed.Spec))
+			return err
+		},
+	})
+}
+
+// postToCluster sends a request about a cluster, and reads the answer.
+func postToCluster(cmd *cobra.Command, conn *cli.Connection, cluster, action string, body, answer any) error {
+	path, err := documents.ClusterPath(cluster)
+	if err != nil {
+		return cli.Usagef("%w", err)
+	}
+	c, err := conn.Open()
+	if err != nil {
+		return err
+	}
+	request := client.Request{Method: http.MethodPost, Path: string(path) + "/" + action}
+	if body != nil {
+		if request.Body, err = json.Marshal(body); err != nil {
+			return err
+		}
+	}
+	text, err := c.Do(cmd.Context(), request)
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(text, answer); err != nil {
+		return fmt.Errorf("read the answer to POST %s: %w", request.Path, err)
+	}
+	return nil
+}

@@ -1,0 +1,14 @@
+// Package clustercmd has the commands about what clusters get. Each is in the file of its
+// name.
+package clustercmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// Commands returns the commands of this package.
+func Commands(conn *cli.Connection) []*cobra.Command {
+	return []*cobra.Command{newStatus(conn), newWait(conn), newOutage(conn), newAnalyze(conn), newBundle(conn), newInstall(conn), newImport(conn), newCluster(conn)}
+}

@@ -1,0 +1,266 @@
+package clustercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/cenkalti/backoff/v5"
+	"github.com/schollz/progressbar/v3"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/term"
+	"k8s.io/client-go/tools/clientcmd"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/internal/logging"
+)
+
+const installLong = `Install the objects of a cluster in its Kubernetes, and keep them installed. The command waits for changes, and
+reports to the server what has become of each object. ` + "`meshwright status PROVIDER/CLUSTER`" + ` shows that.
+
+It deletes only what it has created. An object that was there before loses what the command has set.`
+
+// installOptions are the flags of install.
+type installOptions struct {
+	channel       string
+	configuration string // file
+	verifyKey     string // file
+	kubeconfig    string // file
+	context       string
+	namespace     string
+	httpAddr      string
+	interval      time.Duration
+	once          bool
+	dryRun        bool
+	wait          time.Duration
+
+	forceConflicts  bool
+	acceptNewSource bool
+}
+
+func newInstall(conn *cli.Connection) *cobra.Command {
+	var o installOptions
+	flags := o.flags()
+	cmd := &cobra.Command{
+		Use:   "install PROVIDER/CLUSTER",
+		Short: "Install the objects of a cluster in its Kubernetes, and keep them installed",
+		Long:  installLong,
+		Example: "  meshwright install edge/shop-1\n" +
+			"  meshwright install edge/shop-1 --dry-run         # show what would change\n" +
+			"  meshwright install edge/shop-1 --once --wait 5m  # in a script or an init container",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := conn.ReadVariables(flags); err != nil {
+				return err
+			}
+			config, err := o.installerConfig(args[0])
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			source, err := newBundleSource(conn, config.Cluster, o)
+			if err != nil {
+				return err
+			}
+			config.Source = source
+			if o.once || o.dryRun {
+				return o.installOnce(cmd, config)
+			}
+			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)
+			i, err := installer.New(config)
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			return o.run(cmd.Context(), i)
+		},
+	}
+	cmd.Flags().SortFlags = false
+	cmd.Flags().AddFlagSet(flags)
+	return conn.AddTo(cmd)
+}
+
+// flags makes the flags, each with an environment variable.
+func (o *installOptions) flags() *pflag.FlagSet {
+	flags := pflag.NewFlagSet("install", pflag.ContinueOnError)
+	flags.SortFlags = false
+	flags.StringVar(&o.channel, "channel", "bundle-only", "Which objects to install: `bundle-only|all`. bundle-only leaves out those that the cluster's istiod gets over xDS.")
+	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` of the cluster's record. It registers or updates the cluster, now and whenever the file changes. A dry run does not send it.")
+	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` of a public key. Install only bundles that the server has signed with the private one.")
+	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the Kubernetes API server. The default is that of kubectl, or in a pod its service account.")
+	flags.StringVar(&o.context, "context", "", "The `context` of the kubeconfig.")
+	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which says what is installed. The default is that of the context or the pod.")
+	flags.DurationVar(&o.interval, "interval", 10*time.Minute, "How often to apply everything again, which repairs changes by others.")
+	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` of /healthz and /readyz, for the probes of a pod. By default there is none, and never with --once or --dry-run.")
+	flags.BoolVar(&o.once, "once", false, "Install the objects once, and print what has changed. The exit code is 0 only if all of them are installed.")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Print what would change, and change nothing. The API server checks each object.")
+	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
+	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Take over fields that others have set to something else.")
+	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Replace the bundle of another cluster, or of a store that was lost. Without it, nothing is deleted then.")
+	cli.AddVariables(flags)
+	return flags
+}
+
+// installerConfig returns the configuration that the flags describe, without a source.
+func (o *installOptions) installerConfig(cluster string) (installer.Config, error) {
+	path, err := documents.ClusterPath(cluster)
+	if err != nil {
+		return installer.Config{}, err
+	}
+	if o.channel != "bundle-only" && o.channel != "all" {
+		return installer.Config{}, fmt.Errorf("--channel %q: must be bundle-only or all", o.channel)
+	}
+	if o.interval <= 0 {
+		return installer.Config{}, fmt.Errorf("--interval must be more than 0, is %s", o.interval)
+	}
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath = o.kubeconfig
+	kubernetes := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.context})
+	config, err := kubernetes.ClientConfig()
+	if err != nil {
+		return installer.Config{}, fmt.Errorf("--kubeconfig and --context name no Kubernetes cluster: %w", err)
+	}
+	namespace := o.namespace
+	if namespace == "" {
+		if namespace, _, err = kubernetes.Namespace(); err != nil {
+			return installer.Config{}, err
+		}
+	}
+	return installer.Config{
+		Cluster: path.ClusterName(), Kubernetes: config, Namespace: namespace, Interval: o.interval,
+		ForceConflicts: o.forceConflicts, AcceptNewSource: o.acceptNewSource,
+	}, nil
+}
+
+// run keeps the bundle installed, and answers probes, until ctx ends.
+func (o *installOptions) run(ctx context.Context, i *installer.Installer) error {
+	if o.httpAddr == "" {
+		i.Run(ctx)
+		return nil
+	}
+	listener, err := net.Listen("tcp", o.httpAddr)
+	if err != nil {
+		return fmt.Errorf("--http-addr: %w", err)
+	}
+	server := &http.Server{Handler: i.Probes(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second}
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		i.Run(ctx)
+		return server.Close()
+	})
+	group.Go(func() error {
+		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			return fmt.Errorf("--http-addr: %w", err)
+		}
+		return nil
+	})
+	return group.Wait()
+}
+
+// installOnce installs the bundle once, or prints what that would change.
+func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config) error {
+	onProgress, finish := newProgress(cmd.ErrOrStderr(), "installing")
+	defer finish()
+	config.OnProgress = onProgress
+	i, err := installer.New(config)
+	if err != nil {
+		return cli.Usagef("%w", err)
+	}
+	act := i.Install
+	if o.dryRun {
+		act = i.Preview
+	}
+	results, err := retryWhileUnavailable(cmd.Context(), o.wait, act)
+	finish()
+	if results != nil {
+		err = errors.Join(printResults(cmd.OutOrStdout(), results, o.dryRun), err)
+	}
+	return err
+}
+
+// retryWhileUnavailable calls act until it succeeds, fails for good, or the time is over.
+func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(context.Context) ([]installer.Result, error)) ([]installer.Result, error) {
+	end, pauses := time.Now().Add(limit), backoff.NewExponentialBackOff()
+	for {
+		results, err := act(ctx)
+		pause := pauses.NextBackOff()
+		if err == nil || cli.ExitCode(err) != cli.ExitUnreachable || time.Now().Add(pause).After(end) {
+			return results, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(pause):
+		}
+	}
+}
+
+// printResults prints what has changed, or would change. The error says how many objects
+// have failed.
+func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
+	unchanged, failed := 0, 0
+	for _, r := range results {
+		switch r.Effect {
+		case installer.Unchanged:
+			unchanged++
+			continue
+		case installer.Failed:
+			failed++
+			fmt.Fprintf(w, "%-9s %s: %s\n", r.Effect, r, r.Message)
+			continue
+		}
+		if !dryRun {
+			fmt.Fprintf(w, "%-9s %s\n", r.Effect, r)
+			continue
+		}
+		sign := map[installer.Effect]string{installer.Created: "+", installer.Deleted: "-"}[r.Effect]
+		if sign == "" {
+			sign = "~"
+		}
+		fmt.Fprintf(w, "%s %s\n", sign, r)
+		switch r.Effect {
+		case installer.Released:
+			fmt.Fprintln(w, "    stays, without what was set here")
+		case installer.Replaced:
+			fmt.Fprintln(w, "    is deleted and created again, because a field changes that can't")
+		}
+		if r.Patch != nil {
+			patch, err := yaml.JSONToYAML(r.Patch)
+			if err != nil {
+				return fmt.Errorf("read the patch of %s: %w", r, err)
+			}
+			fmt.Fprintln(w, cli.Indent(string(patch), "    "))
+		}
+	}
+	if unchanged > 0 || len(results) == 0 {
+		fmt.Fprintf(w, "%d objects are unchanged.\n", unchanged)
+	}
+	if failed > 0 {
+		return fmt.Errorf("%d of %d objects failed", failed, len(results))
+	}
+	return nil
+}
+
+// newProgress draws a bar on stderr, if that is a terminal. finish removes it.
+func newProgress(stderr io.Writer, what string) (onProgress func(done, total int), finish func()) {
+	terminal, ok := stderr.(*os.File)
+	if !ok || !term.IsTerminal(int(terminal.Fd())) {
+		return func(int, int) {}, func() {}
+	}
+	bar := progressbar.NewOptions(-1, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(what),
+		progressbar.OptionShowCount(), progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
+	return func(done, total int) {
+		bar.ChangeMax(total)
+		_ = bar.Set(done) // a bar that can't be drawn is no failure
+	}, func() { _ = bar.Finish() }
+}

@@ -1,0 +1,20 @@
+package clustercmd
+
+import (
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+)
+
+// readManifests reads Kubernetes objects, and says on stderr which files are skipped.
+func readManifests(cmd *cobra.Command, in documents.Input) ([]unstructured.Unstructured, error) {
+	in.Stdin = cmd.InOrStdin()
+	objects, omissions, err := documents.ReadManifests(in)
+	if err != nil {
+		return nil, cli.Usagef("%w", err)
+	}
+	cli.PrintOmissions(cmd.ErrOrStderr(), omissions)
+	return objects, nil
+}

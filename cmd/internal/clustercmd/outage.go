@@ -1,0 +1,56 @@
+package clustercmd
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+const outageLong = `Print what the loss of a cluster would mean for the others: which services still run elsewhere, and which calls fail
+over or fail. Nothing is changed.`
+
+func newOutage(conn *cli.Connection) *cobra.Command {
+	format := cli.FormatTable
+	cmd := &cobra.Command{
+		Use:               "outage PROVIDER/CLUSTER",
+		Short:             "Print what the loss of a cluster would mean",
+		Long:              outageLong,
+		Example:           "  meshwright outage edge/shop-1",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, err := documents.ClusterPath(args[0])
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			var outage traffic.Outage
+			if err := c.Get(cmd.Context(), string(path)+"/outage", nil, &outage); err != nil {
+				return err
+			}
+			return cli.PrintValue(cmd.OutOrStdout(), format, outage, func(w io.Writer) { writeOutage(w, &outage) })
+		},
+	}
+	cli.AddOutputFlag(cmd, &format, "How to print.")
+	return conn.AddTo(cmd)
+}
+
+func writeOutage(w io.Writer, outage *traffic.Outage) {
+	if len(outage.Services)+len(outage.Calls) == 0 {
+		fmt.Fprintf(w, "No service runs on %s.\n", outage.Cluster)
+	}
+	for _, s := range outage.Services {
+		fmt.Fprintln(w, s.Text)
+	}
+	for _, c := range outage.Calls {
+		fmt.Fprintln(w, c.Text)
+	}
+}

@@ -1,0 +1,167 @@
+package clustercmd
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const waitLong = `Wait until each cluster has what an intent gives it, or until an object is deleted.
+
+An intent is accepted when the istiod of each cluster has acknowledged its objects, or the cluster's installer has
+applied them. Behind a relay, the relay has to report that istiod has them: until then the cluster is Sent or
+Unverified. The command fails as soon as a cluster refuses an object, and when the time is over. Then it prints the
+status of the intent.`
+
+func newWait(conn *cli.Connection) *cobra.Command {
+	var condition string
+	var limit time.Duration
+	cmd := &cobra.Command{
+		Use:   "wait PATH",
+		Short: "Wait until an intent has arrived everywhere, or is deleted",
+		Long:  waitLong,
+		Example: "  meshwright wait /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod --timeout 2m\n" +
+			"  meshwright wait --for=deleted /v2/cluster-providers/edge/clusters/shop-1",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, kind, err := intent.ParsePath(documents.RESTPath(args[0]))
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			if condition != "accepted" && condition != "deleted" {
+				return cli.Usagef("--for %q: must be accepted or deleted", condition)
+			}
+			if condition == "accepted" && (kind == intent.KindCluster || kind == intent.KindRoleBinding || kind == intent.KindLogicalCloud) {
+				return cli.Usagef("a %s is delivered to no cluster: only --for=deleted can wait for it", kind.Noun())
+			}
+			config, err := conn.Config()
+			if err != nil {
+				return err
+			}
+			config.Timeout = max(config.Timeout, limit+time.Minute) // the server holds the requests
+			c, err := client.New(config)
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), limit)
+			defer cancel()
+			if condition == "deleted" {
+				err = waitUntilDeleted(ctx, c, path)
+			} else {
+				err = waitUntilAccepted(ctx, c, path, cmd.ErrOrStderr())
+			}
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
+				return fmt.Errorf("%s is not %s after %s", path, condition, limit)
+			}
+			if err == nil {
+				fmt.Fprintf(cmd.OutOrStdout(), "%-9s %s\n", condition, path)
+			}
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&condition, "for", "accepted", "What to wait for: `accepted|deleted`.")
+	cmd.Flags().DurationVar(&limit, "timeout", 30*time.Second, "How long to wait.")
+	return conn.AddTo(cmd)
+}
+
+// waitUntilAccepted asks for the status of an intent, which the server holds back until it is
+// final, or for about a minute.
+func waitUntilAccepted(ctx context.Context, c *client.Client, path intent.Path, stderr io.Writer) error {
+	for wait := "false"; ; wait = "true" {
+		var status intentStatus
+		if err := c.Get(ctx, string(path)+"/status", url.Values{"wait": {wait}}, &status); err != nil {
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				printLatestStatus(ctx, c, path, stderr)
+			}
+			return err
+		}
+		isFailed := func(c clusterDelivery) bool { return c.State == "Failed" }
+		isAwaited := func(c clusterDelivery) bool { return c.State != "Acknowledged" && c.State != "Applied" }
+		switch {
+		case slices.ContainsFunc(status.Clusters, isFailed):
+			printStatus(stderr, &status)
+			return fmt.Errorf("%s has failed on a cluster", path)
+		case !slices.ContainsFunc(status.Clusters, isAwaited):
+			if status.Message != "" {
+				fmt.Fprintln(stderr, status.Message)
+			}
+			return nil
+		}
+	}
+}
+
+// latestStatusTimeout limits the request that says why the time is over.
+const latestStatusTimeout = 15 * time.Second
+
+// printLatestStatus asks for the status once more after the deadline of ctx, and prints it. The
+// last response may be a minute old, and lack the reason.
+func printLatestStatus(ctx context.Context, c *client.Client, path intent.Path, w io.Writer) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), latestStatusTimeout)
+	defer cancel()
+	var status intentStatus
+	if c.Get(ctx, string(path)+"/status", nil, &status) == nil {
+		printStatus(w, &status)
+	}
+}
+
+func printStatus(w io.Writer, status *intentStatus) {
+	_ = cli.PrintValue(w, cli.FormatTable, nil, status.writeRows) // the error that follows says what matters
+}
+
+// waitUntilDeleted follows the changes in the store until the object is gone.
+func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) error {
+	for {
+		resp, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: string(path)})
+		if client.IsNotFound(err) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		resp.Body.Close()
+		since := url.Values{"sinceRevision": {resp.Header.Get("Meshwright-Revision")}}
+		events, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: "/v2/watch", Query: since, Accept: "text/event-stream"})
+		if err != nil {
+			return err
+		}
+		isDeleted := readUntilDeleted(events.Body, path)
+		events.Body.Close()
+		if isDeleted {
+			return nil
+		}
+	}
+}
+
+// readUntilDeleted reads events until one deletes the object, or until the stream ends.
+func readUntilDeleted(stream io.Reader, path intent.Path) bool {
+	lines := bufio.NewReader(stream)
+	for {
+		line, err := lines.ReadString('\n')
+		if err != nil {
+			return false
+		}
+		data, isData := strings.CutPrefix(line, "data:")
+		var event struct {
+			Path intent.Path   `json:"path"`
+			Type intent.Method `json:"type"`
+		}
+		if isData && json.Unmarshal([]byte(data), &event) == nil && event.Path == path && event.Type == intent.Delete {
+			return true
+		}
+	}
+}

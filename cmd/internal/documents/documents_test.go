@@ -1,0 +1,195 @@
+package documents
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
+
+// parse parses one file.
+func parse(t *testing.T, text string) Documents {
+	t.Helper()
+	docs, err := parseFiles([]file{{name: "in.yaml", data: []byte(text)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return docs
+}
+
+// plainDocument is a document without its YAML.
+type plainDocument struct {
+	Action Action
+	Path   intent.Path
+	Body   string
+	Place  string
+}
+
+func withoutYAML(docs []Document) []plainDocument {
+	var out []plainDocument
+	for _, d := range docs {
+		out = append(out, plainDocument{d.Action, d.Path, string(d.Body), d.Place.String()})
+	}
+	return out
+}
+
+func TestDocuments(t *testing.T) {
+	cluster := intent.Path("/v2/cluster-providers/edge/clusters/c1")
+	empty := plainDocument{Put, cluster, `{"metadata":{"name":"c1"},"spec":{}}`, "in.yaml:1 (document 1)"}
+	for name, c := range map[string]struct {
+		text string
+		want []plainDocument
+	}{
+		"collection":      {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: c1}\nspec: {}\n", []plainDocument{empty}},
+		"without /v2":     {"anchor: cluster-providers/edge/clusters\nmetadata: {name: c1}\n", []plainDocument{empty}},
+		"item":            {"anchor: /v2/cluster-providers/edge/clusters/c1\n", []plainDocument{empty}},
+		"item with name":  {"anchor: /v2/cluster-providers/edge/clusters/c1/\nmetadata: {name: c1}\n", []plainDocument{empty}},
+		"JSON with tabs":  {"{\"anchor\": \"/v2/cluster-providers/edge/clusters/c1\",\n\t\"spec\": {}}", []plainDocument{empty}},
+		"empty documents": {"---\n---\n# nothing\n---\n", nil},
+		"empty file":      {"", nil},
+		"stream": {
+			"# first\n---\nanchor: " + group + "\n---\nanchor: " + group + "/traffic-group-intent/tg\n",
+			[]plainDocument{
+				{Put, group, `{"metadata":{"name":"g"},"spec":{}}`, "in.yaml:3 (document 1)"},
+				{Put, group + "/traffic-group-intents/tg", `{"metadata":{"name":"tg"},"spec":{}}`, "in.yaml:5 (document 2)"},
+			},
+		},
+		"list": {
+			"- anchor: " + group + "\n- anchor: /v2/cluster-providers/edge/clusters/c1\n",
+			[]plainDocument{
+				{Put, group, `{"metadata":{"name":"g"},"spec":{}}`, "in.yaml:1 (document 1)"},
+				{Put, cluster, `{"metadata":{"name":"c1"},"spec":{}}`, "in.yaml:2 (document 2)"},
+			},
+		},
+		"List as kubectl prints it": {
+			"kind: List\nitems:\n- anchor: " + group + "\n  metadata: {uid: 1, resourceVersion: x, description: d}\n  status: {}\n",
+			[]plainDocument{{Put, group, `{"metadata":{"description":"d","name":"g"},"spec":{}}`, "in.yaml:3 (document 1)"}},
+		},
+		"words stay words": {
+			"anchor: " + group + "\nspec: {a: yes, b: 'no', c: 2024-01-02, d: 12, e: true, f: 1.5, g: ~, 8: x, h: \"7\"}\n",
+			[]plainDocument{{Put, group, `{"metadata":{"name":"g"},"spec":{"8":"x","a":"yes","b":"no","c":"2024-01-02","d":12,"e":true,"f":1.5,"g":null,"h":"7"}}`, "in.yaml:1 (document 1)"}},
+		},
+		"merge keys": {
+			"anchor: " + group + "\nmetadata: &m {description: d}\nspec: {<<: *m, x: 1}\n",
+			[]plainDocument{{Put, group, `{"metadata":{"description":"d","name":"g"},"spec":{"description":"d","x":1}}`, "in.yaml:1 (document 1)"}},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if diff := cmp.Diff(c.want, withoutYAML(parse(t, c.text).Objects)); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}
+
+func TestInvalidDocuments(t *testing.T) {
+	for name, c := range map[string]struct{ text, want string }{
+		"no YAML":        {"a: [", "in.yaml: "},
+		"scalar":         {"hello\n", "in.yaml:1 (document 1): is not an object"},
+		"unknown field":  {"anchor: " + group + "\nstat: {}\n", `in.yaml:1 (document 1): unknown field "stat"`},
+		"no anchor":      {"metadata: {name: x}\n", "in.yaml:1 (document 1): has no anchor"},
+		"no such anchor": {"anchor: /v2/nothing\nmetadata: {name: x}\n", `anchor "/v2/nothing" is not the path of an object or a collection`},
+		"no name":        {"anchor: /v2/cluster-providers/edge/clusters\n", "is a collection, so metadata.name must name the object"},
+		"bad name":       {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: a_}\n", "path segment {cluster}"},
+		"number as name": {"anchor: /v2/cluster-providers/edge/clusters\nmetadata: {name: 5}\n", "metadata.name must be text, is 5"},
+		"other name":     {"anchor: " + group + "\nmetadata: {name: h}\n", `metadata.name is "h", but the name in the anchor is "g"`},
+		"metadata":       {"anchor: " + group + "\nmetadata: [a]\n", "metadata must be an object"},
+		"twice":          {"anchor: " + group + "\n---\nanchor: " + group + "\n", "in.yaml:3 (document 2): " + group + " is already described at in.yaml:1 (document 1)"},
+		"same key twice": {"anchor: " + group + "\nanchor: " + group + "\n", `line 2: "anchor" is already given at line 1`},
+		"key no text":    {"anchor: " + group + "\nspec: {[a]: b}\n", "line 2: a key must be a string"},
+		"too deep":       {"anchor: " + group + "\nspec: " + strings.Repeat("[", 200) + strings.Repeat("]", 200), "nests more than 64 levels"},
+		"no list":        {"anchor: " + group + "\nspec: {resource: {items: 1}}\n", "spec.resource.items must be a list of objects"},
+		"list item":      {"anchor: " + group + "\nspec: {resource: {items: [{kind: A}]}}\n", "spec.resource.items[0] must have a kind and a metadata.name"},
+		"no JSON number": {"anchor: " + group + "\nspec: {a: .inf}\n", "line 2: .inf is not a number in JSON"},
+		"all are named":  {"anchor: a\n---\nanchor: b\n", "in.yaml:3 (document 2)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, err := parseFiles([]file{{name: "in.yaml", data: []byte(c.text)}})
+			if err == nil || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("got %v, want %q", err, c.want)
+			}
+		})
+	}
+}
+
+func TestLocateField(t *testing.T) {
+	d := parse(t, "anchor: "+group+"\nmetadata:\n  name: g\nspec:\n  ports:\n    - port: 1\n    - port: 2\n      a/b: 3\n").Objects[0]
+	for pointer, want := range map[string]string{
+		"/spec/ports/1/port":   "in.yaml:7 (document 1)",
+		"/spec/ports/1/a~1b":   "in.yaml:8 (document 1)",
+		"/spec/ports/1/absent": "in.yaml:7 (document 1)",
+		"/spec/absent":         "in.yaml:4 (document 1)",
+		"/metadata/name":       "in.yaml:3 (document 1)",
+		"":                     "in.yaml:1 (document 1)",
+	} {
+		if got, own := d.Place.Locate(pointer); got != want || own != pointer {
+			t.Errorf("%s: %s %s, want %s", pointer, got, own, want)
+		}
+	}
+}
+
+// TestResourceList parses a List of Kubernetes objects, as kubectl get prints it.
+func TestResourceList(t *testing.T) {
+	const text = `anchor: ` + group + `/traffic-group-intents/tg/istio-resources
+spec:
+  clusters: {selector: {matchLabels: {a: b}}}
+  resource:
+    apiVersion: v1
+    kind: List
+    metadata: {resourceVersion: ""}
+    items:
+    - kind: VirtualService
+      metadata: {name: x}
+    - kind: DestinationRule
+      metadata:
+        name: x
+`
+	objects := parse(t, text).Objects
+	want := []plainDocument{
+		{Put, group + "/traffic-group-intents/tg/istio-resources/virtualservice-x", `{"metadata":{"name":"virtualservice-x"},"spec":{"clusters":{"selector":{"matchLabels":{"a":"b"}}},"resource":{"kind":"VirtualService","metadata":{"name":"x"}}}}`, "in.yaml:1 (document 1)"},
+		{Put, group + "/traffic-group-intents/tg/istio-resources/destinationrule-x", `{"metadata":{"name":"destinationrule-x"},"spec":{"clusters":{"selector":{"matchLabels":{"a":"b"}}},"resource":{"kind":"DestinationRule","metadata":{"name":"x"}}}}`, "in.yaml:1 (document 1)"},
+	}
+	if diff := cmp.Diff(want, withoutYAML(objects)); diff != "" {
+		t.Error(diff)
+	}
+	if place, _ := objects[1].Place.Locate("/spec/resource/metadata/name"); place != "in.yaml:13 (document 1)" {
+		t.Errorf("the name of the second object is at %s", place)
+	}
+}
+
+// FuzzDocuments parses arbitrary files: the parser must not panic, and an object that it
+// accepts must have the name of its path.
+func FuzzDocuments(f *testing.F) {
+	f.Add("anchor: " + group + "\nmetadata: {name: g}\nspec: {a: [yes, 1, ~]}\n---\n[]\n")
+	f.Add("version: emco/v2\nresourceContext: {anchor: projects/p/composite-apps/ca/v1/deployment-intent-groups}\nmetadata: {name: g}\nspec: {namespace: n}\n")
+	f.Add("version: emco/v2\nresourceContext: {anchor: cluster-providers/p/clusters/c/kv-pairs}\nspec: {kv: [{istioingressgatewayport: 1}]}\n")
+	f.Add("a: &a [*a]\n")
+	f.Add("{\"anchor\":\t\"/v2\"}")
+	f.Fuzz(func(t *testing.T, text string) {
+		docs, err := parseFiles([]file{{name: "f", data: []byte(text)}})
+		if err != nil {
+			return
+		}
+		for _, d := range docs.Objects {
+			path, _, err := intent.ParsePath(string(d.Path))
+			if err != nil || path != d.Path {
+				t.Errorf("path %q: %v", d.Path, err)
+			}
+			var body struct {
+				Metadata struct{ Name string }
+			}
+			if err := json.Unmarshal(d.Body, &body); err != nil {
+				t.Errorf("body %s: %v", d.Body, err)
+			}
+			if d.Part == "" && body.Metadata.Name != path.Name() {
+				t.Errorf("name %q of %s", body.Metadata.Name, path)
+			}
+			d.Place.Locate("/spec/a/0")
+		}
+	})
+}

@@ -1,0 +1,150 @@
+package documents
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/intentapi/emco"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// addEMCO adds a document of EMCO's emcoctl: resourceContext.anchor is the path of
+// the collection without /v2. It skips what Meshwright has no resource for.
+func (d *Documents) addEMCO(place Place, fields map[string]any) error {
+	if v := fields["version"]; v != "emco/v2" {
+		return fmt.Errorf("version is %v: a document with a resourceContext must have emco/v2", v)
+	}
+	context, _ := fields["resourceContext"].(map[string]any)
+	anchor, ok := context["anchor"].(string)
+	if !ok || anchor == "" {
+		return errors.New("resourceContext has no anchor")
+	}
+	metadata, err := metadataOf(fields)
+	if err != nil {
+		return err
+	}
+	anchor = RESTPath(anchor)
+	if part, isPart := emco.ParsePart(anchor); isPart {
+		return d.addPart(place, part, metadata, fields)
+	}
+	if emco.IsImplied(anchor) {
+		d.Implied++
+		return nil
+	}
+	if !IsObject(anchor) && !IsCollection(anchor) {
+		reason, _ := emco.ExplainUnsupported(anchor)
+		d.skip(place, anchor, metadata, reason)
+		return nil
+	}
+	path, err := objectPath(anchor, metadata)
+	if err != nil {
+		return err
+	}
+	doc := Document{Action: Put, Path: path, Place: place}
+	spec, _ := fields["spec"].(map[string]any)
+	switch {
+	case path.Kind() == intent.KindGenerator:
+		d.skip(place, anchor, metadata, "EMCO's sub-controllers can't answer Meshwright: to register an external generator, write a document with the anchor "+anchor)
+		return nil
+	case path.Kind() == intent.KindInbound && spec["edgeCNF"] != nil:
+		d.skip(place, anchor, metadata, fmt.Sprintf("its calls go through an SD-WAN (edgeCNF %v), which Meshwright does not configure", spec["edgeCNF"]))
+		d.Skipped[len(d.Skipped)-1].path = path
+		return nil
+	case path.Kind() == intent.KindCluster && fields["spec"] == nil:
+		doc.Action = CreateIfAbsent // EMCO says no more than that the cluster exists
+	}
+	return d.addObject(doc, metadata, fields["spec"])
+}
+
+// isEMCOConfig reports whether a document is a configuration file of emcoctl, which is in
+// the same folders as the resources. It has the address of each of EMCO's services.
+func isEMCOConfig(fields map[string]any) bool {
+	for _, value := range fields {
+		if service, ok := value.(map[string]any); !ok || service["host"] == nil || service["port"] == nil {
+			return false
+		}
+	}
+	return len(fields) > 0
+}
+
+// skipBelow skips the objects below those that are skipped.
+func (d *Documents) skipBelow() {
+	for _, s := range slices.Clone(d.Skipped) {
+		if s.path == "" {
+			continue
+		}
+		d.Objects = slices.DeleteFunc(d.Objects, func(o Document) bool {
+			isBelow := o.Path.IsWithin(s.path)
+			if isBelow {
+				d.Skipped = append(d.Skipped, Skipped{Place: o.Place, What: strings.TrimPrefix(string(o.Path), "/v2/"), Reason: s.path.Name() + " is skipped, too"})
+			}
+			return isBelow
+		})
+	}
+}
+
+func (d *Documents) skip(place Place, anchor string, metadata map[string]any, reason string) {
+	what := strings.TrimPrefix(anchor, "/v2/")
+	if name, err := nameOf(metadata); err == nil && name != "" {
+		what += " " + name
+	}
+	d.Skipped = append(d.Skipped, Skipped{Place: place, What: what, Reason: reason})
+}
+
+// addPart adds a document that describes a part of an object.
+func (d *Documents) addPart(place Place, part emco.Part, metadata, fields map[string]any) error {
+	if part.Collection == emco.KeyValues {
+		return d.addKeyValues(place, part, metadata, fields["spec"])
+	}
+	doc := Document{Action: PutPart, Path: part.Owner, Place: place}
+	if part.Collection == emco.Labels {
+		label, ok := fields["clusterLabel"].(string)
+		if !ok || label == "" {
+			return errors.New("has no clusterLabel")
+		}
+		doc.Part = "/labels/" + label
+		body, err := json.Marshal(emco.ClusterLabel{ClusterLabel: label})
+		doc.Body = body
+		d.Objects = append(d.Objects, doc)
+		return err
+	}
+	name, err := nameOf(metadata)
+	if err != nil {
+		return err
+	}
+	if name == "" {
+		return errors.New("has no metadata.name")
+	}
+	doc.Part = "/generic-placement-intents/" + part.Above + "/app-intents/" + name
+	return d.addObject(doc, metadata, fields["spec"])
+}
+
+// addKeyValues adds the key-value pairs of a cluster. It keeps the pairs that
+// describe an Istio gateway.
+func (d *Documents) addKeyValues(place Place, part emco.Part, metadata map[string]any, spec any) error {
+	fields, _ := spec.(map[string]any)
+	list, ok := fields["kv"].([]any)
+	if !ok {
+		return errors.New("spec.kv must be a list of pairs")
+	}
+	var pairs []any
+	for i, item := range list {
+		pair, ok := item.(map[string]any)
+		if !ok {
+			return fmt.Errorf("spec.kv[%d] must be a pair `key: value`", i)
+		}
+		for key, value := range pair {
+			if known, ok := intent.CanonicalGatewayKey(key); ok {
+				pairs = append(pairs, map[string]any{known: fmt.Sprint(value)})
+			}
+		}
+	}
+	if len(pairs) == 0 {
+		d.skip(place, string(part.Owner)+"/kv-pairs", metadata, "none of its keys describes an Istio gateway")
+		return nil
+	}
+	return d.addObject(Document{Action: PostPart, Path: part.Owner, Part: "/kv-pairs", Place: place}, metadata, map[string]any{"kv": pairs})
+}

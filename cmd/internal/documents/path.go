@@ -1,0 +1,82 @@
+package documents
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// RESTPath completes a path: users and EMCO's files may leave out the leading /v2.
+func RESTPath(s string) string {
+	s = strings.Trim(s, "/")
+	if s == "v2" || strings.HasPrefix(s, "v2/") {
+		return "/" + s
+	}
+	return "/v2/" + s
+}
+
+// ClusterPath is the path of a cluster that is given as PROVIDER/CLUSTER or by its
+// path.
+func ClusterPath(s string) (intent.Path, error) {
+	if provider, cluster, ok := strings.Cut(strings.Trim(s, "/"), "/"); ok && !strings.Contains(cluster, "/") {
+		s = string(intent.ClusterPath(provider, cluster))
+	}
+	path, kind, err := intent.ParsePath(RESTPath(s))
+	if err != nil || kind != intent.KindCluster {
+		return "", fmt.Errorf("%q is no cluster: give PROVIDER/CLUSTER, such as edge/shop-1", s)
+	}
+	return path, nil
+}
+
+// IsCollection reports whether a path has the form of a collection's path.
+func IsCollection(path string) bool { return IsObject(path + "/x") }
+
+// IsObject reports whether a path has the form of an object's path. The names in
+// it need not be legal.
+func IsObject(path string) bool {
+	segments := strings.Split(strings.Trim(path, "/"), "/")
+	for _, kind := range slices.Concat(intent.Kinds, []intent.Kind{intent.KindRelayAuthority, intent.KindRelay}) {
+		template := strings.Split(strings.Trim(kind.Template(), "/"), "/")
+		if len(template) != len(segments) {
+			continue
+		}
+		// ParsePath knows the aliases of the fixed segments; give it a legal name for the others.
+		parts := slices.Clone(segments)
+		for i, t := range template {
+			if strings.HasPrefix(t, "{") {
+				parts[i] = "x"
+			}
+		}
+		if _, got, err := intent.ParsePath(strings.Join(parts, "/")); err == nil && got == kind {
+			return true
+		}
+	}
+	return false
+}
+
+// objectPath is the path of the object that an anchor and its metadata name. The
+// anchor is that path, or the path of the collection that has the object.
+func objectPath(anchor string, metadata map[string]any) (intent.Path, error) {
+	anchor = RESTPath(anchor)
+	name, err := nameOf(metadata)
+	if err != nil {
+		return "", err
+	}
+	if IsObject(anchor) {
+		path, _, err := intent.ParsePath(anchor)
+		if err == nil && name != "" && name != path.Name() {
+			err = fmt.Errorf("metadata.name is %q, but the name in the anchor is %q", name, path.Name())
+		}
+		return path, err
+	}
+	if !IsCollection(anchor) {
+		return "", fmt.Errorf("anchor %q is not the path of an object or a collection", anchor)
+	}
+	if name == "" {
+		return "", fmt.Errorf("anchor %q is a collection, so metadata.name must name the object", anchor)
+	}
+	path, _, err := intent.ParsePath(anchor + "/" + name)
+	return path, err
+}

@@ -1,0 +1,207 @@
+package intentcmd
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const applyLong = `Create or replace the objects that files describe. A file holds any number of documents such as
+
+  anchor: /v2/cluster-providers/edge/clusters   # REST path of the object or of its collection
+  metadata:
+    name: shop-1
+  spec: {}
+
+Clusters are applied first, then the rest from the top of the tree down. All objects go to the server in one
+transaction, which is applied whole or not at all. If there are more than 1,000 objects, or more than 1 MiB, they
+need several transactions, and apply says so. Warnings of the server go to standard error.
+
+With --set, the objects get the label ` + setLabel + `. With --prune, those of the set that no document
+describes any more are deleted in the same transaction. An object leaves the set when somebody writes it without the
+label. A prune is refused if it would miss documents: in a subdirectory without -R, in a file with another extension,
+or in an empty file.
+
+With --server-side, several writers can share an object, as in Kubernetes. Each manages the fields that its documents
+have. A field that a writer no longer has goes, unless another one manages it. Objects are then applied one by one.
+
+Files of EMCO's emcoctl (version: emco/v2) can be applied as they are. With --values their {{ .Name }} placeholders
+are filled in. Documents for which Meshwright has no resource are named and skipped, or refused with --strict.`
+
+func newApply(conn *cli.Connection) *cobra.Command {
+	var a applier
+	cmd := &cobra.Command{
+		Use:   "apply -f FILE",
+		Short: "Create or replace the objects that files describe",
+		Long:  applyLong,
+		Example: "  meshwright apply -f deploy/example/fleet.yaml\n" +
+			"  meshwright apply -f deploy/example/fleet.yaml --dry-run   # show what would change on each cluster\n" +
+			"  meshwright apply -f intents --set shop --prune            # delete what the files no longer have",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.run(cmd, conn)
+		},
+	}
+	a.addTo(cmd)
+	a.sender.addTo(cmd)
+	cmd.MarkFlagsMutuallyExclusive("rollout", "server-side")
+	return conn.AddTo(cmd)
+}
+
+// fileFlags are the flags that name files of documents.
+type fileFlags struct {
+	input    documents.Input
+	values   string
+	isStrict bool // refuse files with documents that would be skipped
+}
+
+func (f *fileFlags) addTo(cmd *cobra.Command) {
+	cli.AddInputFlags(cmd, &f.input)
+	cmd.Flags().StringVar(&f.values, "values", "", "YAML `file` with the values of the {{ .Name }} placeholders in the files.")
+	cmd.Flags().BoolVar(&f.isStrict, "strict", false, "Refuse files with documents of EMCO for which Meshwright has no resource, instead of skipping them.")
+}
+
+// read reads the documents, and says on stderr which of them are skipped.
+func (f *fileFlags) read(cmd *cobra.Command) (documents.Documents, error) {
+	if len(f.input.Names) == 0 {
+		return documents.Documents{}, cli.Usagef("no file is given: use -f FILE, -f DIRECTORY, or -f - for standard input")
+	}
+	f.input.Stdin = cmd.InOrStdin()
+	docs, err := documents.Read(f.input, f.values)
+	if err != nil {
+		return documents.Documents{}, cli.Usagef("%w", err)
+	}
+	cli.PrintOmissions(cmd.ErrOrStderr(), docs.Omissions)
+	for _, s := range docs.Skipped {
+		fmt.Fprintf(cmd.ErrOrStderr(), "skipped %s: %s: %s\n", s.Place, s.What, s.Reason)
+	}
+	if n := len(docs.Skipped); n > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "skipped %d of %d documents\n", n, n+docs.Implied+len(docs.Objects))
+		if f.isStrict {
+			return documents.Documents{}, cli.Usagef("nothing was changed, because --strict allows no skipped documents")
+		}
+	}
+	return docs, nil
+}
+
+// applier carries out one apply command.
+type applier struct {
+	sender
+
+	files    fileFlags
+	identity string // file that opens sealed private keys
+	set      string // to which the objects will belong, "" for none
+	prune    bool   // delete the objects of the set that no document describes
+
+	serverSide     bool   // merge the fields that the documents have, each object by itself
+	manager        string // of these fields
+	forceConflicts bool
+}
+
+// addTo gives a command the flags that say what to apply.
+func (a *applier) addTo(cmd *cobra.Command) {
+	a.files.addTo(cmd)
+	cmd.Flags().StringVar(&a.set, "set", "", "The `name` of a set to which the objects will belong.")
+	cmd.Flags().BoolVar(&a.prune, "prune", false, "Delete the objects of the set that no document describes any more.")
+	cmd.Flags().BoolVar(&a.serverSide, "server-side", false, "Change only the fields that the documents have, or had when the same manager last applied them.")
+	cmd.Flags().StringVar(&a.manager, "field-manager", "meshwright", "The `name` of the writer who manages the fields, with --server-side.")
+	cmd.Flags().BoolVar(&a.forceConflicts, "force-conflicts", false, "Take over fields that others have set to something else, with --server-side.")
+	cmd.Flags().StringVar(&a.identity, "identity", "", "The `file` with the age identity that opens the private keys of an export.")
+}
+
+// run applies the documents that the command line names.
+func (a *applier) run(cmd *cobra.Command, conn *cli.Connection) error {
+	if a.prune && a.set == "" {
+		return cli.Usagef("--prune needs --set: it deletes what earlier files of the same set have described")
+	}
+	docs, err := a.files.read(cmd)
+	if err != nil {
+		return err
+	}
+	if err := docs.CheckComplete(); a.prune && err != nil {
+		return cli.Usagef("--prune is refused, because %w", err)
+	}
+	if err := openKeys(docs.Objects, a.identity); err != nil {
+		return cli.Usagef("%w", err)
+	}
+	if err := a.open(cmd, conn); err != nil {
+		return err
+	}
+	return a.apply(cmd.Context(), docs.Objects)
+}
+
+// apply sends all documents, and prints the result of each as soon as it is known.
+func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
+	ops, parts, unchanged, err := a.plan(ctx, docs)
+	if err != nil {
+		return err
+	}
+	if a.set != "" {
+		if ops, err = a.joinSet(ctx, docs, ops); err != nil {
+			return err
+		}
+	}
+	if a.serverSide {
+		if ops, err = a.applyFields(ctx, ops); err != nil {
+			return a.finish(err)
+		}
+	}
+	a.report.Add(unchanged...)
+	return a.finish(a.send(ctx, append(ops, parts...)))
+}
+
+// plan sorts the documents into operations on whole objects, those on parts of objects,
+// which must follow them, and objects that stay as they are.
+func (a *applier) plan(ctx context.Context, docs []documents.Document) (ops, parts []client.Operation, unchanged []cli.Change, err error) {
+	isDescribed, hasParts := map[intent.Path]bool{}, map[intent.Path]bool{}
+	for _, d := range docs {
+		hasParts[d.Path] = hasParts[d.Path] || d.Part != ""
+		isDescribed[d.Path] = isDescribed[d.Path] || d.Action == documents.Put
+	}
+	for _, d := range sortParentsFirst(docs) {
+		op := client.Operation{Method: intent.Put, Path: string(d.Path) + d.Part, Body: d.Body, State: d.State, Locate: d.Place.Locate}
+		switch d.Action {
+		case documents.PostPart:
+			op.Method = intent.Create
+			parts = append(parts, op)
+			continue
+		case documents.PutPart:
+			parts = append(parts, op)
+			continue
+		case documents.CreateIfAbsent:
+			if isDescribed[d.Path] {
+				continue // another document has the whole object, or says the same
+			}
+			isDescribed[d.Path] = true
+			_, err := a.client.Do(ctx, client.Request{Method: http.MethodGet, Path: string(d.Path)})
+			if err == nil {
+				if !hasParts[d.Path] { // the writes of those say whether it changes
+					unchanged = append(unchanged, cli.Change{Path: d.Path, Effect: cli.EffectName(intent.Unchanged)})
+				}
+				continue
+			}
+			if !client.IsNotFound(err) {
+				return nil, nil, nil, err
+			}
+			op.Method = intent.Create
+		}
+		ops = append(ops, op)
+	}
+	return ops, parts, unchanged, nil
+}
+
+// sortParentsFirst orders documents as the server must see them: clusters first,
+// then by depth in the tree, and otherwise as the files have them.
+func sortParentsFirst(docs []documents.Document) []documents.Document {
+	out := slices.Clone(docs)
+	slices.SortStableFunc(out, func(a, b documents.Document) int { return depth(a.Path) - depth(b.Path) })
+	return out
+}

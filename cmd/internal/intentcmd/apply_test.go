@@ -1,0 +1,27 @@
+package intentcmd
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+func TestSortParentsFirst(t *testing.T) {
+	const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
+	const clusters = "/v2/cluster-providers/edge/clusters"
+	var docs []documents.Document
+	for _, p := range []intent.Path{group + "/traffic-group-intents/b", group, clusters + "/z", group + "/traffic-group-intents/a", clusters + "/y"} {
+		docs = append(docs, documents.Document{Path: p})
+	}
+	var got []intent.Path
+	for _, d := range sortParentsFirst(docs) {
+		got = append(got, d.Path)
+	}
+	want := []intent.Path{clusters + "/z", clusters + "/y", group, group + "/traffic-group-intents/b", group + "/traffic-group-intents/a"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}

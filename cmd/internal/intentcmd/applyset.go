@@ -1,0 +1,92 @@
+package intentcmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// setLabel names the set to which an object belongs: those that one folder of files
+// describes, for example.
+const setLabel = "meshwright.io/set"
+
+// joinSet makes the objects of operations members of the set. To prune, it adds operations
+// that delete the other members, except those that documents describe without an operation.
+func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []client.Operation) ([]client.Operation, error) {
+	var stored export // the members of all sets, and what is below them
+	if err := a.client.Get(ctx, "/v2/export", url.Values{"labelSelector": {setLabel}}, &stored); err != nil {
+		return nil, err
+	}
+	setOf := map[intent.Path]string{}
+	for _, d := range stored.Documents {
+		labels, _ := d.Metadata["labels"].(map[string]any)
+		setOf[d.Anchor], _ = labels[setLabel].(string)
+	}
+	isDescribed := map[intent.Path]bool{}
+	for _, d := range docs {
+		isDescribed[d.Path] = true
+	}
+	for i, op := range ops {
+		path := intent.Path(op.Path)
+		if other := setOf[path]; other != "" && other != a.set {
+			return nil, cli.Usagef("%s belongs to the set %s: describe it in one set only, or apply it once without --set", path, other)
+		}
+		var err error
+		if ops[i].Body, err = addLabel(op.Body, setLabel, a.set); err != nil {
+			return nil, err
+		}
+	}
+	if !a.prune {
+		return ops, nil
+	}
+	// Below an object that stays, nothing is in the way. So the deepest objects come first.
+	stays := []intent.Path{}
+	for _, d := range slices.Backward(stored.Documents) {
+		path := d.Anchor
+		if isDescribed[path] || setOf[path] != a.set {
+			stays = append(stays, path)
+			continue
+		}
+		if below := slices.IndexFunc(stays, func(p intent.Path) bool { return p.IsWithin(path) }); below >= 0 {
+			fmt.Fprintf(a.report.Stderr, "kept %s: below it is %s, which does not go\n", path, stays[below])
+			stays = append(stays, path)
+			continue
+		}
+		other, err := a.otherManager(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+		if other != "" {
+			fmt.Fprintf(a.report.Stderr, "kept %s: %s manages fields of it\n", path, other)
+			stays = append(stays, path)
+			continue
+		}
+		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(path)})
+	}
+	return ops, nil
+}
+
+// addLabel returns the body of an object with one more label.
+func addLabel(body json.RawMessage, name, value string) (json.RawMessage, error) {
+	var object struct {
+		Metadata map[string]any  `json:"metadata"`
+		Spec     json.RawMessage `json:"spec"`
+	}
+	if err := json.Unmarshal(body, &object); err != nil {
+		return nil, err
+	}
+	labels, ok := object.Metadata["labels"].(map[string]any)
+	if !ok {
+		labels = map[string]any{}
+		object.Metadata["labels"] = labels
+	}
+	labels[name] = value
+	return json.Marshal(object)
+}

@@ -1,0 +1,14 @@
+// Package intentcmd has the commands that read and write intents, clusters and roles. Each
+// is in the file of its name.
+package intentcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// Commands returns the commands of this package.
+func Commands(conn *cli.Connection) []*cobra.Command {
+	return []*cobra.Command{newApply(conn), newGet(conn), newEdit(conn), newDelete(conn), newDiff(conn), newGraph(conn), newExplain(), newExport(conn), newHistory(conn), newRollback(conn), newRollout(conn), newAudit(conn)}
+}

@@ -1,0 +1,142 @@
+package intentcmd
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"slices"
+
+	"github.com/aymanbagabas/go-udiff"
+	"github.com/aymanbagabas/go-udiff/myers"
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const diffLong = `Print how the objects that files describe differ from those in the store, as a unified diff. The server compares
+them, so that defaults and other spellings make no difference. Nothing is changed.
+
+` + "`meshwright apply --dry-run`" + ` shows what would change for each cluster.
+
+With --from it compares two moments of the store instead: the intents, the calls, and what each cluster was given. A
+moment is a revision, or a time such as 2026-03-01T14:00:00Z.
+
+The exit code is 0 if there is no difference, 1 if there is one, and higher if the command failed.`
+
+func newDiff(conn *cli.Connection) *cobra.Command {
+	a := applier{sender: sender{dryRun: true, report: cli.ChangeReport{Format: cli.FormatTable}}}
+	var m moments
+	cmd := &cobra.Command{
+		Use:     "diff -f FILE | --from MOMENT",
+		Short:   "Print how objects in files differ from the store, or two moments from each other",
+		Long:    diffLong,
+		Example: "  meshwright diff -f deploy/example/fleet.yaml",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if m != (moments{}) {
+				return m.compare(cmd, conn)
+			}
+			differs := false
+			a.show = func(answer []byte) error {
+				d, err := printDifferences(cmd.OutOrStdout(), answer, "stored", "given")
+				differs = differs || d
+				return err
+			}
+			if err := a.run(cmd, conn); err != nil {
+				return cli.FailedComparison(err)
+			}
+			if differs {
+				return cli.ErrDifferent
+			}
+			return nil
+		},
+	}
+	a.addTo(cmd)
+	cmd.Flags().StringVar(&m.from, "from", "", "The earlier `moment`.")
+	cmd.Flags().StringVar(&m.to, "to", "", "The later `moment`, with --from. The default is now.")
+	cmd.Flags().StringVar(&m.cluster, "cluster", "", "Show the calls and objects of this `provider/cluster` only, with --from.")
+	return conn.AddTo(cmd)
+}
+
+// moments are the flags that compare the store with itself.
+type moments struct{ from, to, cluster string }
+
+func (m moments) compare(cmd *cobra.Command, conn *cli.Connection) error {
+	if m.from == "" || cmd.Flags().Changed("filename") {
+		return cli.Usagef("give either files with -f, or a moment with --from: --to and --cluster need --from")
+	}
+	c, err := conn.Open()
+	if err != nil {
+		return err
+	}
+	query := url.Values{"from": {m.from}, "to": {m.to}, "cluster": {m.cluster}}
+	maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
+	var answer json.RawMessage
+	if err := c.Get(cmd.Context(), "/v2/diff", query, &answer); err != nil {
+		return cli.FailedComparison(err)
+	}
+	intentsDiffer, err := printDifferences(cmd.OutOrStdout(), answer, m.from, cmp.Or(m.to, "now"))
+	if err != nil {
+		return cli.FailedComparison(err)
+	}
+	clustersDiffer, err := cli.PrintEffects(cmd.OutOrStdout(), cmd.ErrOrStderr(), answer)
+	if err == nil && (intentsDiffer || clustersDiffer) {
+		return cli.ErrDifferent
+	}
+	return cli.FailedComparison(err)
+}
+
+// changedObject is an object before and after a write.
+type changedObject struct {
+	Path   intent.Path    `json:"path"`
+	Effect intent.Effect  `json:"effect"`
+	Before map[string]any `json:"before"`
+	After  map[string]any `json:"after"`
+}
+
+// printDifferences prints what a dry run would change in the store, and reports whether that
+// is anything.
+func printDifferences(w io.Writer, answer []byte, oldName, newName string) (differs bool, err error) {
+	var preview struct {
+		Objects []changedObject `json:"objects"`
+	}
+	if err := json.Unmarshal(answer, &preview); err != nil {
+		return false, fmt.Errorf("read the answer to the dry run: %w", err)
+	}
+	for _, o := range preview.Objects {
+		before, after := writeDocument(o.Path, o.Before), writeDocument(o.Path, o.After)
+		text, err := unifiedDiff(oldName+string(o.Path), newName+string(o.Path), before, after)
+		if err != nil {
+			return false, err
+		}
+		fmt.Fprint(w, text)
+		differs = differs || before != after
+	}
+	return differs, nil
+}
+
+// unifiedDiff compares two texts line by line.
+func unifiedDiff(oldName, newName, before, after string) (string, error) {
+	//lint:ignore SA1019 The other algorithm compares letters, so it shows equal lines as changed.
+	return udiff.ToUnified(oldName, newName, before, myers.ComputeEdits(before, after), udiff.DefaultContextLines)
+}
+
+// writeDocument returns an object as users write it, "" for none.
+func writeDocument(p intent.Path, object map[string]any) string {
+	if object == nil {
+		return ""
+	}
+	metadata, _ := object["metadata"].(map[string]any)
+	maps.DeleteFunc(metadata, func(name string, _ any) bool { return slices.Contains(serverMetadata, name) })
+	object["anchor"] = p
+	text, err := yaml.Marshal(object)
+	if err != nil {
+		panic("write as YAML what came as JSON: " + err.Error())
+	}
+	return string(text)
+}

@@ -1,0 +1,187 @@
+package intentcmd
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const editLong = `Open an object in your editor, and write it back when you close the file. VISUAL or EDITOR names the editor, and
+vi is the default.
+
+If the server refuses the object, the file opens again with the reason on top. To give up, close it without a change.
+If somebody else changes the object in the meantime, the file opens again with that change on top.`
+
+func newEdit(conn *cli.Connection) *cobra.Command {
+	var e editor
+	cmd := &cobra.Command{
+		Use:   "edit PATH",
+		Short: "Change an object in your editor",
+		Long:  editLong,
+		Example: "  meshwright edit /v2/cluster-providers/edge/clusters/shop-1\n" +
+			"  VISUAL='code --wait' meshwright edit /v2/cluster-providers/edge/clusters/shop-1",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, _, err := intent.ParsePath(documents.RESTPath(args[0]))
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			if e.client, err = conn.Open(); err != nil {
+				return err
+			}
+			e.path, e.command = path, cmp.Or(conn.Variable("VISUAL"), conn.Variable("EDITOR"), "vi")
+			e.stdin, e.stdout, e.stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
+			return e.edit(cmd.Context())
+		},
+	}
+	return conn.AddTo(cmd)
+}
+
+// editor carries out one edit command.
+type editor struct {
+	client  *client.Client
+	path    intent.Path
+	command string
+	stdin   io.Reader
+	stdout  io.Writer
+	stderr  io.Writer
+	version string // of the object that the user has seen
+	current string // that object
+}
+
+// edit opens the object until the server takes it, or the user gives up.
+func (e *editor) edit(ctx context.Context) error {
+	if err := e.read(ctx); err != nil {
+		return err
+	}
+	file, err := os.CreateTemp("", "meshwright-*.yaml")
+	if err != nil {
+		return err
+	}
+	if err := file.Close(); err != nil {
+		return err
+	}
+	text, complaint := e.current, ""
+	for {
+		edited, err := e.open(ctx, file.Name(), editHeader+comment(complaint), text)
+		if err != nil {
+			return errors.Join(err, os.Remove(file.Name()))
+		}
+		if edited == text {
+			if complaint != "" {
+				return fmt.Errorf("nothing was changed. Your text is in %s", file.Name())
+			}
+			fmt.Fprintln(e.stdout, "Nothing was changed.")
+			return os.Remove(file.Name())
+		}
+		text = edited
+		err = e.write(ctx, text)
+		if err == nil {
+			return os.Remove(file.Name())
+		}
+		if cli.ExitCode(err) == cli.ExitUnreachable || ctx.Err() != nil {
+			return fmt.Errorf("%w\nYour text is in %s", err, file.Name())
+		}
+		if complaint, err = e.explain(ctx, err); err != nil {
+			return fmt.Errorf("%w\nYour text is in %s", err, file.Name())
+		}
+	}
+}
+
+const editHeader = `# Change the object, save the file and close it. Lines that begin with # at the top are ignored.
+# If nothing has changed, nothing is written.
+`
+
+// serverMetadata lists the metadata that the server sets.
+var serverMetadata = []string{"resourceVersion", "generation", "createdAt", "updatedAt", "managedFields"}
+
+// read gets the current object.
+func (e *editor) read(ctx context.Context) error {
+	var object map[string]any
+	if err := e.client.Get(ctx, string(e.path), nil, &object); err != nil {
+		return err
+	}
+	metadata, _ := object["metadata"].(map[string]any)
+	e.version, _ = metadata["resourceVersion"].(string)
+	maps.DeleteFunc(metadata, func(name string, _ any) bool { return slices.Contains(serverMetadata, name) })
+	object["anchor"] = e.path
+	text, err := yaml.Marshal(object)
+	e.current = string(text)
+	return err
+}
+
+// open lets the user edit a text, and returns it without the comments above it.
+func (e *editor) open(ctx context.Context, file, header, text string) (string, error) {
+	if err := os.WriteFile(file, []byte(header+text), 0o600); err != nil {
+		return "", err
+	}
+	cmd := exec.CommandContext(ctx, "sh", "-c", e.command+` "$0"`, file) // like git: the variable may have arguments
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = e.stdin, e.stdout, e.stderr
+	if err := cmd.Run(); err != nil {
+		return "", fmt.Errorf("the editor %q failed: %w", e.command, err)
+	}
+	edited, err := os.ReadFile(file)
+	for bytes.HasPrefix(edited, []byte("#")) {
+		_, edited, _ = bytes.Cut(edited, []byte("\n"))
+	}
+	return string(edited), err
+}
+
+// write sends the edited object, if nobody else has changed it.
+func (e *editor) write(ctx context.Context, text string) error {
+	docs, err := documents.Read(documents.Input{Names: []string{"-"}, Stdin: strings.NewReader(text)}, "")
+	if err != nil {
+		return err
+	}
+	if len(docs.Objects) != 1 || docs.Objects[0].Path != e.path {
+		return fmt.Errorf("the file must describe %s, and nothing else", e.path)
+	}
+	t := client.Transactions([]client.Operation{{
+		Method: intent.Put, Path: string(e.path), Body: docs.Objects[0].Body, IfMatch: strconv.Quote(e.version),
+		Locate: func(field string) (place, name string) { return "", field },
+	}})[0]
+	report := cli.ChangeReport{Out: e.stdout, Stderr: e.stderr, Format: cli.FormatTable}
+	return report.Apply(ctx, e.client, t)
+}
+
+// explain returns what to tell the user about a refusal. If somebody else has changed the
+// object, that is the change, and the next write replaces it.
+func (e *editor) explain(ctx context.Context, refusal error) (string, error) {
+	var p *client.Problem
+	if !errors.As(refusal, &p) || p.Status != http.StatusPreconditionFailed {
+		return refusal.Error(), nil
+	}
+	before := e.current
+	if err := e.read(ctx); err != nil {
+		return "", err
+	}
+	change, err := unifiedDiff("before", "now", before, e.current)
+	return "Somebody else has changed the object. Your text does not have this change yet:\n" + change, err
+}
+
+// comment writes a text as a comment.
+func comment(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "#\n" + cli.Indent(text, "# ") + "\n"
+}

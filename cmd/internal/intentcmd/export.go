@@ -1,0 +1,198 @@
+package intentcmd
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+)
+
+const exportLong = `Write objects as documents that ` + "`meshwright apply`" + ` takes: all objects, or those at and below PATH. If an empty
+store gets all of them, each cluster has the same bundle there.
+
+For that, each document has a state: what the server has decided itself, such as virtual addresses. The state counts
+only when the document creates an object, and giving it takes the role admin.
+
+The server never shows private keys. With --seal-to it encrypts them for the owner of an age key, who can apply the
+documents with --identity. Without it, the documents have the fingerprints of the keys.`
+
+func newExport(conn *cli.Connection) *cobra.Command {
+	var selector, directory, recipient string
+	cmd := &cobra.Command{
+		Use:   "export [PATH]",
+		Short: "Write objects as documents to apply elsewhere",
+		Long:  exportLong,
+		Example: "  meshwright export > fleet.yaml\n" +
+			"  meshwright export /v2/projects/shop --out intents   # a file for each group\n" +
+			"  meshwright export --seal-to age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			query := url.Values{}
+			if len(args) > 0 {
+				query.Set("path", documents.RESTPath(args[0]))
+			}
+			if selector != "" {
+				query.Set("labelSelector", selector)
+			}
+			if recipient != "" {
+				query.Set("sealTo", recipient)
+			}
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			all, err := readExport(cmd, c, query)
+			if err != nil {
+				return err
+			}
+			all.printWarnings(cmd.ErrOrStderr())
+			if directory != "" {
+				return all.writeDirectory(cmd.OutOrStdout(), cmd.ErrOrStderr(), directory, recipient)
+			}
+			text, err := joinYAML(all.Documents)
+			if err == nil {
+				_, err = cmd.OutOrStdout().Write(text)
+			}
+			return err
+		},
+	}
+	cmd.Flags().StringVarP(&selector, "selector", "l", "", "Export only objects that have these `labels`, and what is below them: key=value,...")
+	cmd.Flags().StringVar(&directory, "out", "", "Write a file for each group into this `directory`, for example of a Git repository. Later runs change only what differs.")
+	cmd.Flags().StringVar(&recipient, "seal-to", "", "The age `recipient` for whom private keys are encrypted. It takes the role admin.")
+	return conn.AddTo(cmd)
+}
+
+// export is the server's answer.
+type export struct {
+	HostSuffix string             `json:"hostSuffix"` // of default global names
+	Documents  []exportedDocument `json:"documents"`
+	WithoutKey []intent.Path      `json:"withoutKey"` // have the fingerprint of a private key
+}
+
+type exportedDocument struct {
+	Anchor   intent.Path    `json:"anchor"`
+	Metadata map[string]any `json:"metadata"`
+	Spec     map[string]any `json:"spec"`
+	State    map[string]any `json:"state,omitempty"`
+}
+
+// readExport gets the documents of one moment.
+func readExport(cmd *cobra.Command, c *client.Client, query url.Values) (*export, error) {
+	transfer := c.StartTransfer(cmd.Context())
+	defer transfer.Stop()
+	resp, err := transfer.Send(client.Request{Method: http.MethodGet, Path: "/v2/export", Query: query})
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	var out export
+	if err := json.NewDecoder(transfer.Reader(resp.Body)).Decode(&out); err != nil {
+		return nil, fmt.Errorf("read the answer to GET /v2/export: %w", err)
+	}
+	return &out, nil
+}
+
+func (e *export) printWarnings(stderr io.Writer) {
+	for _, p := range e.WithoutKey {
+		cli.PrintWarnings(stderr, []string{string(p) + ": the document lacks its private key: only an object that has the key takes it. --seal-to exports the key"})
+	}
+	if suffix := intent.DefaultSettings().HostSuffix; e.HostSuffix != suffix {
+		cli.PrintWarnings(stderr, []string{"the global names of services end with ." + e.HostSuffix + " only on a server with --host-suffix " + e.HostSuffix})
+	}
+}
+
+// joinYAML writes documents as a YAML stream.
+func joinYAML(all []exportedDocument) ([]byte, error) {
+	texts := make([][]byte, len(all))
+	for i, d := range all {
+		var err error
+		if texts[i], err = yaml.Marshal(d); err != nil {
+			return nil, fmt.Errorf("write %s as YAML: %w", d.Anchor, err)
+		}
+	}
+	return manifest.JoinDocuments(texts), nil
+}
+
+const exportMark = "# Written by meshwright export, which overwrites changes.\n"
+
+// writeDirectory writes a file for each group, for the clusters of each provider, and for
+// each other kind.
+func (e *export) writeDirectory(stdout, stderr io.Writer, path, recipient string) error {
+	directory := cli.Directory{Path: path, Mark: exportMark, Command: "meshwright export --out"}
+	written, err := directory.Written()
+	if err != nil {
+		return err
+	}
+	names, byName := []string{}, map[string][]exportedDocument{}
+	for _, d := range e.Documents {
+		name := fileName(d.Anchor)
+		if byName[name] == nil {
+			names = append(names, name)
+		}
+		byName[name] = append(byName[name], d)
+	}
+	var files []cli.File
+	for _, name := range slices.Sorted(slices.Values(names)) {
+		text, err := joinYAML(byName[name])
+		if err != nil {
+			return err
+		}
+		head := exportMark
+		if recipient != "" && sealedKey.Match(text) {
+			head += "# The private keys are sealed to " + recipient + "\n"
+			if old, ok := bytes.CutPrefix(written[name], []byte(head)); ok {
+				text = keepSealed(old, text)
+			}
+		}
+		files = append(files, cli.File{Name: name, Content: append([]byte(head), text...)})
+	}
+	return directory.Replace(written, files, stdout, stderr)
+}
+
+// fileName returns the name of the file for an object. Groups whose names can't be told apart
+// when they are joined share a file.
+func fileName(p intent.Path) string {
+	name := "store"
+	switch group := p.Group(); {
+	case group != "":
+		name = strings.Join([]string{"group", group.Segment(2), group.Segment(4), group.Segment(5), group.Segment(7)}, "_")
+	case p.Kind() == intent.KindCluster:
+		name = "clusters_" + p.Segment(2)
+	}
+	return strings.ToLower(name) + ".yaml"
+}
+
+// sealedKey matches a private key as the server seals it: its fingerprint, and an age file.
+var sealedKey = regexp.MustCompile(`(sha256:[0-9a-f]{64}),age:([A-Za-z0-9+/=]+)`)
+
+// keepSealed puts the sealed keys of an old text in the place of the same keys in a new one:
+// sealing a key again would change the file.
+func keepSealed(old, text []byte) []byte {
+	known := map[string][][]byte{} // several objects may have the same key, each sealed by itself
+	for _, found := range sealedKey.FindAllSubmatch(old, -1) {
+		known[string(found[1])] = append(known[string(found[1])], found[0])
+	}
+	return sealedKey.ReplaceAllFunc(text, func(sealed []byte) []byte {
+		fingerprint, _, _ := bytes.Cut(sealed, []byte(","))
+		if same := known[string(fingerprint)]; len(same) > 0 {
+			known[string(fingerprint)] = same[1:]
+			return same[0]
+		}
+		return sealed
+	})
+}

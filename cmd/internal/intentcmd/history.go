@@ -1,0 +1,142 @@
+package intentcmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const historyLong = `Print who changed an object, when, and what changed, newest first. It also works for an object that was deleted. With
+-o yaml or -o json each change has the whole object before and after it. The server keeps a limited number of changes.`
+
+func newHistory(conn *cli.Connection) *cobra.Command {
+	f, limit := cli.FormatTable, 0
+	cmd := &cobra.Command{
+		Use:               "history PATH",
+		Short:             "Print who changed an object, and what changed",
+		Long:              historyLong,
+		Example:           "  meshwright history /v2/cluster-providers/edge/clusters/shop-1",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, _, err := intent.ParsePath(documents.RESTPath(args[0]))
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			return cli.PrintPages(cmd, conn, string(path)+"/history", url.Values{}, limit, f, writeHistory)
+		},
+	}
+	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddLimitFlag(cmd, &limit)
+	return conn.AddTo(cmd)
+}
+
+const auditLong = `Print who changed which objects, newest first: all objects, or those at and below PATH. The server keeps a limited
+number of changes.`
+
+func newAudit(conn *cli.Connection) *cobra.Command {
+	f, limit := cli.FormatTable, 0
+	var by string
+	var since uint64
+	cmd := &cobra.Command{
+		Use:   "audit [PATH]",
+		Short: "Print who changed which objects",
+		Long:  auditLong,
+		Example: "  meshwright audit\n" +
+			"  meshwright audit --by ann /v2/projects/shop",
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			query := url.Values{"sinceRevision": {strconv.FormatUint(since, 10)}}
+			if len(args) > 0 {
+				query.Set("path", documents.RESTPath(args[0]))
+			}
+			if cmd.Flags().Changed("by") {
+				query.Set("by", by)
+			}
+			return cli.PrintPages(cmd, conn, "/v2/audit", query, limit, f, writeAudit)
+		},
+	}
+	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddLimitFlag(cmd, &limit)
+	cmd.Flags().StringVar(&by, "by", "", "Print only changes by this `user`.")
+	cmd.Flags().Uint64Var(&since, "since-revision", 0, "Print only changes after this `revision`.")
+	return conn.AddTo(cmd)
+}
+
+// historyEntry is one change of one object. The audit has no Before.
+type historyEntry struct {
+	intent.HistoryEntry
+	Before map[string]any `json:"before"`
+	After  map[string]any `json:"after"`
+}
+
+func writeAudit(w io.Writer, entries []historyEntry) {
+	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "PATH")
+	for _, e := range entries {
+		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path)
+	}
+}
+
+// writeHistory calls a revision VERSION: it is the version that rollback takes.
+func writeHistory(w io.Writer, entries []historyEntry) {
+	cli.WriteRow(w, "VERSION", "AT", "BY", "EFFECT", "CHANGE")
+	for _, e := range entries {
+		difference := ""
+		if e.Before != nil && e.After != nil {
+			difference = strings.Join(listDifferences("", e.Before, e.After), ", ")
+		}
+		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), difference)
+	}
+}
+
+// serverFields change with every write.
+var serverFields = []string{"metadata.resourceVersion", "metadata.generation", "metadata.updatedAt"}
+
+// listDifferences lists the fields that differ, each with both values. path is
+// where the two values are in their object.
+func listDifferences(path string, before, after any) []string {
+	if reflect.DeepEqual(before, after) || slices.Contains(serverFields, path) {
+		return nil
+	}
+	old, oldIsObject := before.(map[string]any)
+	updated, newIsObject := after.(map[string]any)
+	if !oldIsObject && before != nil || !newIsObject && after != nil {
+		return []string{fmt.Sprintf("%s %s → %s", path, summarize(before), summarize(after))}
+	}
+	fields := map[string]any{}
+	maps.Copy(fields, old)
+	maps.Copy(fields, updated)
+	var out []string
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		out = append(out, listDifferences(strings.TrimPrefix(path+"."+name, "."), old[name], updated[name])...)
+	}
+	return out
+}
+
+// summarize shortens a value to fit into a cell.
+func summarize(v any) string {
+	if v == nil {
+		return "-"
+	}
+	text, err := json.Marshal(v)
+	if err != nil {
+		panic("encode a value that came as JSON: " + err.Error())
+	}
+	if r := []rune(strings.Trim(string(text), `"`)); len(r) > 40 {
+		return string(r[:40]) + "…"
+	}
+	return strings.Trim(string(text), `"`)
+}

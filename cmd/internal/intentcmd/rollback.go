@@ -1,0 +1,72 @@
+package intentcmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const rollbackLong = `Write an object again as it was at an earlier version. ` + "`meshwright history PATH`" + ` lists the versions.
+
+The server checks the object like any other write, so it refuses what is no longer legal. An object that was deleted
+comes back without the objects that were below it.
+
+With --cascade, a deployment intent group and everything below it become what they were at a revision or a time, in one
+transaction. What was added since is deleted.`
+
+func newRollback(conn *cli.Connection) *cobra.Command {
+	f, dryRun, cascade := cli.FormatTable, false, false
+	var rollout strategyFlag
+	cmd := &cobra.Command{
+		Use:   "rollback PATH VERSION",
+		Short: "Bring an object back to an earlier version",
+		Long:  rollbackLong,
+		Example: "  meshwright rollback /v2/cluster-providers/edge/clusters/shop-1 1 --dry-run\n" +
+			"  meshwright rollback /v2/cluster-providers/edge/clusters/shop-1 1",
+		Args:              cobra.ExactArgs(2),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path, kind, err := intent.ParsePath(documents.RESTPath(args[0]))
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			action, member := "/rollback", "resourceVersion"
+			if cascade {
+				if kind != intent.KindGroup {
+					return cli.Usagef("--cascade needs the path of a deployment intent group")
+				}
+				action, member = "/restore", "to"
+			}
+			body, err := json.Marshal(map[string]string{member: args[1]})
+			if err != nil {
+				return fmt.Errorf("encode the version: %w", err)
+			}
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			r := client.Request{Method: http.MethodPost, Path: string(path) + action, Query: client.WriteQuery(dryRun, string(rollout)), Body: body}
+			answer, err := c.Do(cmd.Context(), r)
+			if err != nil {
+				return err
+			}
+			if dryRun {
+				return cli.PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, answer)
+			}
+			report := cli.ChangeReport{Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr(), Format: f}
+			return report.Finish(report.AddAnswer(answer, cli.Change{Path: path, Effect: "restored"}))
+		},
+	}
+	rollout.addTo(cmd)
+	cmd.Flags().BoolVar(&cascade, "cascade", false, "Bring back a whole group. VERSION is then any revision, or a time such as 2026-03-01T14:00:00Z.")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
+	cli.AddOutputFlag(cmd, &f, "How to print what changed.")
+	return conn.AddTo(cmd)
+}

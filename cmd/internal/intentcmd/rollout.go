@@ -1,0 +1,199 @@
+package intentcmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+const rolloutLong = `Follow and steer changes that clusters get in waves. The commands ` + "`apply`, `delete` and `rollback`" + `
+start one with --rollout FILE, where the file has a strategy such as
+
+  waves:
+    - matchLabels: {ring: canary}
+    - percent: 25          # all other clusters form a last wave
+  soak: 10m
+  absent: {policy: skip}
+
+The objects are stored when the last wave has confirmed them. If a cluster refuses them, all clusters go back.`
+
+// strategyFlag is the flag --rollout. Its value is the content of the file, in JSON.
+type strategyFlag string
+
+func (f *strategyFlag) addTo(cmd *cobra.Command) {
+	cmd.Flags().Func("rollout", "YAML `file` with the waves in which clusters get the change: see meshwright rollout --help.", func(name string) error {
+		text, err := os.ReadFile(name)
+		if err == nil {
+			text, err = yaml.YAMLToJSONStrict(text)
+		}
+		*f = strategyFlag(text)
+		return err
+	})
+}
+
+// transactions distributes operations over transactions. A rollout must fit into one.
+func (f strategyFlag) transactions(ops []client.Operation) ([]*client.Transaction, error) {
+	all := client.Transactions(ops)
+	if f != "" && len(all) > 1 {
+		return nil, cli.Usagef("a rollout is one transaction, and these %d objects need %d: give only those that change", len(ops), len(all))
+	}
+	for _, t := range all {
+		t.Rollout = string(f)
+	}
+	return all, nil
+}
+
+// rolloutStatus is what the tables show of a rollout.
+type rolloutStatus struct {
+	waves.Progress
+	Name      string
+	By        string
+	CreatedAt time.Time
+	Strategy  waves.Strategy
+	Changes   []struct{ Method, Path string }
+	Message   string
+	Clusters  map[string]struct{ State, Message string }
+}
+
+func newRollout(conn *cli.Connection) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "rollout", Short: "Follow and steer changes that clusters get in waves", Long: rolloutLong,
+		Example: "  meshwright rollout list", Args: cobra.NoArgs, RunE: cli.ShowHelp,
+	}
+	cmd.AddCommand(newRolloutList(conn), newRolloutStatus(conn),
+		newRolloutAction(conn, waves.Pause, "Keep a rollout where it is"),
+		newRolloutAction(conn, waves.Resume, "Let a paused rollout go on"),
+		newRolloutAction(conn, waves.Promote, "End the current wait of a rollout, without its checks"),
+		newRolloutAction(conn, waves.Abort, "Take the change of a rollout back from all clusters"))
+	return cmd
+}
+
+func newRolloutList(conn *cli.Connection) *cobra.Command {
+	format := cli.FormatTable
+	cmd := &cobra.Command{
+		Use: "list", Short: "List the latest rollouts", Example: "  meshwright rollout list", Args: cobra.NoArgs,
+		Long: "List the latest 100 rollouts whose objects you may read, the newest first.",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			all, answer, err := askRollouts[[]rolloutStatus](cmd, conn, http.MethodGet, "")
+			if err != nil {
+				return err
+			}
+			return cli.PrintValue(cmd.OutOrStdout(), format, answer, func(w io.Writer) {
+				cli.WriteRow(w, "NAME", "PHASE", "STEP", "STARTED", "BY", "DESCRIPTION")
+				for _, r := range all {
+					cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By, r.Strategy.Description)
+				}
+			})
+		},
+	}
+	cli.AddOutputFlag(cmd, &format, "How to print.")
+	return conn.AddTo(cmd)
+}
+
+func newRolloutStatus(conn *cli.Connection) *cobra.Command {
+	format, wait := cli.FormatTable, false
+	cmd := &cobra.Command{
+		Use: "status NAME", Short: "Print how far a rollout is", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
+		Long: "Print what a rollout changes, what it waits for, and which clusters get the new configuration.",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r, answer, err := followRollout(cmd, conn, path.Base(args[0]), wait)
+			if err == nil {
+				err = cli.PrintValue(cmd.OutOrStdout(), format, answer, r.writeRows)
+			}
+			if err == nil && wait && r.Phase != waves.Succeeded {
+				return fmt.Errorf("rollout %s has not succeeded", r.Name)
+			}
+			return err
+		},
+	}
+	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout ends, and fail unless it has succeeded.")
+	cli.AddOutputFlag(cmd, &format, "How to print.")
+	return conn.AddTo(cmd)
+}
+
+// followRollout reads a rollout. With wait it does so until the rollout has ended, even if the server
+// is away in between, and says what happens on standard error.
+func followRollout(cmd *cobra.Command, conn *cli.Connection, name string, wait bool) (rolloutStatus, json.RawMessage, error) {
+	for last := ""; ; {
+		r, answer, err := askRollouts[rolloutStatus](cmd, conn, http.MethodGet, name)
+		if !wait || r.Phase.IsFinal() || err != nil && (last == "" || cli.ExitCode(err) != cli.ExitUnreachable) {
+			return r, answer, err
+		}
+		line := r.headline()
+		if err != nil {
+			line = err.Error()
+		}
+		if line != last {
+			last = line
+			fmt.Fprintln(cmd.ErrOrStderr(), line)
+		}
+		select {
+		case <-cmd.Context().Done():
+			return r, nil, cmd.Context().Err()
+		case <-time.After(time.Second):
+		}
+	}
+}
+
+func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *cobra.Command {
+	return conn.AddTo(&cobra.Command{
+		Use: string(action) + " NAME", Short: short, Example: "  meshwright rollout " + string(action) + " 42", Args: cobra.ExactArgs(1),
+		Long: short + ". This takes the roles that its change takes.",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r, _, err := askRollouts[rolloutStatus](cmd, conn, http.MethodPost, path.Base(args[0])+"/"+string(action))
+			if err == nil {
+				fmt.Fprintln(cmd.OutOrStdout(), r.headline())
+			}
+			return err
+		},
+	})
+}
+
+// askRollouts sends a request for a path below /v2/rollouts.
+func askRollouts[T any](cmd *cobra.Command, conn *cli.Connection, method, below string) (decoded T, answer json.RawMessage, err error) {
+	c, err := conn.Open()
+	if err != nil {
+		return decoded, nil, err
+	}
+	defer c.Close()
+	if answer, err = c.Do(cmd.Context(), client.Request{Method: method, Path: path.Join("/v2/rollouts", below)}); err == nil {
+		err = json.Unmarshal(answer, &decoded)
+	}
+	return decoded, answer, err
+}
+
+func (r *rolloutStatus) headline() string {
+	parts := slices.DeleteFunc([]string{string(r.Phase), r.Reason, r.Message}, func(s string) bool { return s == "" })
+	return "rollout " + r.Name + ": " + strings.Join(parts, "; ")
+}
+
+func (r *rolloutStatus) writeRows(w io.Writer) {
+	fmt.Fprintln(w, r.headline())
+	for _, c := range r.Changes {
+		fmt.Fprintf(w, "  %s %s\n", c.Method, c.Path)
+	}
+	fmt.Fprintln(w)
+	cli.WriteRow(w, "WAVE", "STEP", "CLUSTER", "GETS", "STATE", "MESSAGE")
+	for i, step := range r.Steps {
+		gets := "old"
+		if i < r.Reached {
+			gets = "new"
+		}
+		for _, name := range step.Clusters {
+			cli.WriteRow(w, step.Wave, i+1, name, gets, r.Clusters[name].State, r.Clusters[name].Message)
+		}
+	}
+}

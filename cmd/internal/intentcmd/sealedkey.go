@@ -1,0 +1,66 @@
+package intentcmd
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"filippo.io/age"
+
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+)
+
+// openKeys decrypts the private keys in documents of an export with the age identities in a
+// file. Without a file it leaves the fingerprints of the keys, which an object takes that
+// has the same key already.
+func openKeys(docs []documents.Document, file string) error {
+	var identities []age.Identity
+	if file != "" {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return fmt.Errorf("--identity: %w", err)
+		}
+		if identities, err = age.ParseIdentities(bytes.NewReader(text)); err != nil {
+			return fmt.Errorf("--identity %s: %w", file, err)
+		}
+	}
+	for i := range docs {
+		d, errs := &docs[i], []error{}
+		d.Body = sealedKey.ReplaceAllFunc(d.Body, func(sealed []byte) []byte {
+			found := sealedKey.FindSubmatch(sealed)
+			if identities == nil {
+				return found[1]
+			}
+			key, err := openKey(found[2], identities)
+			if err != nil {
+				errs = append(errs, fmt.Errorf("%s: the private key can't be opened with --identity: %w", d.Place, err))
+			}
+			return key
+		})
+		if len(errs) > 0 {
+			return errors.Join(errs...)
+		}
+	}
+	return nil
+}
+
+// openKey returns a key as it stands between the quotes of a JSON string.
+func openKey(sealed []byte, identities []age.Identity) ([]byte, error) {
+	r, err := age.Decrypt(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(sealed)), identities...)
+	if err != nil {
+		return nil, err
+	}
+	key, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	text, err := json.Marshal(string(key))
+	if err != nil {
+		return nil, err
+	}
+	return bytes.Trim(text, `"`), nil
+}

@@ -1,0 +1,77 @@
+package intentcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+// sender sends operations as transactions, or as dry runs, and prints the results.
+type sender struct {
+	client  *client.Client
+	report  cli.ChangeReport
+	rollout strategyFlag
+	dryRun  bool
+	show    func(answer []byte) error // prints the answer to a dry run
+}
+
+// addTo gives a command the flags that say how to send, and how to print.
+func (s *sender) addTo(cmd *cobra.Command) {
+	s.report.Format = cli.FormatTable
+	s.show = func(answer []byte) error {
+		return cli.PrintPreview(s.report.Out, s.report.Stderr, s.report.Format, answer)
+	}
+	s.rollout.addTo(cmd)
+	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
+	cli.AddOutputFlag(cmd, &s.report.Format, "How to print what changed.")
+}
+
+// open prepares the client and the outputs.
+func (s *sender) open(cmd *cobra.Command, conn *cli.Connection) (err error) {
+	s.report.Out, s.report.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
+	s.client, err = conn.Open()
+	return err
+}
+
+// send sends the operations, and prints the result of each transaction as soon as it is known.
+func (s *sender) send(ctx context.Context, ops []client.Operation) error {
+	transactions, err := s.rollout.transactions(ops)
+	if err != nil {
+		return err
+	}
+	consequence := cli.PartialEffect
+	if s.dryRun {
+		consequence = "Each is checked without the others, so it may be refused here because it depends on an earlier one."
+	}
+	cli.ExplainTransactions(s.report.Stderr, len(ops), len(transactions), consequence)
+	for _, t := range transactions {
+		if s.dryRun {
+			err = s.preview(ctx, t)
+		} else {
+			err = s.report.Apply(ctx, s.client, t)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *sender) preview(ctx context.Context, t *client.Transaction) error {
+	answer, err := s.client.Preview(ctx, t)
+	if err != nil {
+		return err
+	}
+	return s.show(answer)
+}
+
+// finish ends the output. The output of a dry run is its preview alone.
+func (s *sender) finish(err error) error {
+	if s.dryRun {
+		return err
+	}
+	return s.report.Finish(err)
+}

@@ -1,0 +1,161 @@
+package nodecmd
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/schollz/progressbar/v3"
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+const backupLong = `Write everything that is stored to a file. The file holds the state of one moment, while others go on writing. It
+appears under its name only when it is complete and was read back from the disk.
+
+The file holds private keys. Whoever has it can read them, unless the server was started with --encryption-key-file.`
+
+const backupMediaType = "application/vnd.meshwright.backup"
+
+func newBackup(conn *cli.Connection) *cobra.Command {
+	var file string
+	cmd := &cobra.Command{
+		Use:   "backup",
+		Short: "Write everything that is stored to a file",
+		Long:  backupLong,
+		Example: "  meshwright backup -o monday.backup\n" +
+			"  meshwright backup -o - | ssh vault 'cat > monday.backup'",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			return backUp(cmd.Context(), c, file, cmd.OutOrStdout(), cmd.ErrOrStderr())
+		},
+	}
+	cmd.Flags().StringVarP(&file, "output", "o", "", "The `file` to write, or - for standard output. The default is meshwright-rREVISION.backup in this directory.")
+	return conn.AddTo(cmd)
+}
+
+// backUp downloads a backup into a file.
+func backUp(ctx context.Context, c *client.Client, file string, stdout, stderr io.Writer) error {
+	transfer := c.StartTransfer(ctx)
+	defer transfer.Stop()
+	resp, err := transfer.Send(client.Request{Method: http.MethodGet, Path: "/v2/backup", Accept: backupMediaType})
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	data, finish := withProgress(stderr, transfer.Reader(resp.Body), "backup", -1)
+	defer finish()
+	if file == "-" {
+		return copyBackup(stdout, data)
+	}
+	if info, err := os.Stat(file); err == nil && !info.Mode().IsRegular() {
+		return writeToDevice(file, data)
+	}
+	revision := resp.Header.Get("Meshwright-Revision")
+	if file == "" {
+		file = "meshwright-r" + revision + ".backup"
+	}
+	if err := writeBackupFile(file, data); err != nil {
+		return err
+	}
+	finish()
+	fmt.Fprintf(stdout, "%s holds revision %s of store %s\n", file, revision, resp.Header.Get("Meshwright-Store"))
+	return nil
+}
+
+// writeToDevice writes a backup to a pipe or a device. It must not be replaced by a
+// file: the machine needs its /dev/null.
+func writeToDevice(path string, data io.Reader) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(copyBackup(f, data), f.Close())
+}
+
+// writeBackupFile writes a backup to a file that exists only when it is complete.
+func writeBackupFile(path string, data io.Reader) (err error) {
+	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.partial")
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			f.Close()
+			err = errors.Join(err, os.Remove(f.Name()))
+		}
+	}()
+	if err := copyBackup(f, data); err != nil {
+		return err
+	}
+	if err := f.Sync(); err != nil {
+		return err
+	}
+	if _, err := f.Seek(0, io.SeekStart); err != nil {
+		return err
+	}
+	if err := copyBackup(io.Discard, f); err != nil {
+		return fmt.Errorf("read %s back: %w", path, err)
+	}
+	if err := f.Close(); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), path)
+}
+
+var errIncomplete = errors.New("the backup is incomplete or damaged: its checksum is not that of its content")
+
+// copyBackup copies a backup and verifies it: the last 32 bytes are the SHA-256 of
+// all before them.
+func copyBackup(w io.Writer, r io.Reader) error {
+	c := &checksumWriter{hash: sha256.New()}
+	if _, err := io.Copy(io.MultiWriter(w, c), r); err != nil {
+		return err
+	}
+	if string(c.last) != string(c.hash.Sum(nil)) {
+		return errIncomplete
+	}
+	return nil
+}
+
+// checksumWriter hashes all but the last 32 bytes, which it keeps.
+type checksumWriter struct {
+	hash hash.Hash
+	last []byte
+}
+
+func (c *checksumWriter) Write(p []byte) (int, error) {
+	c.last = append(c.last, p...)
+	if n := len(c.last) - sha256.Size; n > 0 {
+		c.hash.Write(c.last[:n])
+		c.last = append(c.last[:0], c.last[n:]...)
+	}
+	return len(p), nil
+}
+
+// withProgress returns a reader that draws a progress bar on stderr, if that is a
+// terminal. A size of -1 is unknown. finish removes the bar.
+func withProgress(stderr io.Writer, r io.Reader, what string, size int64) (reader io.Reader, finish func()) {
+	terminal, ok := stderr.(*os.File)
+	if !ok || !term.IsTerminal(int(terminal.Fd())) {
+		return r, func() {}
+	}
+	bar := progressbar.NewOptions64(size, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(what),
+		progressbar.OptionShowBytes(true), progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
+	return io.TeeReader(r, bar), sync.OnceFunc(func() { _ = bar.Finish() }) // a bar that can't be drawn is no failure
+}

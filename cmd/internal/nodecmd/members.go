@@ -1,0 +1,110 @@
+package nodecmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const membersLong = `Print the members of the store: which one leads, which vote, which can't be reached, and which are behind.
+
+A node that is started with --join becomes a member by itself. It is the same member as long as it keeps its data
+directory.`
+
+func newMembers(conn *cli.Connection) *cobra.Command {
+	f := cli.FormatTable
+	cmd := &cobra.Command{
+		Use:   "members",
+		Short: "Print, promote or remove the members of the store",
+		Long:  membersLong,
+		Example: "  meshwright members\n" +
+			"  meshwright members remove hub-3.example:9019",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			body, members, err := getMembers(cmd.Context(), c)
+			if err != nil {
+				return err
+			}
+			return cli.PrintValue(cmd.OutOrStdout(), f, body, func(w io.Writer) { writeMembers(w, members) })
+		},
+	}
+	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cmd.AddCommand(
+		conn.AddTo(newMemberChange(conn, "remove", http.MethodDelete, "", "Remove a member for good",
+			"Its node stops, and its data directory is of no more use. If it is the leader, it hands over first.")),
+		conn.AddTo(newMemberChange(conn, "promote", http.MethodPost, "/promote", "Make a read replica a voter",
+			"A member that was started without --read-replica becomes a voter by itself when it has caught up.")))
+	return conn.AddTo(cmd)
+}
+
+// newMemberChange makes a command that sends one request about one member.
+func newMemberChange(conn *cli.Connection, name, method, path, short, more string) *cobra.Command {
+	return &cobra.Command{
+		Use:     name + " ADDRESS",
+		Short:   short,
+		Long:    short + ".\n" + more + "\n\nADDRESS is the member's address or id, as `meshwright members` prints them.",
+		Example: "  meshwright members " + name + " hub-3.example:9019",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			_, members, err := getMembers(cmd.Context(), c)
+			if err != nil {
+				return err
+			}
+			for _, m := range members {
+				if args[0] == m.ID || args[0] == m.Address {
+					_, err := c.Do(cmd.Context(), client.Request{Method: method, Path: "/v2/members/" + m.ID + path})
+					return err
+				}
+			}
+			return fmt.Errorf("no member has the address or id %s: `meshwright members` lists them", args[0])
+		},
+	}
+}
+
+// getMembers returns the members, and the answer that they were read from.
+func getMembers(ctx context.Context, c *client.Client) (json.RawMessage, []intent.Member, error) {
+	var body json.RawMessage
+	if err := c.Get(ctx, "/v2/members", nil, &body); err != nil {
+		return nil, nil, err
+	}
+	var members []intent.Member
+	if err := json.Unmarshal(body, &members); err != nil {
+		return nil, nil, fmt.Errorf("read the answer to GET /v2/members: %w", err)
+	}
+	return body, members, nil
+}
+
+func writeMembers(w io.Writer, members []intent.Member) {
+	slices.SortFunc(members, func(a, b intent.Member) int { return strings.Compare(a.Address, b.Address) })
+	cli.WriteRow(w, "ADDRESS", "ROLE", "STATE", "REVISION", "LAG", "ID")
+	for _, m := range members {
+		state := "ready"
+		switch {
+		case !m.Reachable:
+			state = "unreachable"
+		case m.NotReady != "":
+			state = m.NotReady
+		case m.Leader:
+			state = "leader"
+		}
+		cli.WriteRow(w, m.Address, m.Role, state, m.Revision, m.Lag, m.ID)
+	}
+}

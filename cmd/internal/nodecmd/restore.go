@@ -1,0 +1,123 @@
+package nodecmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+const restoreLong = `Replace everything that is stored by the content of a backup. It happens on all members at once, and only after the
+server has read the whole backup and verified it. Changes that were made after the backup are lost, but remain in the
+history of each object.
+
+--store must name the store to replace, so that the wrong one is not overwritten. Without it, the command prints the
+id of the server's store.`
+
+func newRestore(conn *cli.Connection) *cobra.Command {
+	var store string
+	var dryRun bool
+	cmd := &cobra.Command{
+		Use:   "restore FILE",
+		Short: "Replace everything that is stored by a backup",
+		Long:  restoreLong,
+		Example: "  meshwright restore --dry-run monday.backup\n" +
+			"  meshwright restore --store 0f1e2d3c4b5a69788796a5b4c3d2e1f0 monday.backup",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			file, err := openBackup(args[0])
+			if err != nil {
+				return cli.Usagef("%w", err)
+			}
+			defer file.Close()
+			return restore(cmd.Context(), c, file, store, dryRun, cmd.OutOrStdout(), cmd.ErrOrStderr())
+		},
+	}
+	cmd.Flags().StringVar(&store, "store", "", "The `id` of the store to replace.")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing. The server verifies the backup and says how many objects would change.")
+	return conn.AddTo(cmd)
+}
+
+// openBackup opens a backup after verifying it.
+func openBackup(path string) (*os.File, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	if err = copyBackup(io.Discard, f); err == nil {
+		_, err = f.Seek(0, io.SeekStart)
+	}
+	if err != nil {
+		f.Close()
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return f, nil
+}
+
+// restore uploads a backup to the server whose store has this id.
+func restore(ctx context.Context, c *client.Client, file *os.File, store string, dryRun bool, stdout, stderr io.Writer) error {
+	resp, err := c.Send(ctx, client.Request{Method: http.MethodHead, Path: "/v2/backup", Accept: backupMediaType})
+	if err != nil {
+		return err
+	}
+	resp.Body.Close()
+	id := resp.Header.Get("Meshwright-Store")
+	if store != id && !(dryRun && store == "") {
+		return cli.Usagef("--store %q: %s has the store %s, at revision %s. To replace its content, give --store %s",
+			store, c.URL(), id, resp.Header.Get("Meshwright-Revision"), id)
+	}
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	transfer := c.StartTransfer(ctx)
+	defer transfer.Stop()
+	data, finish := withProgress(stderr, transfer.Reader(file), "restore", info.Size())
+	defer finish()
+	r := client.Request{
+		Method: http.MethodPost, Path: "/v2/backup", Query: url.Values{"store": {id}},
+		Upload: &client.Upload{Body: data, Size: info.Size(), MediaType: backupMediaType},
+	}
+	if dryRun {
+		r.Query.Set("dryRun", "true")
+	}
+	body, err := transfer.Do(r)
+	if err != nil {
+		return err
+	}
+	finish()
+	return printRestored(stdout, body, dryRun)
+}
+
+func printRestored(w io.Writer, body []byte, dryRun bool) error {
+	var result struct {
+		Revision uint64
+		Backup   struct {
+			Store    string
+			Revision uint64
+		}
+		Created, Replaced, Deleted int
+	}
+	if err := json.Unmarshal(body, &result); err != nil {
+		return fmt.Errorf("read the answer to POST /v2/backup: %w", err)
+	}
+	verb := "restored"
+	if dryRun {
+		verb = "would restore"
+	}
+	_, err := fmt.Fprintf(w, "%s revision %d of store %s as revision %d: %d objects created, %d replaced, %d deleted\n",
+		verb, result.Backup.Revision, result.Backup.Store, result.Revision, result.Created, result.Replaced, result.Deleted)
+	return err
+}

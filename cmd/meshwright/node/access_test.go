@@ -1,0 +1,137 @@
+package node
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+)
+
+// TestAccess starts a node whose callers need credentials, and calls it as each kind of
+// caller.
+func TestAccess(t *testing.T) {
+	authority, issuer := accesstest.NewAuthority(t), accesstest.NewIssuer(t)
+	c := testConfig(t)
+	c.RESTCert, c.RESTKey = authority.ServerFiles()
+	c.XDSCert, c.XDSKey = c.RESTCert, c.RESTKey
+	c.RESTClientCA, c.XDSClientCA = authority.CAFile, authority.CAFile
+	c.OIDCIssuer, c.OIDCAudience, c.Admin = issuer.URL, accesstest.Audience, "root"
+	log := &buffer{}
+	c.LogOutput = log
+	n := start(t, c)
+
+	root := authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "root"}})
+	edge, token := authority.EdgeCertificate("edge/a"), issuer.Token("alice")
+	call := func(method, path, body, token string, pairs ...tls.Certificate) int {
+		t.Helper()
+		return callTLS(t, &tls.Config{RootCAs: authority.Pool, Certificates: pairs}, method, "https://"+n.RESTAddr()+path, body, token)
+	}
+	cluster := `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`
+	got := []int{
+		call("GET", "/healthz", "", ""),
+		call("GET", "/v2/status", "", ""),
+		call("PUT", clusterURL, cluster, token),
+		call("PUT", clusterURL, cluster, "", root),
+		call("GET", clusterURL+"/bundle", "", "", edge),
+		call("GET", strings.TrimSuffix(clusterURL, "a")+"b/bundle", "", "", edge),
+		call("GET", "/v2/status", "", "", edge),
+		call("GET", "/metrics", "", token),
+	}
+	if diff := cmp.Diff([]int{200, 401, 403, 201, 200, 403, 403, 200}, got); diff != "" {
+		t.Errorf("statuses (-want +got):\n%s", diff)
+	}
+	if err := n.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff([]auditEvent{
+		{Method: "GET", Path: "/v2/status", Status: 401},
+		{By: issuer.URL + "#alice", Method: "PUT", Path: clusterURL, Status: 403},
+		{By: "root", Method: "PUT", Path: clusterURL, Status: 201, Revision: 1, Changes: []string{"PUT " + clusterURL}},
+		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: strings.TrimSuffix(clusterURL, "a") + "b/bundle", Status: 403},
+		{By: "spiffe://mesh.example/edge/edge/a", Method: "GET", Path: "/v2/status", Status: 403},
+	}, parseAudit(t, log.String())); diff != "" {
+		t.Errorf("audit events (-want +got):\n%s", diff)
+	}
+	if strings.Contains(log.String(), token[:20]) {
+		t.Error("a token is in the log")
+	}
+}
+
+// callTLS sends a request, with a token unless it is empty, and returns the
+// answer's status.
+func callTLS(t *testing.T, config *tls.Config, method, url, body, token string) int {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: config}}
+	resp, err := client.Do(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	_, _ = io.Copy(io.Discard, resp.Body)
+	return resp.StatusCode
+}
+
+// auditEvent is an event of the audit in the log.
+type auditEvent struct {
+	By, Method, Path string
+	Status           int
+	Revision         int
+	Changes          []string
+}
+
+func parseAudit(t *testing.T, log string) (out []auditEvent) {
+	t.Helper()
+	for line := range strings.Lines(log) {
+		var event struct {
+			Message string
+			auditEvent
+		}
+		if err := json.Unmarshal([]byte(line), &event); err != nil {
+			t.Fatal(err)
+		}
+		if event.Message == "audit" {
+			out = append(out, event.auditEvent)
+		}
+	}
+	return out
+}
+
+// TestCertificateMetrics checks that metrics tell when each certificate expires.
+func TestCertificateMetrics(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	c := testConfig(t)
+	c.RESTCert, c.RESTKey = authority.ServerFiles()
+	c.XDSCert, c.XDSKey, c.RaftCert, c.RaftKey, c.RaftCA = c.RESTCert, c.RESTKey, c.RESTCert, c.RESTKey, authority.CAFile
+	n := start(t, c)
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool}}}
+	t.Cleanup(client.CloseIdleConnections)
+	resp, err := client.Get("https://" + n.RESTAddr() + "/metrics")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	text, err := io.ReadAll(resp.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, listener := range []string{"rest", "xds", "raft"} {
+		if name := `meshwright_certificate_expiration_timestamp_seconds{listener="` + listener + `"} 1`; !strings.Contains(string(text), name) {
+			t.Errorf("metrics lack %s", name)
+		}
+	}
+}

@@ -1,0 +1,287 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+// BenchmarkRestart starts a node with a million intents: services, their clients and
+// access points. "store-s" is the time until the store is ready, and "node-s" until the
+// whole node is. "store-B" and "node-B" are their memory for each intent, for the node
+// once it has the snapshots of all clusters.
+func BenchmarkRestart(b *testing.B) {
+	const n = 1_000_000
+	c := DefaultConfig()
+	c.DataDir, c.LogOutput = b.TempDir(), io.Discard
+	c.RESTAddr, c.XDSAddr, c.RaftAddr = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
+	fillStore(b, c, n)
+	per := func(bytes int64) float64 { return float64(bytes) / n }
+	withoutNode := heapSize() // later, a stopped node is on the heap until the next one starts
+	for b.Loop() {
+		empty, start := heapSize(), time.Now()
+		store := openReadyStore(b, c, raftstore.DefaultConfig())
+		b.ReportMetric(time.Since(start).Seconds(), "store-s")
+		b.ReportMetric(per(heapSize()-empty), "store-B")
+		if err := store.Close(); err != nil {
+			b.Fatal(err)
+		}
+		store = nil
+
+		runtime.GC()
+		start = time.Now()
+		node, err := Start(b.Context(), c)
+		if err != nil {
+			b.Fatal(err)
+		}
+		for !isReady(b, node) {
+			time.Sleep(10 * time.Millisecond)
+		}
+		seconds, size := time.Since(start).Seconds(), per(restingHeapSize(b)-withoutNode)
+		b.ReportMetric(seconds, "node-s")
+		b.ReportMetric(size, "node-B")
+		b.Logf("ready after %.2f s, with %.0f B for each intent", seconds, size) // test/bench reads it
+		if err := node.Stop(); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
+
+// BenchmarkBackup makes backups of 100,000 intents.
+func BenchmarkBackup(b *testing.B) {
+	for _, encrypted := range []bool{false, true} {
+		b.Run(fmt.Sprintf("encrypted=%t", encrypted), func(b *testing.B) {
+			rc := raftstore.DefaultConfig()
+			if encrypted {
+				rc.EncryptionKeyFile = filepath.Join(b.TempDir(), "encryption-keys")
+				if err := os.WriteFile(rc.EncryptionKeyFile, []byte(base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600); err != nil {
+					b.Fatal(err)
+				}
+			}
+			store, set := openReadyStore(b, Config{DataDir: b.TempDir()}, rc), newIntentSet(b, 100_000)
+			size, before := &counting{}, metricstest.CPUTime(b)
+			for b.Loop() {
+				size.n = 0
+				if err := store.WriteBackup(b.Context(), size, set); err != nil {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64((metricstest.CPUTime(b)-before).Milliseconds())/float64(b.N), "ms-CPU/op")
+			b.ReportMetric(float64(size.n)/1e6, "MB")
+			if err := store.Close(); err != nil {
+				b.Fatal(err)
+			}
+		})
+	}
+}
+
+type counting struct{ n int }
+
+func (c *counting) Write(p []byte) (int, error) { c.n += len(p); return len(p), nil }
+
+// BenchmarkRestore restores a backup of 100,000 intents into an empty store, with and
+// without other writes at the same time.
+func BenchmarkRestore(b *testing.B) {
+	set := newIntentSet(b, 100_000)
+	for _, writing := range []bool{false, true} {
+		b.Run(fmt.Sprintf("writing=%t", writing), func(b *testing.B) {
+			var longest, used time.Duration
+			for b.Loop() {
+				b.StopTimer()
+				store := openReadyStore(b, Config{DataDir: b.TempDir()}, raftstore.DefaultConfig())
+				var file bytes.Buffer
+				if err := store.WriteBackup(b.Context(), &file, set); err != nil {
+					b.Fatal(err)
+				}
+				backup, err := store.ReadBackup(&file)
+				if err != nil {
+					b.Fatal(err)
+				}
+				stop := func() time.Duration { return 0 }
+				if writing {
+					stop = measureSlowestWrite(b, store)
+				}
+				before := metricstest.CPUTime(b)
+				b.StartTimer()
+				if _, err := store.Restore(b.Context(), backup, "", nil); err != nil {
+					b.Fatal(err)
+				}
+				b.StopTimer()
+				used += metricstest.CPUTime(b) - before
+				longest = max(longest, stop())
+				if err := store.Close(); err != nil {
+					b.Fatal(err)
+				}
+				b.StartTimer()
+			}
+			if writing {
+				b.ReportMetric(float64(longest.Milliseconds()), "ms/slowest-write")
+			} else {
+				b.ReportMetric(float64(used.Milliseconds())/float64(b.N), "ms-CPU/op")
+			}
+		})
+	}
+}
+
+// measureSlowestWrite writes until stop is called, which returns how long the slowest
+// write took.
+func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time.Duration) {
+	ctx, cancel := context.WithCancel(b.Context())
+	out := make(chan time.Duration, 1)
+	go func() {
+		var longest time.Duration
+		for i := 0; ctx.Err() == nil; i++ {
+			start := time.Now()
+			_, err := store.Propose(context.Background(), intent.Command{Kind: intent.Transact, Ops: []intent.Op{{
+				Method: intent.Create, Path: intent.ClusterPath("others", fmt.Sprint("edge-", i)),
+				Object: &intent.Object{Metadata: intent.Metadata{Name: fmt.Sprint("edge-", i)}, Spec: &intent.ClusterSpec{}},
+			}}})
+			if err != nil {
+				b.Error(err)
+			}
+			longest = max(longest, time.Since(start))
+		}
+		out <- longest
+	}()
+	return func() time.Duration { cancel(); return <-out }
+}
+
+func isReady(b *testing.B, n *Node) bool {
+	answer, err := http.Get("http://" + n.RESTAddr() + "/readyz")
+	if err != nil {
+		b.Fatal(err)
+	}
+	answer.Body.Close()
+	return answer.StatusCode == http.StatusOK
+}
+
+func heapSize() int64 {
+	runtime.GC()
+	runtime.GC() // also frees what had a finalizer
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
+// restingHeapSize waits until the process is idle. The heap can also be steady in the middle of a build.
+func restingHeapSize(b *testing.B) int64 {
+	for {
+		before := metricstest.CPUTime(b)
+		if time.Sleep(time.Second); metricstest.CPUTime(b)-before < 30*time.Millisecond {
+			return heapSize()
+		}
+	}
+}
+
+// openReadyStore opens a node's store and waits until it is ready.
+func openReadyStore(b *testing.B, c Config, rc raftstore.Config) *raftstore.Store {
+	rc.Dir = c.DataDir
+	store, err := raftstore.Open(rc)
+	if err != nil {
+		b.Fatal(err)
+	}
+	if err := store.WaitReady(b.Context()); err != nil {
+		b.Fatal(err)
+	}
+	return store
+}
+
+// fillStore restores a made-up backup with n intents, and waits for a snapshot of it.
+func fillStore(b *testing.B, c Config, n int) {
+	store := openReadyStore(b, c, raftstore.DefaultConfig())
+	if _, err := store.Restore(b.Context(), newIntentSet(b, n), "", nil); err != nil {
+		b.Fatal(err)
+	}
+	if err := store.Close(); err != nil {
+		b.Fatal(err)
+	}
+	rc := raftstore.DefaultConfig()
+	rc.SnapshotThreshold, rc.SnapshotInterval = 1, time.Hour // so that it takes one only when it has applied everything
+	store = openReadyStore(b, c, rc)
+	for {
+		if found, _ := filepath.Glob(filepath.Join(c.DataDir, "snapshots", "*[0-9]", "meta.json")); len(found) > 0 {
+			break
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	if err := store.Close(); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// newIntentSet returns a Set of n intents: services, their clients and access points in
+// equal numbers.
+func newIntentSet(b *testing.B, n int) *intent.Set {
+	set, err := intent.FromRecords(serviceRecords(n / 3))
+	if err != nil {
+		b.Fatal(err)
+	}
+	return set
+}
+
+// serviceRecords yields the records of a Set with n services, a hundred in each group,
+// on ten clusters.
+func serviceRecords(n int) func(yield func(intent.Record, error) bool) {
+	group := func(i int) intent.Path {
+		return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/group-%d", i))
+	}
+	inbound := func(i int) intent.Path {
+		return group(i/100) + intent.Path(fmt.Sprintf("/traffic-group-intents/t/inbound-intents/service-%d", i))
+	}
+	return func(yield func(intent.Record, error) bool) {
+		add := func(path intent.Path, spec intent.Spec) {
+			o := &intent.Object{Path: path, Metadata: intent.Metadata{
+				Name: path.Name(), ResourceVersion: "1", Generation: 1, CreatedAt: time.Unix(0, 0).UTC(), UpdatedAt: time.Unix(0, 0).UTC(),
+			}, Spec: spec}
+			o.Normalize()
+			yield(intent.Record{Object: &intent.StoredObject{Path: path, Body: o}}, nil)
+		}
+		for r := range intent.NewSet().Records() {
+			if r.Header != nil {
+				r.Header.Revision = 1
+				yield(r, nil)
+			}
+		}
+		for i := range 10 {
+			add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &intent.ClusterSpec{Authorities: []string{fmt.Sprintf("edge-%d.example", i)}})
+		}
+		for i := range n / 100 {
+			add(group(i), &intent.GroupSpec{Namespace: fmt.Sprint("ns-", i), Placements: []intent.Placement{
+				{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: fmt.Sprint("edge-", i%10)}}},
+			}})
+		}
+		for i := range n / 100 {
+			add(group(i)+"/traffic-group-intents/t", &intent.TrafficGroupSpec{})
+		}
+		for i := range n {
+			add(inbound(i), &intent.InboundSpec{App: "cart", AppLabel: fmt.Sprint("app=service-", i), ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"})
+		}
+		for i := range n {
+			add(inbound(i)+"/clients/front", &intent.ClientSpec{App: "front", AppLabel: "app=front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"})
+		}
+		for i := range n {
+			add(inbound(i)+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}})
+		}
+		for i := range n {
+			four, six := [4]byte{}, [16]byte{0x20, 1, 0, 2}
+			binary.BigEndian.PutUint32(four[:], 240<<24|uint32(i))
+			binary.BigEndian.PutUint32(six[12:], uint32(i))
+			vip := intent.VIP{V4: netip.AddrFrom4(four), V6: netip.AddrFrom16(six)}
+			yield(intent.Record{VIP: &intent.StoredVIP{Host: fmt.Sprintf("service-%d.ns-%d.global", i, i/100), VIP: vip}}, nil)
+		}
+	}
+}

@@ -1,0 +1,68 @@
+package node
+
+import (
+	"crypto/ed25519"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/meshwright/meshwright/clusters/dnsupdate"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/raftstore/archive"
+)
+
+// CheckFiles reads every file that a valid configuration names, and returns everything that
+// is wrong, each with the name of its flag. Without it, a mistake would show only after the
+// node has created its store, or when it first needs the file.
+func (c Config) CheckFiles() error {
+	var v violations
+	for _, pair := range []struct{ prefix, cert, key string }{
+		{"rest", c.RESTCert, c.RESTKey},
+		{"xds", c.XDSCert, c.XDSKey},
+		{"raft", c.RaftCert, c.RaftKey},
+		{"orchestrator", c.OrchestratorCert, c.OrchestratorKey},
+	} {
+		checkFile(&v, pair.prefix+"-cert and --"+pair.prefix+"-key", pair.cert, func(string) (tls.Certificate, error) {
+			return tls.LoadX509KeyPair(pair.cert, pair.key)
+		})
+	}
+	checkFile(&v, "rest-client-ca", c.RESTClientCA, access.ReadCAFile)
+	checkFile(&v, "xds-client-ca", c.XDSClientCA, access.ReadCAFile)
+	checkFile(&v, "raft-ca", c.RaftCA, access.ReadCAFile)
+	checkFile(&v, "orchestrator-ca", c.OrchestratorCA, access.ReadCAFile)
+	checkFile(&v, "fluentd-ca", c.FluentdCA, access.ReadCAFile)
+	checkFile(&v, "orchestrator-token-file", c.OrchestratorTokenFile, access.ReadSecret)
+	checkFile(&v, "emco-etcd-password-file", c.EMCOEtcdPasswordFile, access.ReadSecret)
+	checkFile(&v, "fluentd-shared-key-file", c.FluentdSharedKeyFile, access.ReadSecret)
+	checkFile(&v, "encryption-key-file", c.EncryptionKeyFile, archive.ReadKeyring)
+	checkFile(&v, "signing-key-file", c.SigningKeyFile, readSigningKey)
+	checkFile(&v, "dns-config", c.DNSConfigFile, dnsupdate.ReadSettings)
+	if !strings.Contains(c.OIDCKeys, "://") {
+		checkFile(&v, "oidc-jwks", c.OIDCKeys, os.ReadFile)
+	}
+	return errors.Join(v...)
+}
+
+// checkFile adds a violation if a flag names a file that can't be read.
+func checkFile[T any](v *violations, flag, file string, read func(string) (T, error)) {
+	if file == "" {
+		return
+	}
+	if _, err := read(file); err != nil {
+		v.add(flag, "%v", err)
+	}
+}
+
+func readSigningKey(file string) (ed25519.PrivateKey, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	key, err := access.ParseSigningKey(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	return key, nil
+}

@@ -1,0 +1,33 @@
+package node
+
+import (
+	"context"
+	"slices"
+
+	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/raftstore"
+	"github.com/meshwright/meshwright/snapshot/plugin"
+)
+
+// newGenerators creates what asks the external generators.
+func (n *Node) newGenerators(context.Context) error {
+	gc := plugin.DefaultConfig()
+	gc.Store, gc.Logger, gc.Registerer = n.store, n.componentLogger("generators"), n.registry
+	gc.Redact, gc.AllowPlaintext = codec.RedactKeys, n.config.Insecure
+	n.generators = plugin.New(gc)
+	raftstore.HandleQuery(n.store, generatorsTopic, n.generators.Report)
+	return nil
+}
+
+// GeneratorReport returns what the leader of the store knows of external generators. The report
+// is empty if no leader answers.
+func (n *Node) GeneratorReport(ctx context.Context, q plugin.Query) plugin.Report {
+	if own := n.generators.Report(q); own.IsLeader {
+		return own
+	}
+	reports, _ := raftstore.QueryMembers[plugin.Report](ctx, n.store, generatorsTopic, q)
+	if i := slices.IndexFunc(reports, func(r plugin.Report) bool { return r.IsLeader }); i >= 0 {
+		return reports[i]
+	}
+	return plugin.Report{}
+}

@@ -1,0 +1,341 @@
+package node
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+
+	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+)
+
+const generatorURL = "/v2/dtc-controllers/limits"
+
+type (
+	question = *generatorpb.GenerateRequest
+	answerer = func(context.Context, question) (*generatorpb.GenerateResponse, error)
+)
+
+// testGenerator is a real generator whose answer a test can change.
+type testGenerator struct {
+	generatorpb.UnimplementedGeneratorServer
+	answer atomic.Pointer[answerer]
+	asked  atomic.Int64
+	port   int
+	server *grpc.Server
+}
+
+func (g *testGenerator) Generate(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
+	g.asked.Add(1)
+	return (*g.answer.Load())(ctx, q)
+}
+
+// startGenerator starts a generator at a port, 0 for any.
+func startGenerator(t *testing.T, port int, answer answerer, options ...grpc.ServerOption) *testGenerator {
+	t.Helper()
+	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := &testGenerator{port: listener.Addr().(*net.TCPAddr).Port, server: grpc.NewServer(options...)}
+	g.answer.Store(&answer)
+	generatorpb.RegisterGeneratorServer(g.server, g)
+	go func() { _ = g.server.Serve(listener) }() // ends with the test
+	t.Cleanup(g.server.Stop)
+	return g
+}
+
+// entries answers with ServiceEntries of these names, for every cluster.
+func entries(names ...string) answerer {
+	return func(context.Context, question) (*generatorpb.GenerateResponse, error) {
+		response := &generatorpb.GenerateResponse{}
+		for _, name := range names {
+			response.Objects = append(response.Objects, &generatorpb.GeneratedObject{Manifest: entryManifest(name, "")})
+		}
+		return response, nil
+	}
+}
+
+func entryManifest(name, more string) string {
+	return `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"` + name + `","namespace":"shop","creationTimestamp":null},
+		"spec":{"hosts":["` + name + `.generated.example"],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"` + more + `},"status":{}}`
+}
+
+// register registers a generator.
+func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int, more string) {
+	t.Helper()
+	name := url[strings.LastIndexByte(url, '/')+1:]
+	body := fmt.Sprintf(`{"metadata":{"name":%q},"spec":{"host":"127.0.0.1","port":%d,"priority":%d%s}}`, name, g.port, priority, more)
+	if status, text := call(t, n, "PUT", url, body); status != http.StatusCreated && status != http.StatusOK {
+		t.Fatalf("PUT %s: %d %s", url, status, text)
+	}
+}
+
+// waitForStatus waits until a status has a text.
+func waitForStatus(t *testing.T, n *Node, url, want string) {
+	t.Helper()
+	var text string
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
+		if text = mustCall(t, n, 200, "GET", url+"/status", ""); strings.Contains(text, want) {
+			return
+		}
+	}
+	t.Fatalf("the status of %s never has %q: %s", url, want, text)
+}
+
+// startWithEntry starts a node whose cluster has an Istio resource, and an istiod.
+func startWithEntry(t *testing.T) (*Node, *entryStream) {
+	t.Helper()
+	n := start(t, testConfig(t))
+	putCluster(t, n)
+	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putEntry(t, n, "own")
+	istiod := watchEntries(t, n)
+	istiod.waitFor("own", "own")
+	return n, istiod
+}
+
+// TestGenerator follows the objects of an external generator from its registration to its
+// removal.
+func TestGenerator(t *testing.T) {
+	n, istiod := startWithEntry(t)
+	questions := make(chan question, 100)
+	g := startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
+		questions <- q
+		response, _ := entries("one")(ctx, q)
+		response.Objects[0].Intents = []string{tgURL + "/istio-resources/own"}
+		return response, nil
+	})
+	g.register(t, n, generatorURL, 1, "")
+	istiod.waitFor("own", "one", "own")
+
+	q := <-questions
+	var paths []string
+	for _, o := range q.Intents {
+		paths = append(paths, o.Kind+" "+o.Path)
+	}
+	if want := []string{"DeploymentIntentGroup " + groupURL, "IstioResource " + tgURL + "/istio-resources/own"}; !slices.Equal(paths, want) || q.Generator != "limits" || q.Cluster.Path != clusterURL {
+		t.Errorf("%s is asked about %s with %v", q.Generator, q.Cluster.Path, paths)
+	}
+	bundle := mustCall(t, n, 200, "GET", clusterURL+"/bundle?kinds=ServiceEntry", "")
+	if want := `"meshwright.io/intents":"` + generatorURL + "," + tgURL + `/istio-resources/own"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
+		t.Errorf("the bundle lacks %s: %s", want, bundle)
+	}
+	waitForStatus(t, n, generatorURL, `"state":"Acknowledged"`)
+
+	// A change of an intent is a question, and the answer may differ.
+	answer := entries("one", "two")
+	g.answer.Store(&answer)
+	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g","labels":{"a":"b"}},"spec":{"namespace":"shop"}}`)
+	istiod.waitFor("own", "one", "own", "two")
+
+	// The same answer changes nothing in the store.
+	before, asked := n.store.Set().Revision(), g.asked.Load()
+	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
+	for g.asked.Load() == asked {
+		time.Sleep(10 * time.Millisecond)
+	}
+	mustCall(t, n, 200, "PUT", tgURL, `{"metadata":{"name":"t","description":"x"}}`)
+	if after := n.store.Set().Revision(); after != before+2 {
+		t.Errorf("two writes of intents took the store from revision %d to %d", before, after)
+	}
+
+	mustCall(t, n, 204, "DELETE", generatorURL, "")
+	istiod.waitFor("own", "own")
+}
+
+// TestGeneratorNotAnswered checks that a generator is pending until its first answer, and that its
+// failure makes the cluster need attention.
+func TestGeneratorNotAnswered(t *testing.T) {
+	n, _ := startWithEntry(t)
+	fail := make(chan struct{})
+	g := startGenerator(t, 0, func(ctx context.Context, _ question) (*generatorpb.GenerateResponse, error) {
+		select {
+		case <-fail:
+		case <-ctx.Done():
+		}
+		return nil, errors.New("it is broken")
+	})
+	g.register(t, n, generatorURL, 1, `,"timeout":"1m"`)
+	const pending = `"clusters":[{"cluster":"edge/a","state":"Pending","message":"the generator has not answered yet","objects":[],"problems":[]}]`
+	if got := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(got, pending) {
+		t.Errorf("the status before the first answer is %s", got)
+	}
+	close(fail)
+	waitForStatus(t, n, "/v2", `"needsAttention":[{"cluster":"edge/a","state":"Incomplete","message":"it has 1 generation problem"`)
+	empty := entries()
+	g.answer.Store(&empty)
+	waitForStatus(t, n, generatorURL, `"clusters":[]`)
+	waitForStatus(t, n, "/v2", `"needsAttention":[]`)
+}
+
+// TestFailingGenerator checks that a cluster keeps what a generator gave last, whatever the
+// generator does, and that the status says why.
+func TestFailingGenerator(t *testing.T) {
+	n, istiod := startWithEntry(t)
+	g := startGenerator(t, 0, entries("one"))
+	g.register(t, n, generatorURL, 1, `,"timeout":"1s"`)
+	istiod.waitFor("own", "one", "own")
+	manifest := func(texts ...string) answerer {
+		return func(context.Context, question) (*generatorpb.GenerateResponse, error) {
+			response := &generatorpb.GenerateResponse{}
+			for _, text := range texts {
+				response.Objects = append(response.Objects, &generatorpb.GeneratedObject{Manifest: text})
+			}
+			return response, nil
+		}
+	}
+	changes := 0
+	change := func() { // of an intent, so that the generator is asked
+		changes++
+		mustCall(t, n, 200, "PUT", groupURL, fmt.Sprintf(`{"metadata":{"name":"g","description":"%d"},"spec":{"namespace":"shop"}}`, changes))
+	}
+	for _, test := range []struct {
+		name   string
+		answer answerer
+		want   string
+	}{
+		{"error", func(context.Context, question) (*generatorpb.GenerateResponse, error) {
+			return nil, errors.New("no\nidea")
+		}, "it answered Unknown: no idea"},
+		{"slow", func(ctx context.Context, _ question) (*generatorpb.GenerateResponse, error) {
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}, "it did not answer within 1s"},
+		{"no JSON", manifest("rubbish"), "the manifest of object 0 is not JSON"},
+		{"unknown field", manifest(entryManifest("one", `,"color":"red"`)), `unknown field`},
+		{"refused by Istio", manifest(entryManifest("one", `,"addresses":["x"]`)), "is refused by Istio"},
+		{"Secret", manifest(`{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a","namespace":"shop"}}`), "Secret of v1 can't be delivered"},
+		{"generated name", manifest(entryManifest("mw-one", "")), "is kept for generated objects"},
+		{"twice", manifest(entryManifest("one", ""), entryManifest("one", "")), "is already at index 0"},
+		{"huge", manifest(entryManifest("one", `,"exportTo":["`+strings.Repeat("x", 2<<20)+`"]`)), "too large"},
+		{"many", entries(strings.Split(strings.Repeat("x,", 1001), ",")...), "must have at most 1000 entries"},
+		{"other intents", func(context.Context, question) (*generatorpb.GenerateResponse, error) {
+			return &generatorpb.GenerateResponse{Objects: []*generatorpb.GeneratedObject{{Manifest: entryManifest("one", ""), Intents: []string{"/v2/x"}}}}, nil
+		}, "was not in the question"},
+	} {
+		g.answer.Store(&test.answer)
+		change()
+		waitForStatus(t, n, generatorURL, test.want)
+		waitForStatus(t, n, clusterURL, test.want)
+	}
+	if text := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(text, `"state":"Failed"`) || !strings.Contains(text, `"name":"one"`) {
+		t.Errorf("the status does not have the failure and the last object: %s", text)
+	}
+	g.server.Stop()
+	change()
+	waitForStatus(t, n, clusterURL, "it can't be reached")
+	startGenerator(t, g.port, entries("two"))
+	istiod.waitFor("own", "own", "two") // the first change since the failures began
+	if text := mustCall(t, n, 200, "GET", clusterURL+"/status", ""); !strings.Contains(text, `"problems":[]`) {
+		t.Errorf("the cluster still has a problem: %s", text)
+	}
+}
+
+// TestOwnershipOfGeneratedObjects checks that an object belongs to the intent that claims it,
+// and else to the generator with the lowest priority number.
+func TestOwnershipOfGeneratedObjects(t *testing.T) {
+	n, istiod := startWithEntry(t)
+	const second = "/v2/dtc-controllers/second"
+	startGenerator(t, 0, entries("own", "shared", "one")).register(t, n, generatorURL, 5, "")
+	istiod.waitFor("own", "one", "own", "shared")
+	waitForStatus(t, n, generatorURL, "its ServiceEntry shop/own is left out, because that belongs to Istio resource")
+
+	startGenerator(t, 0, entries("shared", "two")).register(t, n, second, 6, "")
+	istiod.waitFor("own", "one", "own", "shared", "two")
+	waitForStatus(t, n, second, "its ServiceEntry shop/shared is left out, because that belongs to generator limits")
+	mustCall(t, n, 204, "DELETE", generatorURL, "")
+	istiod.waitFor("own", "own", "shared", "two")
+
+	putEntry(t, n, "two") // an intent takes the place of a generated object
+	waitForStatus(t, n, second, "its ServiceEntry shop/two is left out")
+	mustCall(t, n, 204, "DELETE", tgURL+"/istio-resources/own", "")
+	istiod.waitFor("two", "shared", "two")
+}
+
+// TestGeneratorAfterLeaderChange checks that another leader goes on asking, and that all nodes
+// know what it learns.
+func TestGeneratorAfterLeaderChange(t *testing.T) {
+	nodes := threeNodes(t)
+	putCluster(t, nodes[0])
+	g := startGenerator(t, 0, entries("one"))
+	g.register(t, nodes[0], generatorURL, 1, "")
+	for _, n := range nodes {
+		watchEntries(t, n).waitFor("one", "one")
+	}
+	leader := slices.IndexFunc(nodes, func(n *Node) bool { return n.store.IsLeader() })
+	if leader < 0 {
+		t.Fatal("there is no leader")
+	}
+	answer := entries("one", "two")
+	g.answer.Store(&answer)
+	if err := nodes[leader].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	rest := slices.Delete(slices.Clone(nodes), leader, leader+1)
+	for _, n := range rest {
+		watchEntries(t, n).waitFor("one", "one", "two")
+	}
+	g.server.Stop()
+	mustCall(t, rest[0], 200, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"],"region":"r"}}`)
+	for _, n := range rest {
+		waitForStatus(t, n, clusterURL, "it can't be reached")
+	}
+}
+
+// TestGeneratorOverTLS checks that the certificates of both sides are checked, and that nobody
+// can read the key.
+func TestGeneratorOverTLS(t *testing.T) {
+	n, istiod := startWithEntry(t)
+	authority := accesstest.NewAuthority(t)
+	pair, err := tls.LoadX509KeyPair(authority.ServerFiles())
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := startGenerator(t, 0, entries("one"), grpc.Creds(credentials.NewTLS(&tls.Config{
+		Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: authority.Pool,
+	})))
+	g.register(t, n, generatorURL, 1, `,"tls":{}`)
+	waitForStatus(t, n, generatorURL, "the TLS handshake with it failed: tls: failed to verify certificate: x509:")
+	certificate, key := authority.WriteFiles(authority.ClientCertificate(&x509.Certificate{}))
+	g.register(t, n, generatorURL, 1, fmt.Sprintf(`,"tls":{"caCertificate":%q,"clientCertificate":%q,"clientPrivateKey":%q}`,
+		inBase64(t, authority.CAFile), inBase64(t, certificate), inBase64(t, key)))
+	istiod.waitFor("own", "one", "own")
+	var shown struct {
+		Spec struct {
+			TLS struct{ ClientPrivateKey string }
+		}
+	}
+	if err := json.Unmarshal([]byte(mustCall(t, n, 200, "GET", generatorURL, "")), &shown); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.HasPrefix(shown.Spec.TLS.ClientPrivateKey, "sha256:") {
+		t.Errorf("the key is shown as %s", shown.Spec.TLS.ClientPrivateKey)
+	}
+}
+
+// inBase64 returns a file in the form that a registration has.
+func inBase64(t *testing.T, file string) string {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return base64.StdEncoding.EncodeToString(data)
+}

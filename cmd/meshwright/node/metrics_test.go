@@ -1,0 +1,70 @@
+package node
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/metricstest"
+)
+
+// startWithTraffic starts a node that has done everything that metrics count.
+func startWithTraffic(t *testing.T) *Node {
+	t.Helper()
+	authority := accesstest.NewAuthority(t)
+	c := testConfig(t)
+	c.XDSCert, c.XDSKey = authority.ServerFiles()
+	c.RaftCert, c.RaftKey, c.RaftCA = c.XDSCert, c.XDSKey, authority.CAFile
+	c.FluentdEndpoint = "tcp://127.0.0.1:1" // nobody is there
+	c.DNSConfigFile = writeDNSSettings(t)
+	c.BackupDir, c.BackupInterval = filepath.Join(c.DataDir, "backups"), time.Second
+	c.EMCOEtcd = "http://127.0.0.1:1"
+	n := start(t, c)
+	putCluster(t, n)
+	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	mustCall(t, n, 404, "GET", clusterURL+"b", "")
+	putEntry(t, n, "one")
+	startGenerator(t, 0, entries("two")).register(t, n, generatorURL, 1, "")
+	watchEntries(t, n).waitFor("one", "one", "two")
+	waitForBackup(t, c.BackupDir)
+	for hasNames := false; !hasNames && t.Context().Err() == nil; time.Sleep(10 * time.Millisecond) { // the leader counts them
+		_, text := call(t, n, "GET", "/metrics", "")
+		hasNames = strings.Contains(text, "meshwright_dnsupdate_names")
+	}
+	return n
+}
+
+// writeDNSSettings writes DNS settings with a name server that is not there, and returns
+// their file.
+func writeDNSSettings(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"key":      `key "k" { algorithm hmac-sha256; secret "c2VjcmV0"; };`,
+		"dns.yaml": "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: key}]",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return filepath.Join(dir, "dns.yaml")
+}
+
+// TestMetrics checks the metrics, and that docs/monitoring.md lists them all.
+func TestMetrics(t *testing.T) {
+	n := startWithTraffic(t)
+	if status, _ := call(t, n, "GET", "/metrics", ""); status != http.StatusOK {
+		t.Errorf("GET /metrics: %d", status)
+	}
+	metricstest.CheckTable(t, n.registry, "meshwright_", "../../../docs/monitoring.md")
+}
+
+// TestMonitoringFiles checks the alerts and the dashboard of servers.
+func TestMonitoringFiles(t *testing.T) {
+	metricstest.CheckFiles(t, startWithTraffic(t).registry, "../../../deploy/monitoring/*.*", "../../../docs/troubleshooting.md")
+}

@@ -1,0 +1,180 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	gocmp "github.com/google/go-cmp/cmp"
+	collector "go.opentelemetry.io/proto/otlp/collector/trace/v1"
+	tracev1 "go.opentelemetry.io/proto/otlp/trace/v1"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// traces is an OTLP collector that keeps what it gets.
+type traces struct {
+	collector.UnimplementedTraceServiceServer
+
+	mu    sync.Mutex // guards spans
+	spans []*tracev1.Span
+}
+
+func (c *traces) Export(_ context.Context, r *collector.ExportTraceServiceRequest) (*collector.ExportTraceServiceResponse, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, resource := range r.ResourceSpans {
+		for _, scope := range resource.ScopeSpans {
+			c.spans = append(c.spans, scope.Spans...)
+		}
+	}
+	return &collector.ExportTraceServiceResponse{}, nil
+}
+
+// chains returns the spans of a trace below a parent, each as the names from the parent
+// down, in the order in which they began.
+func (c *traces) chains(traceID, parent string) []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	slices.SortFunc(c.spans, func(a, b *tracev1.Span) int { return cmp.Compare(a.StartTimeUnixNano, b.StartTimeUnixNano) })
+	names := map[string]string{parent: ""}
+	var out []string
+	for _, s := range c.spans {
+		above, ok := names[hex.EncodeToString(s.ParentSpanId)]
+		if hex.EncodeToString(s.TraceId) != traceID || !ok {
+			continue
+		}
+		name := strings.TrimPrefix(above+" > "+s.Name, " > ")
+		names[hex.EncodeToString(s.SpanId)] = name
+		out = append(out, name)
+	}
+	return out
+}
+
+// startCollector starts an OTLP collector and returns its URL.
+func startCollector(t *testing.T) (*traces, string) {
+	t.Helper()
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := &traces{}
+	srv := grpc.NewServer()
+	collector.RegisterTraceServiceServer(srv, got)
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		if err := srv.Serve(lis); err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(func() { srv.Stop(); serving.Wait() })
+	return got, "http://" + lis.Addr().String()
+}
+
+// putTraced stores a ServiceEntry as part of a trace of the caller.
+func putTraced(t *testing.T, n *Node, name, traceParent string) {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), "PUT", "http://"+n.RESTAddr()+tgURL+"/istio-resources/"+name, strings.NewReader(entryBody(name)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	req.Header.Set("Traceparent", traceParent)
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusCreated {
+		t.Fatalf("PUT %s: %s", name, resp.Status)
+	}
+}
+
+// TestTraces checks that one trace shows a write from the request of a caller to the
+// acknowledgment of an istiod, and that the caller decides whether there is one.
+func TestTraces(t *testing.T) {
+	got, endpoint := startCollector(t)
+	c, log := testConfig(t), &buffer{}
+	c.OTLPEndpoint, c.LogOutput = endpoint, log
+	n := start(t, c)
+	putCluster(t, n)
+	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putEntry(t, n, "one")
+	edge := watchEntries(t, n)
+	edge.waitFor("one", "one")
+
+	const traced, untraced, caller = "0af7651916cd43dd8448eb211c80319c", "1af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
+	putTraced(t, n, "two", "00-"+traced+"-"+caller+"-01")
+	edge.waitFor("one", "one", "two")
+	putTraced(t, n, "zero", "00-"+untraced+"-"+caller+"-00")
+	edge.waitFor("one", "one", "two", "zero") // so the acknowledgment before has arrived
+	if err := n.Stop(); err != nil {          // flushes
+		t.Fatal(err)
+	}
+
+	request := "PUT " + string(intent.KindIstioResource.Template())
+	want := []string{
+		request,
+		request + " > propose",
+		request + " > propose > commit",
+		request + " > propose > apply",
+		request + " > propose > apply > build",
+		request + " > propose > apply > build > push",
+		request + " > propose > apply > build > push > acknowledge",
+	}
+	if diff := gocmp.Diff(want, got.chains(traced, caller)); diff != "" {
+		t.Errorf("spans of the trace (-want +got):\n%s", diff)
+	}
+	if spans := got.chains(untraced, caller); len(spans) > 0 {
+		t.Errorf("a trace that its caller does not sample has spans: %v", spans)
+	}
+	for _, id := range []string{traced, untraced} {
+		if id := `"trace_id":"` + id + `"`; strings.Count(log.String(), id) != 1 {
+			t.Errorf("the log should have %s once:\n%s", id, log.String())
+		}
+	}
+}
+
+// acknowledge subscribes to one type as an edge, and acknowledges the first
+// answer.
+func acknowledge(t *testing.T, n *Node, typeURL string) {
+	t.Helper()
+	conn, err := grpc.NewClient(n.XDSAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL, ResponseNonce: "junk"}); err != nil {
+		t.Fatal(err)
+	}
+	answer, err := stream.Recv()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL, VersionInfo: answer.VersionInfo, ResponseNonce: answer.Nonce}); err != nil {
+		t.Fatal(err)
+	}
+	// The acknowledgment has arrived when a request behind it is answered.
+	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: "networking.istio.io/v1/Gateway"}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := stream.Recv(); err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,213 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// violations collects what is wrong with a configuration.
+type violations []error
+
+func (v *violations) add(flag, format string, args ...any) {
+	*v = append(*v, fmt.Errorf("--%s: %s", flag, fmt.Sprintf(format, args...)))
+}
+
+// Validate returns everything that is wrong, each with the name of its flag.
+func (c Config) Validate() error {
+	var v violations
+	if c.DataDir == "" {
+		v.add("data-dir", "must not be empty")
+	}
+	c.validateFiles(&v)
+	c.validateMembership(&v)
+	c.validateCallers(&v)
+	c.validateOrchestrator(&v)
+	if c.BackupInterval < time.Second {
+		v.add("backup-interval", "must be at least a second, is %s", c.BackupInterval)
+	}
+	if c.BackupKeep < 1 {
+		v.add("backup-keep", "must be at least 1, is %d", c.BackupKeep)
+	}
+	if c.MaxStreams < 1 {
+		v.add("max-streams", "must be at least 1, is %d", c.MaxStreams)
+	}
+	if c.DebounceAfter < 0 || c.DebounceAfter > c.DebounceMax {
+		v.add("debounce-after", "must be between 0 and --debounce-max (%s), is %s", c.DebounceMax, c.DebounceAfter)
+	}
+	if c.DebounceMax > 10*time.Second {
+		v.add("debounce-max", "must be at most 10s, because an istiod that starts waits for it, is %s", c.DebounceMax)
+	}
+	if host, err := access.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
+		v.add("pprof-addr", "must be a loopback address with a port, because it asks for no credential, is %q", c.PprofAddr)
+	}
+	for _, l := range c.listeners() {
+		if reason := l.exposureProblem(c.Insecure); reason != "" {
+			v.add(l.flag, "%s", reason)
+		}
+	}
+	if c.DefaultCluster != "" && intent.ParseClusterName(c.DefaultCluster) == "" {
+		v.add("default-cluster", "must be PROVIDER/CLUSTER, is %q", c.DefaultCluster)
+	}
+	for _, f := range []struct{ flag, address, example string }{
+		{"prometheus-url", c.PrometheusURL, "http://prometheus:9090"},
+		{"otlp-endpoint", c.OTLPEndpoint, "http://collector:4317"},
+	} {
+		if u, err := url.Parse(f.address); f.address != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
+			v.add(f.flag, "must be a URL such as %s", f.example) // the value may have a password
+		}
+	}
+	if _, err := c.logLevel(); err != nil {
+		v.add("log-level", "must be debug, info, warn or error, is %q", c.LogLevel)
+	}
+	if _, _, err := c.fluentd(); err != nil {
+		v.add("fluentd-endpoint", "%v", err)
+	} else if c.FluentdEndpoint == "" && (c.FluentdCA != "" || c.FluentdSharedKeyFile != "") {
+		v.add("fluentd-endpoint", "must be given with --fluentd-ca and --fluentd-shared-key-file")
+	}
+	if _, err := c.settings(); err != nil {
+		v = append(v, err)
+	}
+	return errors.Join(v...)
+}
+
+// validateFiles checks which files need which others.
+func (c Config) validateFiles(v *violations) {
+	for _, pair := range []struct{ certFlag, cert, keyFlag, key string }{
+		{"rest-cert", c.RESTCert, "rest-key", c.RESTKey},
+		{"xds-cert", c.XDSCert, "xds-key", c.XDSKey},
+		{"raft-cert", c.RaftCert, "raft-key", c.RaftKey},
+		{"raft-cert", c.RaftCert, "raft-ca", c.RaftCA},
+	} {
+		if (pair.cert == "") != (pair.key == "") {
+			v.add(pair.certFlag, "must be given together with --%s", pair.keyFlag)
+		}
+	}
+	for _, ca := range []struct{ flag, ca, certFlag, cert string }{
+		{"rest-client-ca", c.RESTClientCA, "rest-cert", c.RESTCert},
+		{"xds-client-ca", c.XDSClientCA, "xds-cert", c.XDSCert},
+	} {
+		if ca.ca != "" && ca.cert == "" {
+			v.add(ca.flag, "needs --%s, because clients show certificates only over TLS", ca.certFlag)
+		}
+	}
+}
+
+// validateMembership checks how the node finds the other members.
+func (c Config) validateMembership(v *violations) {
+	for _, f := range []struct{ flag, addrs string }{{"join", c.Join}, {"advertise-addr", c.AdvertiseAddr}} {
+		for _, addr := range splitList(f.addrs) {
+			if host, err := access.ParseHost(addr); err != nil || host == "" {
+				v.add(f.flag, "%q is not a host:port", addr)
+			}
+		}
+	}
+	if host, _, err := net.SplitHostPort(c.RaftAddr); err == nil && c.AdvertiseAddr == "" && isWildcard(host) {
+		v.add("advertise-addr", "must name the address at which the other members reach --raft-addr %s", c.RaftAddr)
+	}
+	switch join, own := splitList(c.Join), cmp.Or(c.AdvertiseAddr, c.RaftAddr); {
+	case c.BootstrapExpect == 0:
+	case c.BootstrapExpect != len(join):
+		v.add("bootstrap-expect", "is %d, and --join has %d addresses: list each node of the store, so that new nodes can't overlook one that has it", c.BootstrapExpect, len(join))
+	case !c.ReadReplica && !slices.Contains(join, own):
+		v.add("join", "must have this node's address %s, because --bootstrap-expect is set: to add a node, raise both settings on all nodes (with the Helm chart, upgrade with more replicas)", own)
+	}
+	if c.Replace && c.Join == "" {
+		v.add("replace", "needs --join with an address of the store that has the member")
+	}
+}
+
+// validateCallers checks who may call the node.
+func (c Config) validateCallers(v *violations) {
+	if c.Admin != "" && !c.requiresRESTCredentials() {
+		v.add("admin", "needs --rest-client-ca or --oidc-issuer: without them callers have no names")
+	}
+	if c.RateLimit < 0 {
+		v.add("rate-limit", "must not be negative, is %d", c.RateLimit)
+	}
+	if err := c.access().Validate(); err != nil {
+		v.add("oidc-issuer", "%v", err)
+	}
+}
+
+// listener is an address that the node listens at.
+type listener struct {
+	flag, addr  string
+	isProtected bool   // by TLS and authentication
+	remedy      string // how to protect it
+}
+
+func (c Config) listeners() []listener {
+	out := []listener{
+		{"rest-addr", c.RESTAddr, c.RESTCert != "" && c.requiresRESTCredentials(), "give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer"},
+		{"raft-addr", c.RaftAddr, c.RaftCert != "", "give --raft-cert, --raft-key and --raft-ca"},
+	}
+	for _, addr := range splitList(c.XDSAddr) {
+		out = append(out, listener{"xds-addr", addr, false, "use --xds-tls-addr for other machines"})
+	}
+	if c.XDSCert != "" {
+		out = append(out, listener{"xds-tls-addr", c.XDSTLSAddr, true, ""})
+	}
+	return out
+}
+
+// exposureProblem says why the node must not listen at an address, "" if it may.
+func (l listener) exposureProblem(insecure bool) string {
+	host, err := access.ParseHost(l.addr)
+	if err != nil {
+		return fmt.Sprintf("%q is not a host:port", l.addr)
+	}
+	if insecure || l.isProtected || access.IsLocalHost(host) {
+		return ""
+	}
+	return fmt.Sprintf("other machines could reach %s without TLS and authentication: %s, or accept the risk with --insecure", l.addr, l.remedy)
+}
+
+// isLocal reports whether only this machine can reach the node.
+func (c Config) isLocal() bool {
+	for _, l := range c.listeners() {
+		if host, _, err := net.SplitHostPort(l.addr); err != nil || !access.IsLocalHost(host) {
+			return false
+		}
+	}
+	return true
+}
+
+func isWildcard(host string) bool {
+	addr, err := netip.ParseAddr(host)
+	return host == "" || err == nil && addr.IsUnspecified()
+}
+
+// settingFlags are the flags of the store's settings, by JSON pointer.
+var settingFlags = map[string]string{"/hostSuffix": "host-suffix", "/vipv4": "vip-v4", "/vipv6": "vip-v6"}
+
+// settings returns the settings that all members of the store share.
+func (c Config) settings() (intent.Settings, error) {
+	var v violations
+	parse := func(flag, s string) netip.Prefix {
+		if s == "" {
+			return netip.Prefix{}
+		}
+		p, err := netip.ParsePrefix(s)
+		if err != nil {
+			v.add(flag, "%q is not an address range such as 240.240.0.0/16", s)
+		}
+		return p.Masked()
+	}
+	s := intent.Settings{HostSuffix: c.HostSuffix, VIPv4: parse("vip-v4", c.VIPv4), VIPv6: parse("vip-v6", c.VIPv6)}
+	var refusal *intent.Error
+	if len(v) == 0 && errors.As(s.WithDefaults(intent.DefaultSettings()).Validate(), &refusal) {
+		for _, violation := range refusal.Violations {
+			v.add(settingFlags[violation.Field], "%s", violation.Message)
+		}
+	}
+	return s, errors.Join(v...)
+}

@@ -1,0 +1,69 @@
+package client
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net/url"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+// Config says which server a client talks to, and as whom. Each field is a flag
+// of the client commands.
+type Config struct {
+	Server    string // URL of the REST address
+	CAFile    string // PEM file; "" trusts the system's authorities
+	CertFile  string
+	KeyFile   string
+	Token     string
+	TokenFile string
+	Timeout   time.Duration // of one request
+}
+
+// readToken returns the token to send, "" for none. Nobody may read it on its
+// way: it goes over TLS, or stays within this machine.
+func (c *Config) readToken(base *url.URL) (string, error) {
+	token := c.Token
+	if c.TokenFile != "" {
+		if token != "" {
+			return "", errors.New("--token and --token-file both give a token: give only one of them")
+		}
+		var err error
+		if token, err = access.ReadSecret(c.TokenFile); err != nil {
+			return "", fmt.Errorf("--token-file: %w", err)
+		}
+	}
+	if token != "" && base.Scheme != "https" && !access.IsLocalHost(base.Hostname()) {
+		return "", fmt.Errorf("a token is sent only over https or within this machine, and --server is %s", c.Server)
+	}
+	return token, nil
+}
+
+// tlsConfig says which servers the client trusts, and which certificate it shows.
+func (c *Config) tlsConfig(base *url.URL) (*tls.Config, error) {
+	config := &tls.Config{}
+	if base.Scheme != "https" {
+		for _, flag := range []struct{ name, value string }{{"ca-file", c.CAFile}, {"cert-file", c.CertFile}, {"key-file", c.KeyFile}} {
+			if flag.value != "" {
+				return nil, fmt.Errorf("--%s needs an https --server, and --server is %s", flag.name, c.Server)
+			}
+		}
+		return config, nil
+	}
+	if c.CAFile != "" {
+		var err error
+		if config.RootCAs, err = access.ReadCAFile(c.CAFile); err != nil {
+			return nil, fmt.Errorf("--ca-file: %w", err)
+		}
+	}
+	if c.CertFile != "" || c.KeyFile != "" {
+		pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("--cert-file and --key-file: %w", err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}

@@ -1,0 +1,106 @@
+package client
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Problem is a server's refusal, in the form of RFC 9457.
+type Problem struct {
+	Title     string            `json:"title"`
+	Status    int               `json:"status"`
+	Detail    string            `json:"detail"`
+	Errors    []field.Violation `json:"errors"`
+	Outcome   string            `json:"outcome"`
+	RequestID string            `json:"requestId"`
+
+	request string // method and path
+	locate  Locator
+}
+
+// Locator finds what a field of a request was made from. It returns the place in
+// the user's files, "" if there is none, and the name that the field has there.
+type Locator func(field string) (place, name string)
+
+// locateNowhere is the [Locator] of a request that was made from no file.
+func locateNowhere(field string) (place, name string) { return "", field }
+
+// WithPlaces makes a refusal name places in the user's files. Other errors are
+// returned as they are.
+func WithPlaces(err error, locate Locator) error {
+	var p *Problem
+	if errors.As(err, &p) {
+		p.locate = locate
+	}
+	return err
+}
+
+// IsNotFound reports whether an error is the server's 404.
+func IsNotFound(err error) bool {
+	var p *Problem
+	return errors.As(err, &p) && p.Status == http.StatusNotFound
+}
+
+// parseProblem reads a refusal. An answer that is no problem document, such as a
+// proxy's, becomes the detail.
+func parseProblem(request string, status int, body []byte) *Problem {
+	p := &Problem{}
+	if err := json.Unmarshal(body, p); err != nil || p.Title == "" && p.Detail == "" {
+		p = &Problem{Detail: strings.TrimSpace(truncate(string(body)))}
+	}
+	p.Status, p.request, p.locate = status, request, locateNowhere
+	if p.Title == "" {
+		p.Title = http.StatusText(status)
+	}
+	return p
+}
+
+// IsTemporary reports whether the same request may succeed later, or with another
+// server.
+func (p *Problem) IsTemporary() bool {
+	switch p.Status {
+	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return true
+	}
+	return false
+}
+
+// Error has a line for the refusal, one for each violation, and one that says
+// what to do when the outcome is unknown.
+func (p *Problem) Error() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s: %d %s", p.request, p.Status, p.Title)
+	if p.Detail != "" && p.Detail != p.Title {
+		fmt.Fprintf(&b, ": %s", p.Detail)
+	}
+	for _, v := range p.Errors {
+		place, name := p.locate(v.Field)
+		b.WriteString("\n  ")
+		for _, part := range []string{place, name} {
+			if part != "" {
+				b.WriteString(part + ": ")
+			}
+		}
+		b.WriteString(v.Message)
+	}
+	if p.Outcome == "unknown" {
+		b.WriteString("\nThe server can't tell whether the write took effect. Run the same command again: it does no harm.")
+	}
+	if p.RequestID != "" {
+		fmt.Fprintf(&b, "\n(request id %s)", p.RequestID)
+	}
+	return b.String()
+}
+
+// truncate keeps what a message repeats of an answer short.
+func truncate(s string) string {
+	if len(s) > 500 {
+		return s[:500] + "…"
+	}
+	return s
+}

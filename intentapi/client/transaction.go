@@ -1,0 +1,129 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// The most that one transaction takes.
+const (
+	maxOperations = intent.MaxOps
+	maxBodyBytes  = 1 << 20
+)
+
+// Operation is one change of a transaction, as POST /v2/transactions takes it.
+type Operation struct {
+	Method  intent.Method   `json:"method"`
+	Path    string          `json:"path"`
+	Body    json.RawMessage `json:"body,omitempty"`
+	Cascade bool            `json:"cascade,omitempty"`
+	IfMatch string          `json:"ifMatch,omitempty"` // the ETag that the object must have
+	State   json.RawMessage `json:"state,omitempty"`   // of an object from an export
+
+	Locate Locator `json:"-"` // finds the body's fields in the user's files; nil: it is in none
+}
+
+// Transaction is a list of operations that the server applies all or not at all.
+type Transaction struct {
+	Rollout string // the strategy in JSON, if clusters get the change in waves
+
+	operations []Operation
+	encoded    bytes.Buffer // the operations as JSON, separated by commas
+}
+
+const transactionHead, transactionTail = `{"operations":[`, `]}`
+
+// Transactions distributes operations, in their order, over as few transactions
+// as the server's limits allow. An operation that is too large by itself gets a
+// transaction of its own, for the server to refuse.
+func Transactions(ops []Operation) []*Transaction {
+	var out []*Transaction
+	var last *Transaction
+	for _, op := range ops {
+		text, err := json.Marshal(op)
+		if err != nil {
+			panic("encode an operation whose body is JSON: " + err.Error())
+		}
+		room := maxBodyBytes - len(transactionHead) - len(transactionTail) - len(",") - len(text)
+		if last == nil || len(last.operations) == maxOperations || last.encoded.Len() > room {
+			last = &Transaction{}
+			out = append(out, last)
+		} else {
+			last.encoded.WriteByte(',')
+		}
+		last.operations = append(last.operations, op)
+		last.encoded.Write(text)
+	}
+	return out
+}
+
+// Len is the number of operations.
+func (t *Transaction) Len() int { return len(t.operations) }
+
+// body is the transaction as the body of a request.
+func (t *Transaction) body() []byte {
+	return []byte(transactionHead + t.encoded.String() + transactionTail)
+}
+
+// Result is what a transaction did to one object.
+type Result struct {
+	Path   intent.Path   `json:"path"`
+	Effect intent.Effect `json:"effect"`
+}
+
+// Apply sends a transaction, and returns the server's answer.
+func (c *Client) Apply(ctx context.Context, t *Transaction) (json.RawMessage, error) {
+	return c.transact(ctx, t, false)
+}
+
+// Preview returns the server's preview of a transaction, which it does not apply.
+func (c *Client) Preview(ctx context.Context, t *Transaction) (json.RawMessage, error) {
+	return c.transact(ctx, t, true)
+}
+
+func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (json.RawMessage, error) {
+	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Query: WriteQuery(dryRun, t.Rollout), Body: t.body()})
+	return body, WithPlaces(err, t.locate)
+}
+
+// WriteQuery returns the query of a write. rollout is a strategy in JSON, or "".
+func WriteQuery(dryRun bool, rollout string) url.Values {
+	query := url.Values{}
+	if dryRun {
+		query.Set("dryRun", "true")
+	}
+	if rollout != "" {
+		query.Set("rollout", rollout)
+	}
+	return query
+}
+
+// locate is the transaction's [Locator]: it finds /operations/3/body/spec/port in
+// the document of the fourth operation, where it is /spec/port.
+func (t *Transaction) locate(field string) (place, name string) {
+	rest, ok := strings.CutPrefix(field, "/operations/")
+	if !ok {
+		return locateNowhere(field)
+	}
+	index, rest, _ := strings.Cut(rest, "/")
+	i, err := strconv.Atoi(index)
+	if err != nil || i < 0 || i >= len(t.operations) {
+		return locateNowhere(field)
+	}
+	op := t.operations[i]
+	name, inBody := strings.CutPrefix("/"+rest, "/body")
+	if !inBody { // about the operation: path, method, ifMatch
+		name = ""
+	}
+	if op.Locate == nil {
+		return op.Path, name
+	}
+	return op.Locate(name)
+}

@@ -1,0 +1,133 @@
+package contextupdate
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/lifecycle"
+)
+
+// Etcd says how to reach the etcd in which the orchestrator keeps its app contexts. The
+// user needs to read the keys below /context/, and nothing else.
+type Etcd struct {
+	URLs               []string
+	User, PasswordFile string // "": the etcd asks for none
+	Credentials        lifecycle.Credentials
+}
+
+// appContext is what an app context says of a deployment intent group.
+type appContext struct {
+	group      intent.GroupRef
+	namespace  string
+	placements []intent.Placement // in the order of the apps' names
+}
+
+// errNoAppContext says that etcd has no context with an id.
+var errNoAppContext = errors.New("the orchestrator's etcd has no such app context")
+
+var contextID = regexp.MustCompile(`^[0-9]{1,20}$`)
+
+// maxKeys is how many keys the server reads at a time. A context has some for each
+// object of each app on each cluster.
+const maxKeys = 10_000
+
+// etcdTimeout bounds the time to read an app context. It is shorter than the 10 s for
+// which EMCO waits, so that the orchestrator hears what is wrong.
+const etcdTimeout = 5 * time.Second
+
+// readAppContext reads an app context. Calls are rare, so each has a client of its own:
+// that reads the credentials again, and keeps no connection open.
+func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, error) {
+	if !contextID.MatchString(id) {
+		return nil, fmt.Errorf("%.30q is not the id of an app context", id)
+	}
+	ctx, cancel := context.WithTimeout(ctx, etcdTimeout)
+	defer cancel()
+	client, err := e.connect(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the orchestrator's etcd: %w", err)
+	}
+	defer client.Close()
+	root := "/context/" + id + "/"
+	meta, err := client.Get(ctx, root+"meta/")
+	if err != nil {
+		return nil, fmt.Errorf("read app context %s from the orchestrator's etcd: %w", id, err)
+	}
+	if len(meta.Kvs) == 0 {
+		return nil, fmt.Errorf("app context %s: %w", id, errNoAppContext)
+	}
+	var group struct{ Project, CompositeApp, Version, DeploymentIntentGroup, Namespace string }
+	if err := json.Unmarshal(meta.Kvs[0].Value, &group); err != nil {
+		return nil, fmt.Errorf("app context %s in the orchestrator's etcd: %w", id, err)
+	}
+	out := &appContext{
+		group:     intent.GroupRef{Project: group.Project, CompositeApp: group.CompositeApp, Version: group.Version, Group: group.DeploymentIntentGroup},
+		namespace: group.Namespace,
+	}
+	if _, _, err := intent.ParsePath(string(out.group.Path())); err != nil {
+		return nil, fmt.Errorf("app context %s names no deployment intent group: %w", id, err)
+	}
+	apps := root + "app/"
+	for from, more := apps, true; more; {
+		page, err := client.Get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(apps)), clientv3.WithKeysOnly(),
+			clientv3.WithLimit(maxKeys), clientv3.WithRev(meta.Header.Revision))
+		if err != nil {
+			return nil, fmt.Errorf("read the clusters of app context %s from the orchestrator's etcd: %w", id, err)
+		}
+		for _, kv := range page.Kvs {
+			out.addKey(strings.TrimPrefix(string(kv.Key), apps))
+			from = string(kv.Key) + "\x00"
+		}
+		more = page.More
+	}
+	return out, nil
+}
+
+// addKey adds what a key below app/ says. APP/cluster/PROVIDER+CLUSTER/ means that the
+// app runs on the cluster. Keys come in order.
+func (a *appContext) addKey(key string) {
+	parts := strings.Split(key, "/")
+	if len(parts) != 4 || parts[1] != "cluster" || parts[3] != "" {
+		return
+	}
+	provider, cluster, ok := strings.Cut(parts[2], "+")
+	if !ok {
+		return
+	}
+	i := slices.IndexFunc(a.placements, func(p intent.Placement) bool { return p.App == parts[0] })
+	if i < 0 {
+		i = len(a.placements)
+		a.placements = append(a.placements, intent.Placement{App: parts[0]})
+	}
+	a.placements[i].Clusters = append(a.placements[i].Clusters, intent.ClusterRef{ClusterProvider: provider, Cluster: cluster})
+}
+
+func (e *Etcd) connect(ctx context.Context) (*clientv3.Client, error) {
+	config := clientv3.Config{Context: ctx, Endpoints: e.URLs, DialTimeout: 5 * time.Second, Logger: zap.NewNop()}
+	if slices.ContainsFunc(e.URLs, func(s string) bool { u, err := url.Parse(s); return err == nil && u.Scheme == "https" }) {
+		var err error
+		if config.TLS, err = e.Credentials.TLSConfig(); err != nil {
+			return nil, err
+		}
+	}
+	if e.User != "" {
+		password, err := access.ReadSecret(e.PasswordFile)
+		if err != nil {
+			return nil, fmt.Errorf("read the password: %w", err)
+		}
+		config.Username, config.Password = e.User, password
+	}
+	return clientv3.New(config)
+}

@@ -1,0 +1,340 @@
+// These tests run a node, and a stand-in for EMCO's orchestrator that calls it.
+package contextupdate_test
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+)
+
+const groupsURL = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/"
+
+// fleet is a node with three clusters, and a client of its REST API. The gateway of
+// shop-3 has no address.
+type fleet struct {
+	t      *testing.T
+	node   *node.Node
+	scheme string
+	client *http.Client
+	etcd   *clientv3.Client // of the orchestrator
+}
+
+func startFleet(t *testing.T, configure func(*node.Config)) *fleet {
+	t.Helper()
+	etcdURL, etcd := emcotest.StartEtcd(t)
+	c := node.DefaultConfig()
+	c.DataDir, c.LogOutput, c.EMCOEtcd = t.TempDir(), io.Discard, etcdURL
+	c.RESTAddr, c.XDSAddr, c.XDSTLSAddr, c.RaftAddr = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
+	f := &fleet{t: t, scheme: "http://", client: http.DefaultClient, etcd: etcd}
+	if configure != nil {
+		configure(&c)
+	}
+	var err error
+	if f.node, err = node.Start(t.Context(), c); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := f.node.Stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	return f
+}
+
+// orchestrator returns an orchestrator that connects to the node.
+func (f *fleet) orchestrator(transport credentials.TransportCredentials) *emcotest.Orchestrator {
+	f.t.Helper()
+	conn, err := grpc.NewClient(f.node.RESTAddr(), grpc.WithTransportCredentials(transport))
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	f.t.Cleanup(func() { conn.Close() })
+	return emcotest.New(f.etcd, conn)
+}
+
+// call sends a request until the node is ready, and returns the answer.
+func (f *fleet) call(method, path, body string) (int, string) {
+	f.t.Helper()
+	for {
+		req, err := http.NewRequestWithContext(f.t.Context(), method, f.scheme+f.node.RESTAddr()+path, strings.NewReader(body))
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		resp, err := f.client.Do(req)
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		text, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		if resp.StatusCode != http.StatusServiceUnavailable {
+			return resp.StatusCode, string(text)
+		}
+	}
+}
+
+func (f *fleet) put(path, spec string) {
+	f.t.Helper()
+	name := path[strings.LastIndexByte(path, '/')+1:]
+	if status, text := f.call("PUT", path, fmt.Sprintf(`{"metadata":{"name":%q},"spec":%s}`, name, spec)); status >= 300 {
+		f.t.Fatalf("PUT %s: %d %s", path, status, text)
+	}
+}
+
+// createIntents registers the clusters, and creates a group whose frontend calls the
+// catalog.
+func (f *fleet) createIntents(group string) {
+	f.t.Helper()
+	for i, addresses := range []string{`"192.0.2.10"`, `"192.0.2.20"`, ``} {
+		f.put(fmt.Sprintf("/v2/cluster-providers/edge/clusters/shop-%d", i+1), fmt.Sprintf(`{"region":"eu","zone":"eu-1","network":"shop-%d","authorities":["shop-%d.example"],"gateways":[{"name":"eastwest","role":"eastwest","addresses":[%s]}]}`, i+1, i+1, addresses))
+	}
+	f.put(groupsURL+group, `{"namespace":"shop","serviceAccounts":{"catalog":"catalog"}}`)
+	f.put(groupsURL+group+"/traffic-group-intents/web", `{}`)
+	inbound := groupsURL + group + "/traffic-group-intents/web/inbound-intents/catalog"
+	f.put(inbound, fmt.Sprintf(`{"app":"catalog","appLabel":"app=catalog","serviceName":"catalog-%s","port":8080,"protocol":"HTTP"}`, group))
+	f.put(inbound+"/clients/frontend", `{"app":"frontend","appLabel":"app=frontend","serviceName":"frontend","namespaces":[],"cidrs":[]}`)
+}
+
+// placements returns the clusters of each app of a group.
+func (f *fleet) placements(group string) string {
+	f.t.Helper()
+	code, text := f.call("GET", groupsURL+group, "")
+	var body struct {
+		Spec struct {
+			ServiceAccounts map[string]string
+			Placements      []struct {
+				App      string
+				Clusters []struct{ Cluster string }
+			}
+		}
+	}
+	if err := json.Unmarshal([]byte(text), &body); err != nil || code != http.StatusOK || body.Spec.ServiceAccounts["catalog"] != "catalog" {
+		f.t.Fatalf("GET %s: %d %s", group, code, text)
+	}
+	var out []string
+	for _, p := range body.Spec.Placements {
+		out = append(out, fmt.Sprint(p.App, p.Clusters))
+	}
+	return strings.Join(out, " ")
+}
+
+// reaches reports whether a cluster has the configuration to call the catalog of a group.
+func (f *fleet) reaches(cluster, group string) bool {
+	f.t.Helper()
+	code, text := f.call("GET", "/v2/cluster-providers/edge/clusters/"+cluster+"/bundle", "")
+	if code != http.StatusOK {
+		f.t.Fatalf("bundle of %s: %d %s", cluster, code, text)
+	}
+	return strings.Contains(text, "catalog-"+group+".shop.global")
+}
+
+func newGroup(name string, clusters map[string][]string) *emcotest.Group {
+	return &emcotest.Group{Project: "shop", CompositeApp: "store", Version: "v1", Name: name, Namespace: "shop", Intent: "web", Clusters: clusters}
+}
+
+// TestLifeOfAGroup has the orchestrator instantiate, update, roll back, migrate and
+// terminate deployment intent groups.
+func TestLifeOfAGroup(t *testing.T) {
+	f := startFleet(t, nil)
+	emco := f.orchestrator(insecure.NewCredentials())
+	f.createIntents("blue")
+	f.createIntents("green")
+	blue := newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}})
+	green := newGroup("green", map[string][]string{"catalog": {"edge+shop-2"}, "frontend": {"edge+shop-1"}})
+	for _, step := range []struct {
+		name        string
+		do          func() error
+		blue, green string // placements
+		calls       string // the group whose catalog shop-2 can call
+	}{
+		{"instantiate", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1}] frontend[{shop-2}]", "", "blue"},
+		{"update", func() error {
+			blue.Clusters = map[string][]string{"catalog": {"edge+shop-1", "edge+shop-2"}, "frontend": {"edge+shop-1"}}
+			return emco.Update(t.Context(), blue)
+		}, "catalog[{shop-1} {shop-2}] frontend[{shop-1}]", "", "blue"},
+		{"roll back", func() error { return emco.Rollback(t.Context(), blue) }, "catalog[{shop-1}] frontend[{shop-2}]", "", "blue"},
+		{"migrate", func() error { return emco.Migrate(t.Context(), blue, green) }, "", "catalog[{shop-2}] frontend[{shop-1}]", "green"},
+		{"terminate", func() error { return emco.Terminate(t.Context(), green) }, "", "", ""},
+		{"instantiate again", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1} {shop-2}] frontend[{shop-1}]", "", "blue"},
+	} {
+		if err := step.do(); err != nil {
+			t.Fatalf("%s: %v", step.name, err)
+		}
+		if got := f.placements("blue"); got != step.blue {
+			t.Errorf("%s: the group blue has the placements %q, want %q", step.name, got, step.blue)
+		}
+		if got := f.placements("green"); got != step.green {
+			t.Errorf("%s: the group green has the placements %q, want %q", step.name, got, step.green)
+		}
+		for _, group := range []string{"blue", "green"} {
+			if got := f.reaches("shop-2", group); got != (group == step.calls) {
+				t.Errorf("%s: shop-2 can call the catalog of %s: %t", step.name, group, got)
+			}
+		}
+	}
+	if first := emco.Events[0]; !strings.Contains(first, "cluster edge/shop-1: Pending") {
+		t.Errorf("after the first installation, the orchestrator hears %q", first)
+	}
+}
+
+// TestRefusals checks that the orchestrator hears why a group can't have effect, and
+// that the group then keeps its placements. EMCO's own controller reported all of this as
+// success.
+func TestRefusals(t *testing.T) {
+	f := startFleet(t, nil)
+	emco := f.orchestrator(insecure.NewCredentials())
+	installed := map[string][]string{"catalog": {"edge+shop-1"}, "frontend": {"edge+shop-2"}}
+	f.createIntents("blue")
+	if err := emco.Instantiate(t.Context(), newGroup("red", installed)); err == nil || !strings.Contains(err.Error(), "create it there") {
+		t.Errorf("a group that Meshwright does not know: %v", err)
+	}
+	blue := newGroup("blue", installed)
+	if err := emco.Instantiate(t.Context(), blue); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name   string
+		change func(*emcotest.Group)
+		want   []string
+	}{
+		{"no gateway", func(g *emcotest.Group) {
+			g.Clusters = map[string][]string{"catalog": {"edge+shop-3"}, "frontend": {"edge+shop-2"}}
+		}, []string{"edge/shop-2", "inbound-intents/catalog", "edge/shop-3"}},
+		{"an unknown cluster", func(g *emcotest.Group) { g.Clusters = map[string][]string{"catalog": {"edge+shop-9"}} }, []string{"edge/shop-9", "register it first"}},
+		{"an unknown traffic group", func(g *emcotest.Group) { g.Intent = "wbe" }, []string{"traffic-group-intents/wbe"}},
+		{"another namespace", func(g *emcotest.Group) { g.Namespace = "default" }, []string{`"default"`, `"shop"`}},
+		{"no name", func(g *emcotest.Group) { g.Project = "../x" }, []string{"names no deployment intent group"}},
+	} {
+		changed := *blue
+		c.change(&changed)
+		err := emco.Update(t.Context(), &changed)
+		if err == nil {
+			t.Errorf("%s: the orchestrator hears of no error", c.name)
+			continue
+		}
+		for _, want := range c.want {
+			if !strings.Contains(err.Error(), want) {
+				t.Errorf("%s: the orchestrator hears %q, which does not name %s", c.name, err, want)
+			}
+		}
+		if got, want := f.placements("blue"), "catalog[{shop-1}] frontend[{shop-2}]"; got != want {
+			t.Errorf("%s: the group has the placements %s, want %s", c.name, got, want)
+		}
+	}
+}
+
+// TestCredentials checks that the orchestrator needs the same credentials and roles as
+// every client of the REST API.
+func TestCredentials(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	f := startFleet(t, func(c *node.Config) {
+		c.RESTCert, c.RESTKey = authority.ServerFiles()
+		c.RESTClientCA, c.Admin = authority.CAFile, "admin"
+	})
+	certificate := func(name string) tls.Certificate {
+		return authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: name}})
+	}
+	f.scheme = "https://"
+	f.client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{certificate("admin")}}}}
+	t.Cleanup(f.client.CloseIdleConnections)
+	f.createIntents("blue")
+	f.put("/v2/role-bindings/emco", `{"role":"editor","subjects":[{"user":"emco"}],"project":"shop"}`)
+	for name, want := range map[string]codes.Code{"": codes.Unauthenticated, "stranger": codes.PermissionDenied, "emco": codes.OK} {
+		config := &tls.Config{RootCAs: authority.Pool}
+		if name != "" {
+			config.Certificates = []tls.Certificate{certificate(name)}
+		}
+		err := f.orchestrator(credentials.NewTLS(config)).Instantiate(t.Context(), newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}}))
+		if got := status.Code(err); got != want {
+			t.Errorf("caller %q: %v, want %v", name, err, want)
+		}
+	}
+	if _, history := f.call("GET", groupsURL+"blue/history", ""); !strings.Contains(history, `"emco"`) {
+		t.Errorf("the history of the group does not name the orchestrator: %s", history)
+	}
+}
+
+// TestEtcdUser checks that the node reads the orchestrator's etcd as a user who may read the
+// app contexts and nothing else, and that the orchestrator hears when the password is wrong.
+func TestEtcdUser(t *testing.T) {
+	emcotest.SkipWithoutBinary(t)
+	password := filepath.Join(t.TempDir(), "password")
+	if err := os.WriteFile(password, []byte("wrong\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	f := startFleet(t, func(c *node.Config) { c.EMCOEtcdUser, c.EMCOEtcdPasswordFile = "meshwright", password })
+	f.createIntents("blue")
+	ctx, etcd := t.Context(), f.etcd
+	_, err1 := etcd.RoleAdd(ctx, "contexts")
+	_, err2 := etcd.RoleGrantPermission(ctx, "contexts", "/context/", clientv3.GetPrefixRangeEnd("/context/"), clientv3.PermissionType(clientv3.PermRead))
+	_, err3 := etcd.UserAdd(ctx, "meshwright", "right")
+	_, err4 := etcd.UserGrantRole(ctx, "meshwright", "contexts")
+	_, err5 := etcd.UserAdd(ctx, "root", "root")
+	_, err6 := etcd.UserGrantRole(ctx, "root", "root")
+	_, err7 := etcd.AuthEnable(ctx)
+	if err := errors.Join(err1, err2, err3, err4, err5, err6, err7); err != nil {
+		t.Fatal(err)
+	}
+	var err error
+	if f.etcd, err = clientv3.New(clientv3.Config{Endpoints: etcd.Endpoints(), Username: "root", Password: "root"}); err != nil {
+		t.Fatal(err)
+	}
+	defer f.etcd.Close()
+	emco, blue := f.orchestrator(insecure.NewCredentials()), newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}})
+	if err := emco.Instantiate(ctx, blue); err == nil || !strings.Contains(err.Error(), "authentication failed") {
+		t.Errorf("with a wrong password, the orchestrator hears %v", err)
+	}
+	if err := os.WriteFile(password, []byte("right\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := emco.Instantiate(ctx, blue); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestEtcdTLS checks that the node shows its certificate to an etcd that asks for one.
+func TestEtcdTLS(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	address, etcd := emcotest.StartTLSEtcd(t, authority)
+	f := startFleet(t, func(c *node.Config) {
+		c.EMCOEtcd, c.OrchestratorCA = address, authority.CAFile
+		c.OrchestratorCert, c.OrchestratorKey = authority.WriteFiles(authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "meshwright"}}))
+	})
+	f.createIntents("blue")
+	f.etcd = etcd
+	if err := f.orchestrator(insecure.NewCredentials()).Instantiate(t.Context(), newGroup("blue", map[string][]string{"catalog": {"edge+shop-1"}})); err != nil {
+		t.Error(err)
+	}
+}
+
+// TestSilentEtcd checks that the orchestrator hears in time that its etcd does not answer.
+func TestSilentEtcd(t *testing.T) {
+	f := startFleet(t, func(c *node.Config) { c.EMCOEtcd = "http://127.0.0.1:1" })
+	f.createIntents("blue")
+	err := f.orchestrator(insecure.NewCredentials()).Instantiate(t.Context(), newGroup("blue", nil))
+	if err == nil || !strings.Contains(err.Error(), "the orchestrator's etcd") {
+		t.Errorf("the orchestrator hears %v", err)
+	}
+}

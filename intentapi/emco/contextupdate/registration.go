@@ -1,0 +1,70 @@
+package contextupdate
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/orchestratorpb"
+	"github.com/meshwright/meshwright/internal/lifecycle"
+)
+
+// Registration tells EMCO's orchestrator about this controller whenever a node becomes
+// ready. All nodes register the same, and none removes it: another node may still serve.
+// It implements [lifecycle.Observer].
+type Registration struct {
+	URL         string // of the orchestrator's REST API
+	Controller  string // the name by which deployment intent groups choose this controller
+	Addr        string // the host:port at which the orchestrator reaches the controller
+	Priority    int    // the orchestrator calls controllers with a lower one first
+	Credentials lifecycle.Credentials
+}
+
+// controller is a controller in EMCO's REST API.
+type controller struct {
+	Metadata struct {
+		Name        string `json:"name"`
+		Description string `json:"description"`
+	} `json:"metadata"`
+	Spec struct {
+		Host     string `json:"host"`
+		Port     int    `json:"port"`
+		Type     string `json:"type"`
+		Priority int    `json:"priority"`
+	} `json:"spec"`
+}
+
+// Name returns the URL of the registration.
+func (r *Registration) Name() string {
+	u, err := url.Parse(r.URL)
+	if err != nil {
+		return ""
+	}
+	return lifecycle.DisplayURL(u.JoinPath("v2", "controllers", r.Controller))
+}
+
+// Observe registers the controller if the event says that the node is ready.
+func (r *Registration) Observe(ctx context.Context, event *orchestratorpb.LifecycleEvent) error {
+	if event.GetState() != orchestratorpb.LifecycleEvent_READY {
+		return nil
+	}
+	host, text, err := net.SplitHostPort(r.Addr)
+	if err != nil {
+		return err
+	}
+	var c controller
+	c.Metadata.Name, c.Metadata.Description = r.Controller, "Meshwright: Istio configuration for all clusters"
+	c.Spec.Host, c.Spec.Type, c.Spec.Priority = host, "action", r.Priority
+	if c.Spec.Port, err = strconv.Atoi(text); err != nil {
+		return fmt.Errorf("the port of %s must be a number", r.Addr)
+	}
+	body, err := json.Marshal(c)
+	if err != nil {
+		return err
+	}
+	return r.Credentials.SendJSON(ctx, http.MethodPut, r.Name(), body)
+}

@@ -1,0 +1,216 @@
+package contextupdate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"runtime/debug"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/contextupdatepb"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// Config configures a Server. All fields are required.
+type Config struct {
+	API        http.Handler // the REST API of this node
+	Etcd       Etcd
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Limits on what callers may send.
+const (
+	maxMessage = 16 << 10 // bytes; a call has three short fields
+	maxCalls   = 32       // at the same time
+)
+
+// Server answers the calls of EMCO's orchestrator.
+type Server struct {
+	contextupdatepb.UnimplementedContextupdateServer
+	Config
+	calls   *prometheus.CounterVec
+	running chan struct{} // has an element for each call that is served
+}
+
+// NewServer returns an http.Handler that serves the service contextupdate over HTTP/2.
+func NewServer(c Config) http.Handler {
+	s := &Server{Config: c, running: make(chan struct{}, maxCalls), calls: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "meshwright_emco_calls_total",
+		Help: "Calls of EMCO's orchestrator, by method and result: done, refused, or failed if the caller or the moment was wrong.",
+	}, []string{"method", "result"})}
+	for _, method := range contextupdatepb.Contextupdate_ServiceDesc.Methods {
+		for _, result := range []string{"done", "refused", "failed"} {
+			s.calls.WithLabelValues(method.MethodName, result) // a series that starts with 0 lets an alert see the first event
+		}
+	}
+	c.Registerer.MustRegister(s.calls)
+	server := grpc.NewServer(grpc.MaxRecvMsgSize(maxMessage), grpc.UnaryInterceptor(s.intercept))
+	contextupdatepb.RegisterContextupdateServer(server, s)
+	return server
+}
+
+// intercept bounds the calls that are served at the same time. A panic becomes an error,
+// and its stack goes to the log.
+func (s *Server) intercept(ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (resp any, err error) {
+	select {
+	case s.running <- struct{}{}:
+		defer func() { <-s.running }()
+	default:
+		return nil, status.Errorf(codes.ResourceExhausted, "this node already serves %d calls, its limit: try again", maxCalls)
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			s.Logger.ErrorContext(ctx, "call panicked", "method", info.FullMethod, "panic", p, "stack", string(debug.Stack()))
+			resp, err = nil, status.Error(codes.Internal, "the server failed to answer: its log has the details")
+		}
+	}()
+	return handler(ctx, req)
+}
+
+// UpdateAppContext places the apps of a deployment intent group as an app context says.
+// If the configuration of a cluster can't be generated then, the group keeps the
+// placements that it had: the orchestrator installs nothing.
+func (s *Server) UpdateAppContext(ctx context.Context, req *contextupdatepb.ContextUpdateRequest) (*contextupdatepb.ContextUpdateResponse, error) {
+	text, err := s.update(ctx, req)
+	done, text, err := s.finish(ctx, "UpdateAppContext", req.GetAppContext(), text, err)
+	return &contextupdatepb.ContextUpdateResponse{AppContextUpdated: done, AppContextUpdateMessage: text}, err
+}
+
+// TerminateAppContext removes the placements of a deployment intent group.
+func (s *Server) TerminateAppContext(ctx context.Context, req *contextupdatepb.TerminateRequest) (*contextupdatepb.TerminateResponse, error) {
+	text, err := s.terminate(ctx, req.GetAppContext())
+	done, text, err := s.finish(ctx, "TerminateAppContext", req.GetAppContext(), text, err)
+	return &contextupdatepb.TerminateResponse{AppContextTerminated: done, AppContextTerminatedMessage: text}, err
+}
+
+// PostEvent says how far the delivery has come. Before that it makes the placements what
+// the app context says: after a rollback, it is the only call.
+func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRequest) (*contextupdatepb.PostEventResponse, error) {
+	var text string
+	var err error
+	if req.GetEventType() == contextupdatepb.EventType_TERMINATE {
+		text, err = s.terminate(ctx, req.GetAppContext())
+	} else {
+		text, err = s.confirm(ctx, req.GetAppContext())
+	}
+	done, text, err := s.finish(ctx, "PostEvent", req.GetAppContext(), text, err)
+	return &contextupdatepb.PostEventResponse{Success: done, PostEventMessage: text}, err
+}
+
+// finish counts and logs a call, and returns what the answer says. EMCO's orchestrator
+// shows its user the text of a refusal without the decoration of a gRPC error, so only
+// what is wrong with the caller or the moment is such an error.
+func (s *Server) finish(ctx context.Context, method, id, text string, err error) (done bool, message string, failure error) {
+	if err == nil {
+		s.calls.WithLabelValues(method, "done").Inc()
+		s.Logger.InfoContext(ctx, "call of EMCO's orchestrator was carried out", "method", method, "app_context", id, "outcome", text)
+		return true, text, nil
+	}
+	text = err.Error()
+	result := "refused"
+	var p *problem.Problem
+	if errors.As(err, &p) {
+		text = describe(p)
+		if failure = callerStatus(p); failure != nil {
+			result = "failed"
+		}
+	}
+	s.calls.WithLabelValues(method, result).Inc()
+	s.Logger.WarnContext(ctx, "call of EMCO's orchestrator was refused", "method", method, "app_context", id, "error", text)
+	return false, text, failure
+}
+
+// open returns the REST API for a caller, and an app context. It looks at the caller's
+// credential before it asks the etcd.
+func (s *Server) open(ctx context.Context, id string) (*api, *appContext, error) {
+	a := newAPI(ctx, s.API)
+	if err := a.call(ctx, http.MethodGet, "/v2/", nil, nil); err != nil {
+		return nil, nil, err
+	}
+	app, err := s.Etcd.readAppContext(ctx, id)
+	return a, app, err
+}
+
+func (s *Server) update(ctx context.Context, req *contextupdatepb.ContextUpdateRequest) (string, error) {
+	a, app, err := s.open(ctx, req.GetAppContext())
+	if err != nil {
+		return "", err
+	}
+	changes, err := a.planPlacements(ctx, app)
+	if err != nil {
+		return "", err
+	}
+	if err := a.checkTrafficGroup(ctx, app, req.GetIntentName()); err != nil {
+		return "", err
+	}
+	migrated, err := s.planMigration(ctx, a, app, req.GetUpdateFromAppContext())
+	if err != nil {
+		return "", err
+	}
+	changes = append(changes, migrated...)
+	if err := a.commit(ctx, changes); err != nil {
+		return "", err
+	}
+	text, err := a.describeDelivery(ctx, app)
+	if err == nil {
+		return text, nil
+	}
+	if undoErr := a.undo(ctx, changes); undoErr != nil {
+		err = fmt.Errorf("%w; and the group's placements can't be restored: %w", err, undoErr)
+	}
+	return "", err
+}
+
+// planMigration returns the change that withdraws the group of an earlier app context, if
+// the apps migrate from that group to the one of app. The orchestrator does not terminate
+// the earlier context. If there is none, it says "<nil>".
+func (s *Server) planMigration(ctx context.Context, a *api, app *appContext, earlier string) ([]*placementChange, error) {
+	if !contextID.MatchString(earlier) {
+		return nil, nil
+	}
+	old, err := s.Etcd.readAppContext(ctx, earlier)
+	if errors.Is(err, errNoAppContext) || err == nil && old.group == app.group {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a.planRemoval(ctx, old)
+}
+
+func (s *Server) confirm(ctx context.Context, id string) (string, error) {
+	a, app, err := s.open(ctx, id)
+	if err != nil {
+		return "", err
+	}
+	changes, err := a.planPlacements(ctx, app)
+	if err != nil {
+		return "", err
+	}
+	if err := a.commit(ctx, changes); err != nil {
+		return "", err
+	}
+	return a.describeDelivery(ctx, app)
+}
+
+func (s *Server) terminate(ctx context.Context, id string) (string, error) {
+	a, app, err := s.open(ctx, id)
+	if err != nil {
+		return "", err
+	}
+	changes, err := a.planRemoval(ctx, app)
+	if err != nil {
+		return "", err
+	}
+	if err := a.commit(ctx, changes); err != nil {
+		return "", err
+	}
+	return string(app.group.Path()) + " has no placements any more, so its traffic intents have no effect", nil
+}

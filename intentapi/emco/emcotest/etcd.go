@@ -1,0 +1,181 @@
+package emcotest
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"os"
+	"os/exec"
+	"slices"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
+	"google.golang.org/grpc"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+)
+
+// StartEtcd starts an etcd that ends with the test, and returns its URL and a client. It
+// is the binary that the variable TEST_ETCD names. Without the variable, a stand-in in this
+// process keeps the keys.
+func StartEtcd(t testing.TB) (string, *clientv3.Client) {
+	t.Helper()
+	if os.Getenv("TEST_ETCD") == "" {
+		address := startStandIn(t)
+		return address, connect(t, address, nil)
+	}
+	address := "http://" + freeAddr(t)
+	startBinary(t, address)
+	return address, connect(t, address, nil)
+}
+
+// StartTLSEtcd is like StartEtcd, but whoever connects needs a certificate of an authority,
+// which also issues that of the etcd. It skips the test if there is no real etcd.
+func StartTLSEtcd(t testing.TB, authority *accesstest.Authority) (string, *clientv3.Client) {
+	t.Helper()
+	SkipWithoutBinary(t)
+	cert, key := authority.ServerFiles()
+	address := "https://" + freeAddr(t)
+	startBinary(t, address, "--cert-file="+cert, "--key-file="+key, "--client-cert-auth", "--enable-grpc-gateway=false", "--trusted-ca-file="+authority.CAFile)
+	return address, connect(t, address, &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{authority.ClientCertificate(&x509.Certificate{})}})
+}
+
+// SkipWithoutBinary skips a test that needs more than the stand-in can do.
+func SkipWithoutBinary(t testing.TB) {
+	t.Helper()
+	if os.Getenv("TEST_ETCD") == "" {
+		t.Skip("TEST_ETCD does not name an etcd: run make test-emco")
+	}
+}
+
+// connect waits until an etcd answers.
+func connect(t testing.TB, address string, config *tls.Config) *clientv3.Client {
+	t.Helper()
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, TLS: config, Logger: zap.NewNop()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { client.Close() })
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if _, err := client.Get(ctx, "/", clientv3.WithSerializable()); err != nil {
+		t.Fatalf("etcd does not answer: %v", err)
+	}
+	return client
+}
+
+// startBinary starts a real etcd.
+func startBinary(t testing.TB, address string, flags ...string) {
+	t.Helper()
+	const peer = "unix://localhost:2380" // a socket in its folder
+	cmd := exec.Command(os.Getenv("TEST_ETCD"), append(flags, "--data-dir=data", "--log-level=error", "--unsafe-no-fsync",
+		"--listen-client-urls="+address, "--advertise-client-urls="+address,
+		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=default="+peer)...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), t.Output(), t.Output()
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill() // fails only if it has gone already
+		_ = cmd.Wait()
+	})
+}
+
+// freeAddr returns an address with a free port below the range that the system uses for
+// outgoing connections, where another connection could take it at once.
+func freeAddr(t testing.TB) string {
+	t.Helper()
+	for {
+		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000)))
+		if errors.Is(err, syscall.EADDRINUSE) {
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer listener.Close()
+		return listener.Addr().String()
+	}
+}
+
+// keyValues serves the part of etcd's API that keeps keys. It has no history.
+type keyValues struct {
+	etcdserverpb.UnimplementedKVServer
+
+	mu       sync.Mutex // guards the rest
+	revision int64
+	pairs    []*mvccpb.KeyValue // in the order of their keys
+}
+
+func startStandIn(t testing.TB) string {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer()
+	etcdserverpb.RegisterKVServer(server, &keyValues{})
+	go func() { _ = server.Serve(listener) }() // returns when the server stops
+	t.Cleanup(server.Stop)
+	return "http://" + listener.Addr().String()
+}
+
+// selectPairs returns the index of the first key of a range, and that after its last.
+func (k *keyValues) selectPairs(from, end []byte) (int, int) {
+	byKey := func(kv *mvccpb.KeyValue, key []byte) int { return bytes.Compare(kv.Key, key) }
+	first, found := slices.BinarySearchFunc(k.pairs, from, byKey)
+	if len(end) == 0 {
+		if found {
+			return first, first + 1
+		}
+		return first, first
+	}
+	last, _ := slices.BinarySearchFunc(k.pairs, end, byKey)
+	return first, max(first, last)
+}
+
+func (k *keyValues) Range(_ context.Context, r *etcdserverpb.RangeRequest) (*etcdserverpb.RangeResponse, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	first, last := k.selectPairs(r.Key, r.RangeEnd)
+	out := &etcdserverpb.RangeResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.revision}, Count: int64(last - first)}
+	if r.Limit > 0 && out.Count > r.Limit {
+		last, out.More = first+int(r.Limit), true
+	}
+	for _, kv := range k.pairs[first:last] {
+		if r.KeysOnly {
+			kv = &mvccpb.KeyValue{Key: kv.Key}
+		}
+		out.Kvs = append(out.Kvs, kv)
+	}
+	return out, nil
+}
+
+func (k *keyValues) Put(_ context.Context, r *etcdserverpb.PutRequest) (*etcdserverpb.PutResponse, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	first, last := k.selectPairs(r.Key, nil)
+	k.pairs = slices.Replace(k.pairs, first, last, &mvccpb.KeyValue{Key: r.Key, Value: r.Value})
+	k.revision++
+	return &etcdserverpb.PutResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.revision}}, nil
+}
+
+func (k *keyValues) DeleteRange(_ context.Context, r *etcdserverpb.DeleteRangeRequest) (*etcdserverpb.DeleteRangeResponse, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	first, last := k.selectPairs(r.Key, r.RangeEnd)
+	k.pairs = slices.Delete(k.pairs, first, last)
+	k.revision++
+	return &etcdserverpb.DeleteRangeResponse{Header: &etcdserverpb.ResponseHeader{Revision: k.revision}, Deleted: int64(last - first)}, nil
+}

@@ -1,0 +1,147 @@
+package emcotest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+
+	"github.com/meshwright/meshwright/api/contextupdatepb"
+)
+
+// Group is a deployment intent group as the orchestrator knows it.
+type Group struct {
+	Project, CompositeApp, Version, Name string
+	Namespace                            string              // of its logical cloud
+	Intent                               string              // that it names for the controller
+	Clusters                             map[string][]string // PROVIDER+CLUSTER by app
+
+	contexts []string // ids of its app contexts, the current one last
+}
+
+// Orchestrator instantiates, updates and terminates deployment intent groups.
+type Orchestrator struct {
+	etcd       *clientv3.Client
+	controller contextupdatepb.ContextupdateClient
+	lastID     int
+
+	// Events has the text of the answer to each PostEvent. EMCO only logs them.
+	Events []string
+}
+
+// New returns an orchestrator with its etcd and the connection to one controller.
+func New(etcd *clientv3.Client, controller grpc.ClientConnInterface) *Orchestrator {
+	return &Orchestrator{etcd: etcd, controller: contextupdatepb.NewContextupdateClient(controller), lastID: 4_800_000_000_000_000_000}
+}
+
+// Instantiate installs a group. If the controller refuses, it installs nothing.
+func (o *Orchestrator) Instantiate(ctx context.Context, g *Group) error {
+	if err := o.replaceContext(ctx, g, "<nil>"); err != nil {
+		return err
+	}
+	return o.postEvent(ctx, g, contextupdatepb.EventType_INSTANTIATE)
+}
+
+// Update brings an installed group to its current Clusters.
+func (o *Orchestrator) Update(ctx context.Context, g *Group) error {
+	if err := o.replaceContext(ctx, g, g.contexts[len(g.contexts)-1]); err != nil {
+		return err
+	}
+	return o.postEvent(ctx, g, contextupdatepb.EventType_UPDATE)
+}
+
+// Migrate installs a group in the place of another one.
+func (o *Orchestrator) Migrate(ctx context.Context, from, to *Group) error {
+	if err := o.replaceContext(ctx, to, from.contexts[len(from.contexts)-1]); err != nil {
+		return err
+	}
+	return o.postEvent(ctx, to, contextupdatepb.EventType_UPDATE)
+}
+
+// Rollback brings an installed group back to the app context before the current one.
+func (o *Orchestrator) Rollback(ctx context.Context, g *Group) error {
+	g.contexts = append(g.contexts, g.contexts[len(g.contexts)-2])
+	return o.postEvent(ctx, g, contextupdatepb.EventType_UPDATE)
+}
+
+// Terminate uninstalls a group.
+func (o *Orchestrator) Terminate(ctx context.Context, g *Group) error {
+	answer, err := o.controller.TerminateAppContext(ctx, &contextupdatepb.TerminateRequest{AppContext: g.contexts[len(g.contexts)-1]})
+	if err != nil {
+		return err
+	}
+	if !answer.GetAppContextTerminated() {
+		return fmt.Errorf("ContextUpdate Failed: %s", answer.GetAppContextTerminatedMessage())
+	}
+	return o.postEvent(ctx, g, contextupdatepb.EventType_TERMINATE)
+}
+
+// replaceContext makes a new app context for a group, and asks the controller. It deletes
+// the context again if the controller refuses.
+func (o *Orchestrator) replaceContext(ctx context.Context, g *Group, earlier string) error {
+	o.lastID++
+	id := strconv.Itoa(o.lastID)
+	if err := o.writeContext(ctx, id, g); err != nil {
+		return err
+	}
+	answer, err := o.controller.UpdateAppContext(ctx, &contextupdatepb.ContextUpdateRequest{AppContext: id, IntentName: g.Intent, UpdateFromAppContext: earlier})
+	if err == nil && !answer.GetAppContextUpdated() {
+		err = fmt.Errorf("ContextUpdate Failed: %s", answer.GetAppContextUpdateMessage())
+	}
+	if err != nil {
+		_, _ = o.etcd.Delete(ctx, "/context/"+id+"/", clientv3.WithPrefix()) // EMCO ignores this error, too
+		return err
+	}
+	g.contexts = append(g.contexts, id)
+	return nil
+}
+
+// writeContext writes an app context as EMCO does: each value is JSON.
+func (o *Orchestrator) writeContext(ctx context.Context, id string, g *Group) error {
+	root := "/context/" + id + "/"
+	values := map[string]any{
+		root: id,
+		root + "meta/": map[string]any{
+			"Project": g.Project, "CompositeApp": g.CompositeApp, "Version": g.Version, "Release": "r1", "DeploymentIntentGroup": g.Name,
+			"Namespace": g.Namespace, "Level": "0", "ChildContextIDs": nil, "LogicalCloud": "default", "LogicalCloudNamespace": "", "LogicalCloudLevel": "",
+		},
+		root + "status/":                    map[string]string{"Status": "Created"},
+		root + "app/instruction/order/":     `{"apporder":[]}`,
+		root + "app/instruction/dependency": `{"appdependency":{}}`,
+	}
+	for app, clusters := range g.Clusters {
+		values[root+"app/"+app+"/"] = app
+		for _, cluster := range clusters {
+			at := root + "app/" + app + "/cluster/" + cluster + "/"
+			values[at], values[at+"!@#metaGrp/"] = cluster, "1"
+			values[at+"resource/"+app+"+Deployment/"] = "kind: Deployment"
+			values[at+"resource/"+app+"+Service/"] = "kind: Service"
+			values[at+"resource/instruction/order/"] = `{"resorder":[]}`
+		}
+	}
+	for key, value := range values {
+		text, err := json.Marshal(value)
+		if err != nil {
+			return err
+		}
+		if _, err := o.etcd.Put(ctx, key, string(text)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *Orchestrator) postEvent(ctx context.Context, g *Group, event contextupdatepb.EventType) error {
+	answer, err := o.controller.PostEvent(ctx, &contextupdatepb.PostEventRequest{AppContext: g.contexts[len(g.contexts)-1], EventType: event})
+	if err != nil {
+		return err
+	}
+	if !answer.GetSuccess() {
+		return fmt.Errorf("PostEvent Failed: %s", answer.GetPostEventMessage())
+	}
+	o.Events = append(o.Events, answer.GetPostEventMessage())
+	return nil
+}

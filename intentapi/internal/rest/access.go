@@ -1,0 +1,240 @@
+package rest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+	"golang.org/x/time/rate"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// crossOriginProtection refuses writes that a browser sends for a page of another
+// site. The browser would add its user's client certificate, or it runs on this
+// machine, where callers need no credential.
+var crossOriginProtection = http.NewCrossOriginProtection()
+
+// authenticate finds out who is calling, and applies the caller's rate limit.
+func (r *Request) authenticate() error {
+	req := r.Gin.Request
+	if crossOriginProtection.Check(req) != nil {
+		return problem.New(http.StatusForbidden, "the request comes from a web page of another site: only pages of this server may write")
+	}
+	if r.server.LocalHostOnly && !isThisMachine(req.Host) {
+		return problem.New(http.StatusForbidden, fmt.Sprintf("this server does not authenticate callers, so it only answers requests for localhost or an IP address, not for %.100q: use such a URL, or start the server with --insecure", req.Host))
+	}
+	if r.server.Access == nil || r.Route.Public {
+		r.Caller = access.Unrestricted
+		return nil
+	}
+	authorization := req.Header.Values("Authorization")
+	if _, password, ok := req.BasicAuth(); ok && r.Route.BasicAuth && len(authorization) == 1 {
+		authorization = []string{"Bearer " + password}
+	}
+	caller, err := r.server.Access.Authenticate(r.Context, req.TLS, authorization)
+	if err == nil && caller.IsRevoked(r.Set, nil) {
+		err = access.ErrRevoked
+	}
+	if errors.Is(err, access.ErrKeysUnavailable) {
+		return problem.Unavailable(5, err.Error())
+	}
+	if err != nil {
+		challenge := `Bearer realm="meshwright"`
+		if err != access.ErrNoCredential {
+			challenge += `, error="invalid_token"`
+		}
+		if r.Route.BasicAuth { // registry clients take the realm of Bearer for a URL
+			challenge = `Basic realm="meshwright"`
+		}
+		r.Gin.Header("WWW-Authenticate", challenge)
+		return problem.New(http.StatusUnauthorized, err.Error())
+	}
+	r.Caller = caller
+	if wait := r.server.rateLimiter.reserve(caller.Name); wait > 0 {
+		p := problem.New(http.StatusTooManyRequests, fmt.Sprintf("%s sends more than %d requests a second, the limit for one caller", caller.Name, r.server.RateLimit))
+		p.RetryAfter = int(wait.Seconds()) + 1
+		return p
+	}
+	return nil
+}
+
+// isThisMachine reports whether a Host header can only mean the machine that
+// received the request.
+func isThisMachine(host string) bool {
+	name, _, err := net.SplitHostPort(host)
+	if err != nil {
+		name = strings.Trim(host, "[]")
+	}
+	_, err = netip.ParseAddr(name)
+	return err == nil || strings.EqualFold(name, "localhost") || host == "" // HTTP/1.0
+}
+
+// Authorize refuses the request if the caller's roles in a Set don't allow it.
+func (r *Request) Authorize(set *intent.Set) error {
+	if r.Route.Public {
+		return nil
+	}
+	needed := r.routeRequirement()
+	r.required = []intent.RoleRequirement{needed}
+	if r.Caller.HasRole(set, needed) {
+		return nil
+	}
+	return intent.MissingRole(r.Caller.Name, needed)
+}
+
+// routeRequirement returns the roles that allow the request, for the project or cluster
+// in its path.
+func (r *Request) routeRequirement() intent.RoleRequirement {
+	needed := intent.RoleRequirement{Roles: r.server.document.Operation(r.Route.Method, r.Route.Template).Roles, Project: r.Gin.Param("project")}
+	if cluster := r.Gin.Param("cluster"); cluster != "" {
+		needed.Cluster = r.Gin.Param("provider") + "/" + cluster
+	}
+	return needed
+}
+
+// needsStoredRole reports whether only a role binding in the store can allow the
+// request: the credential or the server's configuration does not.
+func (r *Request) needsStoredRole() bool {
+	return !r.Route.Public && r.Caller.Authorization(r.routeRequirement()) != nil
+}
+
+// Authorization returns what the store checks again when it applies a write of the caller.
+func (r *Request) Authorization() *intent.Authorization {
+	return r.Caller.Authorization(r.required...)
+}
+
+// AuthorizeLatest is like Authorize, but for a write that is not a command: the store
+// does not check the roles of its author, so this node first gets the latest ones.
+func (r *Request) AuthorizeLatest() error {
+	if !r.needsStoredRole() {
+		return nil
+	}
+	if err := r.Barrier(); err != nil {
+		return err
+	}
+	return r.Authorize(r.server.Store.Set())
+}
+
+// checkRoleAge makes sure that this node knows of every role that was taken away
+// more than MaxRoleAge ago. It refuses the request if the leader can't be reached: a
+// node that is cut off must not go on answering callers that have lost their
+// role.
+func (r *Request) checkRoleAge() error {
+	if !r.needsStoredRole() {
+		return nil
+	}
+	if last := r.server.caughtUpAt.Load(); last != nil && r.server.Now().Sub(*last) < r.server.MaxRoleAge {
+		return nil
+	}
+	if err := r.Barrier(); err != nil {
+		r.server.Logger.WarnContext(r.Context, "roles can't be checked: the leader can't be reached", "request_id", r.ID, "error", err.Error())
+		return problem.Unavailable(5, "this node can't reach the leader of the store, so it can't check whether "+r.Caller.Name+" still has its roles: ask another node, or try again")
+	}
+	return nil
+}
+
+// roleRequirement returns the roles that allow a request for one object.
+func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequirement {
+	template := p.Kind().Template()
+	if method == http.MethodPost {
+		template = CollectionTemplate(p.Kind())
+	}
+	return intent.RequireRole(r.server.document.Operation(method, template).Roles, p)
+}
+
+// AuthorizeOps refuses a transaction if the caller could not send each operation as
+// a request of its own.
+func (r *Request) AuthorizeOps(ops []intent.Op) error {
+	var violations []field.Violation
+	r.required = nil
+	for i, op := range ops {
+		needed := r.roleRequirement(string(op.Method), op.Path)
+		if op.State != nil { // it can make an object older than those of others
+			needed.Roles = []intent.Role{intent.Admin}
+		}
+		r.required = append(r.required, needed)
+		if !r.Caller.HasRole(r.Set, needed) {
+			violations = append(violations, field.Violation{Field: "/operations/" + strconv.Itoa(i) + "/path", Message: r.Caller.Name + " may not " + string(op.Method) + " " + string(op.Path)})
+		}
+	}
+	if len(violations) > 0 {
+		return problem.New(http.StatusForbidden, r.Caller.Name+" may not do all of this, so nothing was changed", violations...)
+	}
+	return nil
+}
+
+// CanRead reports whether the caller may read an object. Nobody may read a rollout as it is
+// stored, with the private keys in its operations: it has routes of its own.
+func (r *Request) CanRead(p intent.Path) bool {
+	return p.Kind() != intent.KindRollout && r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
+}
+
+// CanSee reports whether the caller may know what some intents produce for a
+// cluster: it may read all of them, or the cluster's whole bundle.
+func (r *Request) CanSee(cluster intent.Path, intents ...intent.Path) bool {
+	bundle := r.server.document.Operation("GET", intent.KindCluster.Template()+"/bundle").Roles
+	return r.Caller.HasRole(r.Set, intent.RequireRole(bundle, cluster)) ||
+		!slices.ContainsFunc(intents, func(p intent.Path) bool { return !r.CanRead(p) })
+}
+
+// LimitToCredential ends the request's context when the caller's credential
+// expires. It is for requests that stay open.
+func (r *Request) LimitToCredential() context.CancelFunc {
+	cancel := context.CancelFunc(func() {})
+	if !r.Caller.ExpiresAt.IsZero() {
+		r.Context, cancel = context.WithDeadline(r.Context, r.Caller.ExpiresAt)
+	}
+	return cancel
+}
+
+// maxCallers bounds the callers whose rates are remembered: the latest ones.
+const maxCallers = 10_000
+
+// rateLimiter bounds how many requests each caller sends.
+type rateLimiter struct {
+	rate    rate.Limit // 0: no limit
+	now     func() time.Time
+	callers *lru.Cache[string, *rate.Limiter]
+}
+
+func newRateLimiter(perSecond int, now func() time.Time) *rateLimiter {
+	callers, err := lru.New[string, *rate.Limiter](maxCallers)
+	if err != nil {
+		panic(err) // the size is positive
+	}
+	return &rateLimiter{rate: rate.Limit(perSecond), now: now, callers: callers}
+}
+
+// reserve counts a request. It returns 0 if the caller may send it, else how long the
+// caller has to wait. The requests of one second may come all at once.
+func (l *rateLimiter) reserve(caller string) time.Duration {
+	if l.rate == 0 {
+		return 0
+	}
+	limiter, known := l.callers.Get(caller)
+	if !known {
+		limiter = rate.NewLimiter(l.rate, max(1, int(l.rate)))
+		if first, found, _ := l.callers.PeekOrAdd(caller, limiter); found { // another request was first
+			limiter = first
+		}
+	}
+	now := l.now()
+	r := limiter.ReserveN(now, 1)
+	wait := r.DelayFrom(now)
+	if wait > 0 {
+		r.CancelAt(now) // a refused request does not count
+	}
+	return wait
+}

@@ -1,0 +1,119 @@
+package rest
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/http"
+	"strings"
+
+	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// ReadBody reads a request's body, JSON or YAML, as [manifest.DecodeJSON] returns
+// it. Its errors are problems of status 400, 413 and 415.
+func (r *Request) ReadBody() (any, error) {
+	source, isYAML := io.Reader(http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.server.MaxBody)), false
+	var err error
+	if media, params, _ := mime.ParseMediaType(r.Gin.GetHeader("Content-Type")); r.Route.WithFile && media == "multipart/form-data" {
+		source, err = findMetadata(multipart.NewReader(source, params["boundary"]))
+	} else {
+		isYAML, err = isYAMLBody(r.Route.Method, r.Gin.GetHeader("Content-Type"))
+	}
+	if err != nil {
+		return nil, err
+	}
+	data, err := io.ReadAll(source)
+	var tooLarge *http.MaxBytesError
+	switch {
+	case errors.As(err, &tooLarge):
+		return nil, bodyTooLarge(r.server.MaxBody)
+	case err != nil:
+		return nil, problem.New(http.StatusBadRequest, "the body could not be read to its end")
+	}
+	decode := manifest.DecodeJSON
+	if isYAML {
+		decode = r.decodeYAML
+	}
+	value, err := decode(data)
+	switch {
+	case errors.Is(err, manifest.ErrTooLarge):
+		return nil, bodyTooLarge(r.server.MaxBody)
+	case err != nil && !errors.As(err, new(*problem.Problem)):
+		return nil, problem.New(http.StatusBadRequest, "the body "+err.Error())
+	}
+	return value, err
+}
+
+// findMetadata finds the body of a request in the form of EMCO's clients.
+func findMetadata(form *multipart.Reader) (io.Reader, error) {
+	for {
+		part, err := form.NextPart()
+		if err != nil {
+			return nil, problem.New(http.StatusBadRequest, "the form has no field metadata with the JSON body")
+		}
+		if part.FormName() == "metadata" {
+			return part, nil
+		}
+	}
+}
+
+// ReadForm reads a request's body, and checks its form against a schema of the
+// OpenAPI document, which must be that of an object.
+func (r *Request) ReadForm(schema string) (map[string]any, error) {
+	body, err := r.ReadBody()
+	if err != nil {
+		return nil, err
+	}
+	if violations := r.server.document.Check(schema, body); len(violations) > 0 {
+		return nil, problem.Malformed(violations...)
+	}
+	return body.(map[string]any), nil
+}
+
+// decodeYAML reads a body of one YAML document.
+func (r *Request) decodeYAML(data []byte) (any, error) {
+	documents, err := manifest.SplitYAML(data)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(documents) == 0:
+		return nil, errors.New("is empty")
+	case len(documents) > 1:
+		return nil, errors.New("has more than one YAML document: send one object in a request, or several in a transaction")
+	}
+	return manifest.DecodeYAML(documents[0], r.server.MaxBody)
+}
+
+func bodyTooLarge(limit int64) *problem.Problem {
+	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has more than %d bytes: split the request", limit))
+}
+
+// applyPatch is the media type of server-side apply. JSON is YAML, too.
+const applyPatch = "application/apply-patch+yaml"
+
+// isYAMLBody tells YAML from JSON by the Content-Type. Without one, a body is JSON.
+func isYAMLBody(method, contentType string) (bool, error) {
+	if contentType == "" && method != http.MethodPatch {
+		return false, nil
+	}
+	media, params, err := mime.ParseMediaType(contentType)
+	if method == http.MethodPatch {
+		if media == applyPatch {
+			return true, nil
+		}
+		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be "+applyPatch)
+	}
+	if charset := params["charset"]; err == nil && (charset == "" || strings.EqualFold(charset, "utf-8")) {
+		switch media {
+		case "application/json":
+			return false, nil
+		case "application/yaml", "application/x-yaml", "text/yaml":
+			return true, nil
+		}
+	}
+	return false, problem.New(http.StatusUnsupportedMediaType, "the body must be application/json or application/yaml, in UTF-8")
+}

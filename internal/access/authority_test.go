@@ -1,0 +1,277 @@
+package access_test
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+func newRelayAuthority(t *testing.T, now time.Time) *access.Authority {
+	t.Helper()
+	a, err := access.NewAuthority(now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+func specOf(t *testing.T, a *access.Authority) *intent.RelayAuthoritySpec {
+	t.Helper()
+	spec, err := a.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return spec
+}
+
+func newKey(t *testing.T) *ecdsa.PrivateKey {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
+}
+
+func pemOf(kind string, der []byte) string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
+}
+
+// TestEdgeCertificate issues a certificate after the authority was stored and read again.
+// A server that trusts the authority must take the certificate for the cluster's.
+func TestEdgeCertificate(t *testing.T) {
+	now := time.Now()
+	spec := specOf(t, newRelayAuthority(t, now))
+	a, err := access.ParseAuthority(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	certificate, err := a.IssueEdgeCertificate("acme/shop-1", newKey(t).Public(), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pool := x509.NewCertPool()
+	pool.AddCert(a.Certificates[0])
+	chains, err := certificate.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := certificate.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}); err == nil {
+		t.Error("the certificate of a relay is good for a server, too")
+	}
+	connection := &tls.ConnectionState{PeerCertificates: []*x509.Certificate{certificate}, VerifiedChains: chains}
+	id, err := newAuthenticator(t, func(*access.Config) {}).Authenticate(t.Context(), connection, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if id.Name != "spiffe://meshwright/edge/acme/shop-1" || certificate.Subject.String() != "" {
+		t.Errorf("the certificate names %q and %q", id.Name, certificate.Subject)
+	}
+	if diff := cmp.Diff([]string{"acme/shop-1"}, id.EdgeClusters(intent.NewSet())); diff != "" {
+		t.Errorf("clusters of the certificate (-want +got):\n%s", diff)
+	}
+	if got := certificate.NotAfter.Sub(certificate.NotBefore); got != 90*24*time.Hour {
+		t.Errorf("the certificate is valid for %s", got)
+	}
+}
+
+// TestEdgeCertificateEnds issues certificates when the authority is about to expire, and
+// afterwards.
+func TestEdgeCertificateEnds(t *testing.T) {
+	a := newRelayAuthority(t, time.Now())
+	end := a.Certificates[0].NotAfter
+	certificate, err := a.IssueEdgeCertificate("acme/a", newKey(t).Public(), end.Add(-time.Hour))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !certificate.NotAfter.Equal(end) {
+		t.Errorf("the certificate is valid until %s, its authority until %s", certificate.NotAfter, end)
+	}
+	if _, err := a.IssueEdgeCertificate("acme/a", newKey(t).Public(), end); err == nil || !strings.Contains(err.Error(), "has expired on") {
+		t.Errorf("an authority that has expired: %v", err)
+	}
+}
+
+func TestEdgeCertificateRefuses(t *testing.T) {
+	a := newRelayAuthority(t, time.Now())
+	other, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.IssueEdgeCertificate("acme/a", other.Public(), time.Now()); err == nil || !strings.Contains(err.Error(), "P-256") {
+		t.Errorf("an RSA key: %v", err)
+	}
+	for _, cluster := range []string{"", "acme", "acme/a/b", "acme/a?b"} {
+		if _, err := a.IssueEdgeCertificate(cluster, newKey(t).Public(), time.Now()); err == nil {
+			t.Errorf("the cluster %q gets a certificate", cluster)
+		}
+	}
+}
+
+// TestParseAuthority reads an authority with an earlier one, and refuses what can't issue
+// certificates.
+func TestParseAuthority(t *testing.T) {
+	now := time.Now()
+	spec, earlier := specOf(t, newRelayAuthority(t, now)), newRelayAuthority(t, now)
+	certificate, key := spec.Certificate, spec.PrivateKey
+	both, err := access.ParseAuthority(&intent.RelayAuthoritySpec{Certificate: certificate + specOf(t, earlier).Certificate, PrivateKey: key})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(both.Certificates) != 2 || !both.Certificates[1].Equal(earlier.Certificates[0]) {
+		t.Errorf("the authority has the certificates %v", both.Certificates)
+	}
+	edgeKey := newKey(t)
+	edge, err := earlier.IssueEdgeCertificate("acme/a", edgeKey.Public(), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	edgePEM := pemOf("CERTIFICATE", edge.Raw)
+	edgeKeyDER, err := x509.MarshalPKCS8PrivateKey(edgeKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]struct{ certificates, key, want string }{
+		"another key":       {certificate, specOf(t, earlier).PrivateKey, "do not belong together"},
+		"no key":            {certificate, "", "do not belong together"},
+		"no certificate":    {"", key, "do not belong together"},
+		"that of a relay":   {edgePEM, pemOf("PRIVATE KEY", edgeKeyDER), "certificate 0 is not that of an authority"},
+		"a relay's as well": {certificate + edgePEM, key, "certificate 1 is not that of an authority"},
+	} {
+		if _, err := access.ParseAuthority(&intent.RelayAuthoritySpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: %v, want %q", name, err, test.want)
+		}
+	}
+}
+
+// TestSign checks that a signature is good for one message, one purpose and one signer.
+func TestSign(t *testing.T) {
+	a, other := newRelayAuthority(t, time.Now()), newRelayAuthority(t, time.Now())
+	message := []byte("revision 7")
+	signature, err := a.Sign(access.CheckpointSignature, message)
+	if err != nil {
+		t.Fatal(err)
+	}
+	both := append(other.Certificates[:1:1], a.Certificates...)
+	if err := access.VerifySignature(both, access.CheckpointSignature, message, signature); err != nil {
+		t.Error(err)
+	}
+	for name, err := range map[string]error{
+		"another message": access.VerifySignature(both, access.CheckpointSignature, []byte("revision 8"), signature),
+		"another purpose": access.VerifySignature(both, access.RenewalSignature, message, signature),
+		"another signer":  access.VerifySignature(other.Certificates, access.CheckpointSignature, message, signature),
+		"no signature":    access.VerifySignature(both, access.CheckpointSignature, message, nil),
+	} {
+		if err == nil {
+			t.Errorf("%s: the signature is valid", name)
+		}
+	}
+}
+
+// TestRevocation checks which certificates of a cluster count after its relays were
+// revoked, after the cluster was deleted and created again, and after the authority was
+// replaced.
+func TestRevocation(t *testing.T) {
+	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
+	authority, next := newRelayAuthority(t, now), newRelayAuthority(t, now)
+	cluster := intent.ClusterPath("acme", "a")
+	apply := func(set *intent.Set, at time.Time, ops ...intent.Op) *intent.Set {
+		t.Helper()
+		changed, _, err := set.Apply(intent.Command{Kind: intent.Transact, At: at, Ops: ops})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return changed
+	}
+	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}}
+	created := apply(intent.NewSet(), now, putCluster)
+	revoked := apply(created, now.Add(time.Hour), created.PutRelay(cluster, intent.RelaySpec{CertificatesValidFrom: now.Add(time.Hour)}))
+	deleted := apply(revoked, now.Add(2*time.Hour), intent.Op{Method: intent.Delete, Path: cluster})
+	recreated := apply(deleted, now.Add(2*time.Hour), putCluster)
+
+	own := newAuthenticator(t, func(c *access.Config) { c.Now = func() time.Time { return now } })
+	for _, test := range []struct {
+		issuedAfter time.Duration
+		want        string // the sets in which the certificate of a relay counts, and that of another authority
+	}{
+		{-time.Second, "; created recreated"},
+		{0, "created; created recreated"},
+		{time.Hour - time.Second, "created; created recreated"},
+		{time.Hour, "created revoked; created revoked recreated"},
+		{2 * time.Hour, "created revoked recreated; created revoked recreated"},
+	} {
+		certificate, err := authority.IssueEdgeCertificate("acme/a", newKey(t).Public(), now.Add(test.issuedAfter))
+		if err != nil {
+			t.Fatal(err)
+		}
+		relay, err := authority.IdentifyRelay(certificate, now.Add(3*time.Hour))
+		if err != nil {
+			t.Fatal(err)
+		}
+		other, err := own.Authenticate(t.Context(), &tls.ConnectionState{PeerCertificates: []*x509.Certificate{certificate}, VerifiedChains: [][]*x509.Certificate{{certificate}}}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var counts [2][]string
+		for _, set := range []struct {
+			name string
+			*intent.Set
+		}{{"created", created}, {"revoked", revoked}, {"recreated", recreated}} {
+			if !relay.IsRevoked(set.Set, authority) {
+				counts[0] = append(counts[0], set.name)
+			}
+			if !other.IsRevoked(set.Set, authority) {
+				counts[1] = append(counts[1], set.name)
+			}
+		}
+		if got := strings.Join(counts[0], " ") + "; " + strings.Join(counts[1], " "); got != test.want {
+			t.Errorf("issued after %s: counts in %q, want %q", test.issuedAfter, got, test.want)
+		}
+		if !relay.IsRevoked(deleted, authority) || !relay.IsRevoked(created, next) || !relay.IsRevoked(created, nil) {
+			t.Error("the certificate counts for a deleted cluster, or for another authority")
+		}
+	}
+}
+
+// TestIdentifyRelay refuses certificates that are expired, not valid yet, of another
+// authority, and not those of relays.
+func TestIdentifyRelay(t *testing.T) {
+	now := time.Now()
+	a := newRelayAuthority(t, now)
+	certificate, err := a.IssueEdgeCertificate("acme/a", newKey(t).Public(), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]struct {
+		authority *access.Authority
+		at        time.Time
+		want      string
+	}{
+		"valid":                       {a, now, ""},
+		"a hub's clock is behind":     {a, now.Add(-time.Minute), ""},
+		"a hub's clock is wrong":      {a, now.Add(-10 * time.Minute), "has expired"},
+		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the relay with a new join token"},
+		"of another authority":        {newRelayAuthority(t, now), now, "of no authority that this server trusts"},
+		"of an authority that is old": {a, now.Add(11 * 365 * 24 * time.Hour), "has expired"},
+	} {
+		id, err := test.authority.IdentifyRelay(certificate, test.at)
+		if test.want == "" && (err != nil || id.EdgeCluster() != "/v2/cluster-providers/acme/clusters/a") || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
+			t.Errorf("%s: %v, %v; want %q", name, id, err, test.want)
+		}
+	}
+	if _, err := a.IdentifyRelay(a.Certificates[0], now); err == nil {
+		t.Error("the authority itself is a relay")
+	}
+}

@@ -1,0 +1,52 @@
+package access
+
+import (
+	"crypto/x509"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/spiffe/go-spiffe/v2/spiffeid"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// edgePath starts the path of SPIFFE IDs that give the role edge for a cluster:
+// spiffe://<any domain>/edge/<provider>/<cluster>.
+const edgePath = "/edge/"
+
+// identityFromCertificate returns the identity in a verified certificate. The name is
+// the SPIFFE ID, or else the common name. The groups are the organizations.
+func identityFromCertificate(cert *x509.Certificate) (*Identity, error) {
+	id := &Identity{Name: cert.Subject.CommonName, ExpiresAt: cert.NotAfter, issuedAt: cert.NotBefore}
+	for _, group := range cert.Subject.Organization {
+		if isPlainName(group) {
+			id.Groups = append(id.Groups, group)
+		}
+	}
+	uris := slices.DeleteFunc(slices.Clone(cert.URIs), func(u *url.URL) bool { return u.Scheme != "spiffe" })
+	if len(uris) > 1 {
+		return nil, CredentialError("the client certificate has several SPIFFE IDs, and must have one")
+	}
+	if len(uris) == 1 {
+		spiffe, err := spiffeid.FromURI(uris[0])
+		if err != nil {
+			return nil, CredentialError("the client certificate has an invalid SPIFFE ID: " + err.Error())
+		}
+		id.Name = spiffe.String()
+		if cluster := strings.TrimPrefix(spiffe.Path(), edgePath); cluster != spiffe.Path() && intent.ParseClusterName(cluster) != "" {
+			id.edgeCluster = cluster
+		}
+		return id, nil
+	}
+	if !isPlainName(id.Name) {
+		return nil, CredentialError("the client certificate has no usable name: it needs a SPIFFE ID, or a common name that is not a URL")
+	}
+	return id, nil
+}
+
+// isPlainName reports whether a name in a certificate is valid and can't be mistaken
+// for a name from a token, or for a SPIFFE ID.
+func isPlainName(name string) bool {
+	return name != "" && intent.CheckSubject(name) == "" && !strings.Contains(name, "://")
+}

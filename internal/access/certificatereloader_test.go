@@ -1,0 +1,45 @@
+package access_test
+
+import (
+	"crypto/x509"
+	"log/slog"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+)
+
+// TestExpirationMetric renews a certificate. The metric shows it although no client
+// connects: an alert must end once its cause is gone.
+func TestExpirationMetric(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	certFile, keyFile := authority.ServerFiles()
+	end := time.Now().AddDate(1, 0, 0).Truncate(time.Second)
+	newCert, newKey := authority.WriteFiles(authority.ClientCertificate(&x509.Certificate{NotAfter: end}))
+	synctest.Test(t, func(t *testing.T) {
+		registry := prometheus.NewRegistry()
+		if _, err := access.NewCertificateReloader(access.CertificateConfig{
+			Listener: "rest", CertFile: certFile, KeyFile: keyFile, Logger: slog.New(slog.DiscardHandler), Registerer: registry,
+		}); err != nil {
+			t.Fatal(err)
+		}
+		for from, to := range map[string]string{newCert: certFile, newKey: keyFile} {
+			if err := os.Rename(from, to); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(time.Minute) // the bubble's time
+		families, err := registry.Gather()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := families[0].GetMetric()[0].GetGauge().GetValue(); got != float64(end.Unix()) {
+			t.Errorf("%s is %v, want %d", families[0].GetName(), got, end.Unix())
+		}
+	})
+}

@@ -1,0 +1,77 @@
+package access
+
+import (
+	"crypto/x509"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// MaxRelayClockSkew is how much the clocks of hubs may differ. A certificate that is valid
+// from a little later than now is accepted.
+const MaxRelayClockSkew = 5 * time.Minute
+
+// ErrRevoked is the error for a certificate that was revoked.
+const ErrRevoked CredentialError = "the client certificate was revoked: start the relay with a new join token"
+
+// ErrRelayExpired is the error for the certificate of a relay that has expired.
+const ErrRelayExpired CredentialError = "the relay's certificate has expired: start the relay with a new join token"
+
+// RelayName is the name of a cluster's relays, a SPIFFE ID.
+func RelayName(cluster intent.Path) string {
+	return "spiffe://" + edgeTrustDomain + edgePath + cluster.ClusterName()
+}
+
+// IdentifyRelay returns the identity in a client certificate that the authority has issued.
+// [Identity.IsRevoked] says whether the certificate still counts.
+func (a *Authority) IdentifyRelay(certificate *x509.Certificate, now time.Time) (*Identity, error) {
+	id, err := identityFromCertificate(certificate)
+	if err != nil {
+		return nil, err
+	}
+	// An authority that somebody has brought may have issued certificates for other purposes.
+	if id.edgeCluster == "" || !strings.HasPrefix(id.Name, "spiffe://"+edgeTrustDomain+"/") {
+		return nil, CredentialError("the client certificate is not that of a relay")
+	}
+	authorities := x509.NewCertPool()
+	for _, c := range a.Certificates {
+		authorities.AddCert(c)
+	}
+	if early := certificate.NotBefore.Sub(now); early > 0 && early < MaxRelayClockSkew {
+		now = certificate.NotBefore
+	}
+	chains, err := certificate.Verify(x509.VerifyOptions{Roots: authorities, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	var invalid x509.CertificateInvalidError
+	switch {
+	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
+		return nil, ErrRelayExpired
+	case err != nil:
+		return nil, CredentialError("the client certificate is of no authority that this server trusts")
+	}
+	id.relayAuthority = chains[0][len(chains[0])-1]
+	return id, nil
+}
+
+// IsRevoked reports whether a certificate that gives the role edge does not count any more,
+// by the content of a store: its cluster's relays were revoked after it was issued. The
+// certificate of a relay is also revoked when its cluster is deleted, and when it is not of
+// the current authority, which is nil if there is none.
+func (i *Identity) IsRevoked(set *intent.Set, authority *Authority) bool {
+	cluster := intent.ParseClusterName(i.edgeCluster)
+	switch {
+	case i.edgeCluster == "":
+		return false
+	case i.relayAuthority == nil:
+		return i.issuedAt.Before(set.Relay(cluster).CertificatesValidFrom)
+	case authority == nil || !slices.ContainsFunc(authority.Certificates, i.relayAuthority.Equal):
+		return true
+	}
+	return set.Get(cluster) == nil || i.issuedAt.Before(set.RelayCertificatesValidFrom(cluster))
+}
+
+// EdgeCluster returns the cluster for which the certificate itself gives the role edge, or
+// "".
+func (i *Identity) EdgeCluster() intent.Path { return intent.ParseClusterName(i.edgeCluster) }

@@ -1,0 +1,105 @@
+package access
+
+import (
+	"context"
+	"crypto/sha256"
+	"time"
+
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/jwt"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// algorithms are the signature algorithms of tokens. All are asymmetric: whoever can
+// check a token must not be able to make one.
+var algorithms = []jose.SignatureAlgorithm{
+	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512,
+	jose.ES256, jose.ES384, jose.ES512, jose.EdDSA,
+}
+
+// maxClockSkew is how much the clocks of issuers may differ from ours.
+const maxClockSkew = time.Minute
+
+// claims are the claims of a token that we use.
+type claims struct {
+	jwt.Claims
+	Groups any `json:"groups"` // a string or a list of strings, depending on the issuer
+}
+
+// groupNames returns the groups by the names that role bindings use: the issuer, a #,
+// and the group.
+func (c *claims) groupNames() []string {
+	list, ok := c.Groups.([]any)
+	if !ok {
+		list = []any{c.Groups}
+	}
+	var out []string
+	for _, group := range list {
+		if name, ok := group.(string); ok && name != "" {
+			out = append(out, c.Issuer+"#"+name)
+		}
+	}
+	return out
+}
+
+// maxCachedTokens limits the cache of verified tokens. Callers send the same token
+// again and again, and a signature check costs more than most responses.
+const maxCachedTokens = 10_000
+
+// verifiedToken is a token that was accepted, with the keys that verified it.
+type verifiedToken struct {
+	issuer   *issuerKeys
+	keySet   *jose.JSONWebKeySet
+	identity *Identity
+}
+
+// identityFromToken returns the identity in a token. It verifies a token again when
+// its issuer's keys have changed. The caller checks whether the token has expired.
+func (a *Authenticator) identityFromToken(ctx context.Context, text string) (*Identity, error) {
+	sum := sha256.Sum256([]byte(text))
+	if cached, ok := a.tokens.Get(sum); ok && cached.issuer.current(ctx) == cached.keySet {
+		return cached.identity, nil
+	}
+	token, err := a.verifyToken(ctx, text)
+	if err != nil {
+		return nil, err
+	}
+	a.tokens.Add(sum, token)
+	return token.identity, nil
+}
+
+// verifyToken checks a token's signature, issuer, audience and lifetime.
+func (a *Authenticator) verifyToken(ctx context.Context, text string) (verifiedToken, error) {
+	token, err := jwt.ParseSigned(text, algorithms)
+	if err != nil {
+		return verifiedToken{}, CredentialError("the token is not a JWT that is signed with a known asymmetric algorithm")
+	}
+	var c claims
+	if err := token.UnsafeClaimsWithoutVerification(&c); err != nil {
+		return verifiedToken{}, CredentialError("the token's claims can't be read")
+	}
+	issuer := a.issuers[c.Issuer]
+	if issuer == nil {
+		return verifiedToken{}, CredentialError("the token's issuer is not one that this server accepts")
+	}
+	keySet, err := issuer.verify(ctx, token, &c)
+	if err != nil {
+		return verifiedToken{}, err
+	}
+	expected := jwt.Expected{Issuer: issuer.issuer, AnyAudience: a.config.Audiences, Time: a.config.Now()}
+	switch err := c.ValidateWithLeeway(expected, maxClockSkew); {
+	case err == jwt.ErrInvalidAudience:
+		return verifiedToken{}, CredentialError("the token is for another audience")
+	case err == jwt.ErrExpired:
+		return verifiedToken{}, errExpired
+	case err != nil:
+		return verifiedToken{}, CredentialError("the token is not valid yet")
+	case c.Expiry == nil:
+		return verifiedToken{}, CredentialError("the token never expires, and only tokens that do are accepted")
+	case c.Subject == "" || intent.CheckSubject(c.Subject) != "":
+		return verifiedToken{}, CredentialError("the token's subject is missing or has characters that no name may have")
+	}
+	id := &Identity{Name: c.Issuer + "#" + c.Subject, Groups: c.groupNames(), ExpiresAt: c.Expiry.Time()}
+	return verifiedToken{issuer, keySet, id}, nil
+}

@@ -1,0 +1,135 @@
+package doctest
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// Page is a Markdown file.
+type Page struct {
+	// Blocks are the console blocks, and all others that a comment marks.
+	Blocks []*Block
+
+	file  string // relative to the repository
+	lines []string
+	steps []step
+}
+
+// step is an action of Page.Run.
+type step struct {
+	kind  stepKind
+	text  string // of the comment that asks for it
+	block *Block
+}
+
+type stepKind int
+
+const (
+	runBlock stepKind = iota
+	runHidden
+	saveBlock
+	newShell
+)
+
+// Repository returns the root directory of the repository.
+func Repository(t *testing.T) string {
+	t.Helper()
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "Makefile")); err == nil {
+			return dir
+		}
+	}
+	t.Fatal("the working directory is not in the repository")
+	return ""
+}
+
+// ReadPage reads a Markdown file, whose path is relative to the repository.
+func ReadPage(t *testing.T, file string) *Page {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(Repository(t), file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := parsePage(file, string(text))
+	if err != nil {
+		t.Fatalf("%s:%v", file, err)
+	}
+	return p
+}
+
+// Run runs the page's commands in order, except for the blocks that are marked as run by
+// another test or as not run. With update, it writes the outputs that differ into the
+// file instead of failing.
+func (p *Page) Run(t *testing.T, update bool) {
+	s := newPageSession(t)
+	if !p.startsServer() {
+		s.Exec(t, "meshwright server")
+	}
+	for _, step := range p.steps {
+		switch step.kind {
+		case newShell:
+			s.close(t)
+			s = newPageSession(t)
+		case saveBlock:
+			s.Save(t, step.text, step.block.content)
+		case runHidden:
+			s.Exec(t, step.text)
+		case runBlock:
+			if !update || !step.block.showsOutput() {
+				s.Run(t, step.block.Commands...)
+				continue
+			}
+			for _, c := range step.block.Commands {
+				if output, _ := s.runCommand(t, c, converges.MatchString(c.Text)); !s.matches(c, output) {
+					c.Output = s.newOutput(c, output)
+				}
+			}
+		}
+	}
+	if update {
+		if err := os.WriteFile(filepath.Join(Repository(t), p.file), []byte(p.text()), 0o644); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// newPageSession starts a shell in which the default addresses have free ports.
+func newPageSession(t *testing.T) *Session {
+	t.Helper()
+	s := NewSession(t, Config{})
+	s.ports = newPortMap()
+	s.Exec(t, `export MESHWRIGHT_SERVER=http://127.0.0.1:9018 MESHWRIGHT_REST_ADDR=127.0.0.1:9018 \
+		MESHWRIGHT_RAFT_ADDR=127.0.0.1:9019 MESHWRIGHT_XDS_ADDR=127.0.0.1:15010 \
+		MESHWRIGHT_XDS_TLS_ADDR=127.0.0.1:15012 MESHWRIGHT_HTTP_ADDR=127.0.0.1:15020`)
+	return s
+}
+
+// startsServer reports whether a page starts the server that its commands need.
+func (p *Page) startsServer() bool {
+	return slices.ContainsFunc(p.steps, func(s step) bool {
+		return s.kind == runHidden && strings.Contains(s.text, "meshwright server") ||
+			s.kind == runBlock && slices.ContainsFunc(s.block.Commands, func(c *Command) bool { return isServer(c.Text) })
+	})
+}
+
+// text returns the page with the current outputs of its commands.
+func (p *Page) text() string {
+	lines := slices.Clone(p.lines)
+	for _, b := range slices.Backward(p.Blocks) {
+		for _, c := range slices.Backward(b.Commands) {
+			var output []string
+			for _, line := range c.Output {
+				output = append(output, strings.TrimRight(c.indent+line, " "))
+			}
+			lines = slices.Replace(lines, c.first, c.last, output...)
+		}
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,118 @@
+package fleettest
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Fleet returns a store with n clusters, and a group with one service that runs on cluster
+// 0 and has a client on cluster 1.
+func Fleet(t testing.TB, n int) *MemoryStore {
+	t.Helper()
+	m := NewMemoryStore()
+	for i := range n {
+		m.MustApply(t, PutOp(t, ClusterPath(i), ClusterSpec(i), "index", fmt.Sprint(i)))
+	}
+	m.MustApply(t, PutOp(t, GroupPath(0), GroupSpec("shop", 0, 1)), PutOp(t, GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	m.MustApply(t, ServiceOps(t, 0, 0)...)
+	return m
+}
+
+// PutOp returns an operation that stores an object. The labels are pairs of key and value.
+func PutOp(t testing.TB, path intent.Path, spec intent.Spec, labels ...string) intent.Op {
+	t.Helper()
+	o := &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}
+	for i := 0; i+1 < len(labels); i += 2 {
+		if o.Metadata.Labels == nil {
+			o.Metadata.Labels = map[string]string{}
+		}
+		o.Metadata.Labels[labels[i]] = labels[i+1]
+	}
+	o.Normalize()
+	if err := o.Validate(); err != nil {
+		t.Fatal(err)
+	}
+	return intent.Op{Method: intent.Put, Path: path, Object: o}
+}
+
+// RemoveOp returns an operation that deletes an object and everything below it.
+func RemoveOp(path intent.Path) intent.Op {
+	return intent.Op{Method: intent.Delete, Path: path, Cascade: true}
+}
+
+// ClusterPath returns the path of a cluster, c0, c1 and so on.
+func ClusterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("c", i)) }
+
+// ClusterSpec returns a cluster with an east-west gateway.
+func ClusterSpec(i int) *intent.ClusterSpec {
+	return &intent.ClusterSpec{
+		Network: fmt.Sprint("net-", i), Region: "r1", Zone: fmt.Sprint("z", i),
+		Gateways: []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: []string{fmt.Sprintf("10.%d.%d.1", i/250, i%250)}}},
+	}
+}
+
+// GroupPath returns the path of a deployment intent group, g0, g1 and so on.
+func GroupPath(i int) intent.Path {
+	return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g%d", i))
+}
+
+// GroupSpec returns a group whose apps, server and client, run on one cluster each.
+func GroupSpec(namespace string, server, client int) *intent.GroupSpec {
+	ref := func(i int) []intent.ClusterRef {
+		return []intent.ClusterRef{{ClusterProvider: "edge", Cluster: fmt.Sprint("c", i)}}
+	}
+	return &intent.GroupSpec{Namespace: namespace, Placements: []intent.Placement{
+		{App: "server", Clusters: ref(server)}, {App: "client", Clusters: ref(client)},
+	}}
+}
+
+// InboundPath returns the path of an inbound in a group.
+func InboundPath(group, i int) intent.Path {
+	return GroupPath(group) + intent.Path(fmt.Sprintf("/traffic-group-intents/tg/inbound-intents/in%d", i))
+}
+
+// InboundSpec returns an HTTP service of the app server.
+func InboundSpec(i int) *intent.InboundSpec {
+	return &intent.InboundSpec{App: "server", AppLabel: fmt.Sprint("app=server", i), ServiceName: fmt.Sprint("svc", i), Port: 8080, Protocol: "HTTP"}
+}
+
+// ClientSpec returns a client with a service account.
+func ClientSpec() *intent.ClientSpec {
+	return &intent.ClientSpec{App: "client", AppLabel: "app=client", Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "client"}
+}
+
+// AccessPointSpec returns an access point that allows one method at the path /.
+func AccessPointSpec(method string) *intent.AccessPointSpec {
+	return &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/"}, Access: []string{method}}
+}
+
+// ServiceOps returns the operations that store an inbound with a client and an access
+// point.
+func ServiceOps(t testing.TB, group, i int) []intent.Op {
+	in := InboundPath(group, i)
+	return []intent.Op{
+		PutOp(t, in, InboundSpec(i)),
+		PutOp(t, in+"/clients/c", ClientSpec()),
+		PutOp(t, in+"/clients/c/access-points/ap", AccessPointSpec("GET")),
+	}
+}
+
+// IstioResourcePath returns the path of an Istio resource in a group.
+func IstioResourcePath(group, i int) intent.Path {
+	return GroupPath(group) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/istio-resources/r", i))
+}
+
+// IstioResourceSpec returns a VirtualService for some clusters, as an Istio resource.
+func IstioResourceSpec(name string, clusters ...int) *intent.IstioResourceSpec {
+	spec := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
+		APIVersion: "networking.istio.io/v1", Kind: "VirtualService", Metadata: intent.KubernetesMetadata{Name: name},
+		Spec: json.RawMessage(`{"hosts":["h.example.com"],"http":[{"route":[{"destination":{"host":"h.example.com"}}]}]}`),
+	}}
+	for _, i := range clusters {
+		spec.Clusters.Clusters = append(spec.Clusters.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: fmt.Sprint("c", i)})
+	}
+	return spec
+}

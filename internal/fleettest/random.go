@@ -1,0 +1,295 @@
+package fleettest
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Dice returns a random number from 0 to n-1. The label describes it in the report of a
+// failure.
+type Dice func(label string, n int) int
+
+// RapidDice returns dice for a rapid test, which looks for the smallest fleet that fails.
+func RapidDice(rt *rapid.T) Dice {
+	return func(label string, n int) int { return rapid.IntRange(0, n-1).Draw(rt, label) }
+}
+
+// SeededDice returns dice that give the same numbers for the same seed.
+func SeededDice(seed uint64) Dice {
+	r := rand.New(rand.NewPCG(seed, 0))
+	return func(_ string, n int) int { return r.IntN(n) }
+}
+
+var fleetSeed = flag.Uint64("fleet-seed", 0, "the one seed for random fleets, to repeat a failure")
+
+// FleetSeeds returns three random seeds, or the one of the flag -fleet-seed.
+func FleetSeeds() []uint64 {
+	if *fleetSeed != 0 {
+		return []uint64{*fleetSeed}
+	}
+	return []uint64{rand.Uint64(), rand.Uint64(), rand.Uint64()}
+}
+
+// FleetSize says how many clusters, groups, inbounds for each group, and namespaces a
+// fleet has.
+type FleetSize struct {
+	Clusters, Groups, PerGroup, Namespaces int
+
+	SidecarsOnly bool // otherwise every second fleet has ambient and mixed clusters and groups
+}
+
+// FleetBuilder builds a random fleet.
+type FleetBuilder struct {
+	roll   Dice
+	size   FleetSize
+	Store  *MemoryStore
+	tally  *Tally
+	Writes []intent.Op // the accepted ones, in order
+
+	hasAmbient bool
+	number     int            // of the current cluster
+	in         *intent.Object // the group of the current inbound
+	names      int            // how many unique names are used
+}
+
+// RandomFleet builds a fleet: first the clusters, then the groups, then everything below
+// the groups. Some clusters lose their gateways or the addresses of these.
+func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBuilder {
+	t.Helper()
+	b := &FleetBuilder{roll: roll, size: size, Store: NewMemoryStore(), tally: tally}
+	b.hasAmbient = !size.SidecarsOnly && b.bool("ambient")
+	for i := range size.Clusters {
+		b.cluster(i)
+	}
+	for g := range size.Groups {
+		b.group(g)
+	}
+	for g := range size.Groups {
+		for i := range size.PerGroup {
+			b.inbound(g, i)
+		}
+		for i := range (size.PerGroup + 1) / 2 {
+			b.outbound(g, i)
+			b.istioResource(g, i)
+		}
+	}
+	return b
+}
+
+func (b *FleetBuilder) cluster(i int) {
+	b.number = i
+	spec := fill(b, ClusterPath(i), &intent.ClusterSpec{}, clusterFields)
+	labels := map[string]string{"ring": fmt.Sprint(i % 5)}
+	if i%3 == 0 {
+		labels["core"] = ""
+	}
+	b.put(ClusterPath(i), spec, labels)
+	switch b.one("then", "stays", "stays", "loses its addresses", "loses its gateways") {
+	case "loses its addresses":
+		spec = copyOf(ClusterPath(i), spec)
+		for g := range spec.Gateways {
+			spec.Gateways[g].Addresses = nil
+			spec.Gateways[g].Ports.TLS += 1000 * b.roll("and moves", 2)
+		}
+		b.put(ClusterPath(i), spec, labels)
+	case "loses its gateways":
+		spec = copyOf(ClusterPath(i), spec)
+		spec.Gateways = nil
+		b.put(ClusterPath(i), spec, labels)
+	}
+}
+
+func (b *FleetBuilder) group(g int) {
+	spec := &intent.GroupSpec{Namespace: fmt.Sprint("ns", b.roll("namespace", b.size.Namespaces))}
+	for _, app := range []string{"server", "web", "job"} {
+		p := intent.Placement{App: app}
+		first, n := b.roll(app+" from", b.size.Clusters), 1+b.roll(app+" on", 3)
+		for i := range n {
+			p.Clusters = append(p.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: ClusterPath((first + i) % b.size.Clusters).Name()})
+		}
+		spec.Placements = append(spec.Placements, p)
+	}
+	b.put(GroupPath(g), fill(b, GroupPath(g), spec, groupFields), nil)
+	b.put(GroupPath(g)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}, nil)
+}
+
+func (b *FleetBuilder) inbound(g, i int) {
+	p := InboundPath(g, i)
+	b.in = b.Store.Set().Get(GroupPath(g))
+	spec := &intent.InboundSpec{
+		App: "server", AppLabel: fmt.Sprintf("app.kubernetes.io/name=s%d", i), ServiceName: fmt.Sprintf("svc%d-%d", g, i), Port: 80, Protocol: "HTTP",
+	}
+	spec = fill(b, p, spec, inboundFields)
+	if !b.put(p, spec, nil) {
+		return
+	}
+	b.children(p, spec)
+	if b.roll("another inbound of the service", 4) == 0 {
+		more := fill(b, p, copyOf(p, spec), sameServiceFields)
+		if p += "-more"; b.put(p, more, nil) {
+			b.children(p, more)
+		}
+	}
+}
+
+// children adds clients and routing rules to an inbound.
+func (b *FleetBuilder) children(p intent.Path, spec *intent.InboundSpec) {
+	for _, name := range b.some("clients", "one", "ONE", "two-"+strings.Repeat("long-", 11)+"name") {
+		client := p + "/clients/" + intent.Path(name)
+		base := &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}}
+		b.put(client, fill(b, client, base, clientFields), nil)
+		for _, name := range b.some("access points", "x", "y") {
+			ap := client + "/access-points/" + intent.Path(name)
+			base := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}
+			b.put(ap, fill(b, ap, base, accessPointFields), nil)
+		}
+	}
+	for n, name := range b.some("routing rules", "r1", "r2") {
+		b.routingRule(p+"/routing-rules/"+intent.Path(name), n+len(p.Name())%2, spec.Protocol.IsHTTP())
+	}
+}
+
+// routingRule adds a routing rule. Only services with HTTP can have more than a split.
+func (b *FleetBuilder) routingRule(p intent.Path, n int, http bool) {
+	spec := &intent.RoutingRuleSpec{Priority: 10 * (n + 1), Split: versions}
+	if http {
+		spec = &intent.RoutingRuleSpec{Priority: 10 * (n + 1), Match: []routing.Match{{Path: &routing.StringMatch{Prefix: "/" + p.Name()}}}, Timeout: "5s"}
+		spec = fill(b, p, spec, routingRuleFields)
+	}
+	b.put(p, spec, nil)
+}
+
+func (b *FleetBuilder) outbound(g, i int) {
+	p := GroupPath(g) + intent.Path(fmt.Sprint("/traffic-group-intents/tg/outbound-intents/out", i))
+	spec := &intent.OutboundSpec{App: b.one("caller", "web", "job"), ExternalServiceName: b.unique() + ".example.net", Port: 443, Protocol: "TLS"}
+	b.put(p, fill(b, p, spec, outboundFields), nil)
+}
+
+func (b *FleetBuilder) istioResource(g, i int) {
+	spec := IstioResourceSpec(b.one("name", "x", "y", "z"), b.roll("on", b.size.Clusters))
+	b.put(IstioResourcePath(g, i), fill(b, IstioResourcePath(g, i), spec, istioResourceFields), nil)
+}
+
+// unique returns a name that is used once in the fleet.
+func (b *FleetBuilder) unique() string {
+	b.names++
+	return fmt.Sprint("u", b.names)
+}
+
+// server returns a cluster, provider/cluster, on which the current inbound runs.
+func (b *FleetBuilder) server(label string) string {
+	on := b.Store.Set().ClustersOfApp(b.in.Path, "server")
+	return on[b.roll(label, len(on))].ClusterName()
+}
+
+func (b *FleetBuilder) bool(label string) bool { return b.roll(label, 2) == 1 }
+
+func (b *FleetBuilder) one(label string, of ...string) string { return of[b.roll(label, len(of))] }
+
+func (b *FleetBuilder) some(label string, of ...string) []string {
+	out := []string{}
+	for _, s := range of {
+		if b.bool(label + " " + s) {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// optionalField sets one field of an intent, and whatever else the field needs to be
+// legal. When the language gets a new field, add a line to the table of its kind.
+type optionalField[S intent.Spec] struct {
+	name string
+	odds int
+	set  func(b *FleetBuilder, s S)
+}
+
+// fill returns a spec with some of the optional fields. It leaves out fields that are
+// refused, because they don't go together with another one.
+func fill[S intent.Spec](b *FleetBuilder, p intent.Path, base S, fields []optionalField[S]) S {
+	have := base
+	for _, f := range fields {
+		if b.roll(f.name+"?", 100) >= f.odds {
+			continue
+		}
+		next := copyOf(p, have)
+		f.set(b, next)
+		b.tally.propose(next)
+		row := b.tally.row(string(p.Kind()), f.name)
+		if err := newNormalized(p, copyOf(p, next)).Validate(); err != nil {
+			row.refuse(err)
+			continue
+		}
+		row.accepted++
+		have = next
+	}
+	return have
+}
+
+// copyOf returns a deep copy of a spec.
+func copyOf[S intent.Spec](p intent.Path, spec S) S {
+	body, err := json.Marshal(map[string]any{"metadata": map[string]any{}, "spec": spec})
+	if err != nil {
+		panic(err) // of values of these tests alone
+	}
+	o, err := intent.DecodeObject(p, body)
+	if err != nil {
+		panic(err)
+	}
+	return o.Spec.(S)
+}
+
+// newNormalized returns an object with the defaults of its kind.
+func newNormalized(p intent.Path, spec intent.Spec) *intent.Object {
+	o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}
+	o.Normalize()
+	return o
+}
+
+// put stores an object. It returns false if the object is refused.
+func (b *FleetBuilder) put(p intent.Path, spec intent.Spec, labels map[string]string) bool {
+	b.tally.propose(spec)
+	o := newNormalized(p, spec)
+	o.Metadata.Labels = labels
+	op := intent.Op{Method: intent.Put, Path: p, Object: o}
+	row := b.tally.row(string(p.Kind()), "")
+	err := o.Validate()
+	if err == nil {
+		err = b.Store.Apply(op)
+	}
+	if err != nil {
+		row.refuse(err)
+		return false
+	}
+	row.accepted++
+	b.Writes = append(b.Writes, op)
+	return true
+}
+
+// Shuffle returns operations in a random order, in which those on the same path keep their
+// order.
+func Shuffle(ops []intent.Op, roll Dice) []intent.Op {
+	byPath := map[intent.Path][]intent.Op{}
+	out := slices.Clone(ops)
+	for _, op := range ops {
+		byPath[op.Path] = append(byPath[op.Path], op)
+	}
+	for i := range out {
+		j := i + roll("shuffle", len(out)-i)
+		out[i], out[j] = out[j], out[i]
+	}
+	for i, op := range out {
+		out[i], byPath[op.Path] = byPath[op.Path][0], byPath[op.Path][1:]
+	}
+	return out
+}

@@ -1,0 +1,85 @@
+package fleettest
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"testing"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// ReadFleet applies the documents of a file in their order. Each is a transaction of its
+// own, one second after the previous one.
+func ReadFleet(t testing.TB, file string) *intent.Set {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	set := intent.NewSet()
+	for i, doc := range bytes.Split(data, []byte("\n---\n")) {
+		var object struct {
+			Anchor   string          `json:"anchor"`
+			Metadata json.RawMessage `json:"metadata"`
+			Spec     json.RawMessage `json:"spec"`
+			Deleted  bool            `json:"deleted"` // deletes an object that an earlier document has stored
+		}
+		if err := yaml.UnmarshalStrict(doc, &object); err != nil {
+			t.Fatalf("document %d of %s: %v", i, file, err)
+		}
+		if object.Deleted {
+			next, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{RemoveOp(intent.Path(object.Anchor))}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			set = next
+			continue
+		}
+		body, err := json.Marshal(map[string]json.RawMessage{
+			"metadata": orEmpty(object.Metadata), "spec": orEmpty(object.Spec),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		set = PutJSON(t, set, i, object.Anchor, body)
+	}
+	return set
+}
+
+// orEmpty returns an empty JSON object for a missing one.
+func orEmpty(raw json.RawMessage) json.RawMessage {
+	if raw == nil {
+		return json.RawMessage("{}")
+	}
+	return raw
+}
+
+// PutJSON stores one object. i is the time of the write in seconds.
+func PutJSON(t testing.TB, set *intent.Set, i int, anchor string, body []byte) *intent.Set {
+	t.Helper()
+	path, _, err := intent.ParsePath(anchor)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := intent.DecodeObject(path, body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Metadata.Name = path.Name()
+	o.Normalize()
+	if err := o.Validate(); err != nil {
+		t.Fatal(err)
+	}
+	next, _, err := set.Apply(intent.Command{
+		Kind: intent.Transact, At: time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC),
+		Ops: []intent.Op{{Method: intent.Put, Path: path, Object: o}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}

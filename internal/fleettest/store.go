@@ -1,0 +1,114 @@
+package fleettest
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// MemoryStore is a store without a log. It applies commands to a Set.
+type MemoryStore struct {
+	mu      sync.Mutex
+	set     *intent.Set
+	log     []intent.Transaction
+	base    intent.Revision // the revision before the first transaction in log
+	changed chan struct{}
+	Ready   chan struct{} // closed when the store may be read
+}
+
+// created counts the stores, each of which has an id of its own.
+var created atomic.Int64
+
+// NewMemoryStore returns an empty store that is ready.
+func NewMemoryStore() *MemoryStore {
+	id := intent.Command{Kind: intent.SetStoreID, StoreID: fmt.Sprint("store-", created.Add(1))}
+	set, _, err := intent.NewSet().Apply(id)
+	if err != nil {
+		panic(err) // can't happen: a new Set has no id yet
+	}
+	m := &MemoryStore{set: set, changed: make(chan struct{}), Ready: make(chan struct{})}
+	close(m.Ready)
+	return m
+}
+
+// Set returns the current Set.
+func (m *MemoryStore) Set() *intent.Set {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.set
+}
+
+// Changed returns a channel that is closed at the next change.
+func (m *MemoryStore) Changed() <-chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.changed
+}
+
+// Since returns the transactions after a revision, or false if some are forgotten.
+func (m *MemoryStore) Since(r intent.Revision) ([]intent.Transaction, bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if r < m.base {
+		return nil, false
+	}
+	for i, t := range m.log {
+		if t.Revision > r {
+			return m.log[i:], true
+		}
+	}
+	return nil, true
+}
+
+// Forget forgets all transactions, so that readers have to look at the whole Set.
+func (m *MemoryStore) Forget() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.log, m.base = nil, m.set.Revision()
+}
+
+// WaitReady waits until Ready is closed.
+func (m *MemoryStore) WaitReady(ctx context.Context) error {
+	select {
+	case <-m.Ready:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Apply applies a transaction, and returns the error if it is refused.
+func (m *MemoryStore) Apply(ops ...intent.Op) error {
+	return m.Run(intent.Command{Kind: intent.Transact, At: Epoch, Ops: ops})
+}
+
+// Run is like Apply, for any command.
+func (m *MemoryStore) Run(c intent.Command) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	next, result, err := m.set.Apply(c)
+	if err != nil || next == m.set {
+		return err
+	}
+	m.set = next
+	m.log = append(m.log, intent.Transaction{Revision: next.Revision(), Changes: result.Changes})
+	close(m.changed)
+	m.changed = make(chan struct{})
+	return nil
+}
+
+// MustApply applies a transaction that must be accepted.
+func (m *MemoryStore) MustApply(t testing.TB, ops ...intent.Op) {
+	t.Helper()
+	if err := m.Apply(ops...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Epoch is when all objects of a fleet are created.
+var Epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)

@@ -1,0 +1,111 @@
+package fleettest
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Tally counts what random fleets contain. With it, a test finds fields that are never
+// set, or never accepted.
+type Tally struct {
+	rows     map[[2]string]*row // by kind and field; field "" is the kind itself
+	proposed map[string]bool    // fields of specs that were ever set, as Type.Field
+}
+
+// row counts the intents of one kind, or the uses of one field.
+type row struct {
+	accepted, refused int
+	lastRefusal       error
+}
+
+// NewTally returns an empty Tally.
+func NewTally() *Tally { return &Tally{rows: map[[2]string]*row{}, proposed: map[string]bool{}} }
+
+func (t *Tally) row(kind, field string) *row {
+	key := [2]string{kind, field}
+	if t.rows[key] == nil {
+		t.rows[key] = &row{}
+	}
+	return t.rows[key]
+}
+
+func (r *row) refuse(err error) {
+	r.refused++
+	r.lastRefusal = err
+}
+
+// Check reports each kind and field that was never accepted, and each field that was never
+// set.
+func (t *Tally) Check(tb testing.TB) {
+	tb.Helper()
+	var lines []string
+	for key, r := range t.rows {
+		lines = append(lines, fmt.Sprintf("%-22s %-28s %5d accepted %5d refused", key[0], key[1], r.accepted, r.refused))
+		if r.accepted == 0 {
+			tb.Errorf("%s %s was never accepted, for example because %v", key[0], key[1], r.lastRefusal)
+		}
+	}
+	slices.Sort(lines)
+	tb.Logf("contents of the fleets:\n%s", strings.Join(lines, "\n"))
+	for _, kind := range intent.Kinds {
+		if !slices.Contains([]intent.Kind{intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}, kind) { // nothing is generated for these
+			t.checkSet(tb, reflect.TypeOf(intent.NewSpec(kind)).Elem())
+		}
+	}
+}
+
+// checkSet reports the fields of a type, and of the types inside it, that were never set.
+func (t *Tally) checkSet(tb testing.TB, typ reflect.Type) {
+	tb.Helper()
+	for i := range typ.NumField() {
+		f := typ.Field(i)
+		if !t.proposed[typ.Name()+"."+f.Name] {
+			tb.Errorf("no random fleet ever sets %s.%s: add it to a table in fields.go or inboundfields.go", typ.Name(), f.Name)
+		} else if inner := structIn(f.Type); inner != nil {
+			t.checkSet(tb, inner)
+		}
+	}
+}
+
+// structIn returns the struct that a type holds, or nil.
+func structIn(typ reflect.Type) reflect.Type {
+	switch typ.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Map:
+		return structIn(typ.Elem())
+	case reflect.Struct:
+		return typ
+	}
+	return nil
+}
+
+// propose records the fields that a spec sets.
+func (t *Tally) propose(spec intent.Spec) { t.note(reflect.ValueOf(spec)) }
+
+func (t *Tally) note(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		if !v.IsNil() {
+			t.note(v.Elem())
+		}
+	case reflect.Slice:
+		for i := range v.Len() {
+			t.note(v.Index(i))
+		}
+	case reflect.Map:
+		for _, k := range v.MapKeys() {
+			t.note(v.MapIndex(k))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if !v.Field(i).IsZero() {
+				t.proposed[v.Type().Name()+"."+v.Type().Field(i).Name] = true
+				t.note(v.Field(i))
+			}
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package lifecycle
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+// Credentials names the files by which this node and an orchestrator know each other.
+// They are read for each connection, so that renewed files count.
+type Credentials struct {
+	CAFile            string // PEM: authorities of the orchestrator; "": those of the system
+	CertFile, KeyFile string // PEM: the certificate that the node shows; "": none
+	TokenFile         string // the token that the node sends; "": none
+}
+
+// TLSConfig returns the configuration for a connection.
+func (c Credentials) TLSConfig() (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	if c.CAFile != "" {
+		var err error
+		if config.RootCAs, err = access.ReadCAFile(c.CAFile); err != nil {
+			return nil, fmt.Errorf("read the orchestrator's authorities: %w", err)
+		}
+	}
+	if c.CertFile != "" {
+		pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("read the certificate for the orchestrator: %w", err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+// authorization returns the Authorization header, "" if there is no token.
+func (c Credentials) authorization() (string, error) {
+	if c.TokenFile == "" {
+		return "", nil
+	}
+	token, err := access.ReadSecret(c.TokenFile)
+	if err != nil {
+		return "", fmt.Errorf("read the token for the orchestrator: %w", err)
+	}
+	return "Bearer " + token, nil
+}
+
+// SendJSON sends a request with a JSON body. An answer other than 2xx is an error.
+func (c Credentials) SendJSON(ctx context.Context, method, address string, body []byte) error {
+	config, err := c.TLSConfig()
+	if err != nil {
+		return err
+	}
+	authorization, err := c.authorization()
+	if err != nil {
+		return err
+	}
+	req, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	if authorization != "" {
+		req.Header.Set("Authorization", authorization)
+	}
+	client := http.Client{
+		Transport:     &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, ForceAttemptHTTP2: true, DisableKeepAlives: true},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // the token is for this address alone
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		var withURL *url.Error
+		if errors.As(err, &withURL) { // the URL's query may be a secret
+			err = withURL.Err
+		}
+		return err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode/100 != 2 {
+		reason, _ := io.ReadAll(io.LimitReader(resp.Body, 200)) // whatever came says more than nothing
+		return fmt.Errorf("it answers with %s: %q", resp.Status, bytes.TrimSpace(reason))
+	}
+	return nil
+}

@@ -1,0 +1,6 @@
+// Package lifecycle tells orchestrators when this node is ready and when it stops.
+//
+// A [Reporter] sends each event to every [Observer], again and again until the observer
+// has taken it. [NotifySystemd] tells systemd, also for relays. Package emco adds what EMCO's
+// orchestrator needs.
+package lifecycle

@@ -1,0 +1,107 @@
+package lifecycle
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/meshwright/meshwright/api/orchestratorpb"
+)
+
+// NewObserver returns the observer at a URL. Those of http and https get a POST, and
+// those of grpc and grpcs a call of the service LifecycleObserver.
+func NewObserver(address string, c Credentials) (Observer, error) {
+	u, err := ParseURL(address, "http", "https", "grpc", "grpcs")
+	if err != nil {
+		return nil, err
+	}
+	if u.Scheme == "grpc" || u.Scheme == "grpcs" {
+		return &grpcObserver{u, c}, nil
+	}
+	return &httpObserver{u, c}, nil
+}
+
+// ParseURL parses the URL of an orchestrator. It must have one of some schemes, and no
+// password. For gRPC it has a port and no path.
+func ParseURL(address string, schemes ...string) (*url.URL, error) {
+	u, err := url.Parse(address)
+	if err != nil {
+		return nil, fmt.Errorf("it is not a URL") //nolint:perfsprint // the error of url.Parse has all of it, and maybe a password
+	}
+	for _, scheme := range schemes {
+		if u.Scheme != scheme || u.Hostname() == "" {
+			continue
+		}
+		if u.User != nil {
+			return nil, fmt.Errorf("%q must have no user and no password", DisplayURL(u))
+		}
+		if isGRPC := strings.HasPrefix(scheme, "grpc"); isGRPC && (u.Port() == "" || u.Path != "") {
+			return nil, fmt.Errorf("%q must be like grpcs://HOST:PORT", DisplayURL(u))
+		}
+		return u, nil
+	}
+	return nil, fmt.Errorf("%q is not a URL of %v", DisplayURL(u), schemes)
+}
+
+// DisplayURL returns a URL without the parts that may be secret.
+func DisplayURL(u *url.URL) string {
+	shown := url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}
+	return shown.String()
+}
+
+// httpObserver takes events as JSON.
+type httpObserver struct {
+	url         *url.URL
+	credentials Credentials
+}
+
+func (o *httpObserver) Name() string { return DisplayURL(o.url) }
+
+func (o *httpObserver) Observe(ctx context.Context, event *orchestratorpb.LifecycleEvent) error {
+	body, err := protojson.Marshal(event)
+	if err != nil {
+		return err
+	}
+	return o.credentials.SendJSON(ctx, http.MethodPost, o.url.String(), body)
+}
+
+// grpcObserver takes events by gRPC.
+type grpcObserver struct {
+	url         *url.URL
+	credentials Credentials
+}
+
+func (o *grpcObserver) Name() string { return DisplayURL(o.url) }
+
+func (o *grpcObserver) Observe(ctx context.Context, event *orchestratorpb.LifecycleEvent) error {
+	transport := insecure.NewCredentials()
+	if o.url.Scheme == "grpcs" {
+		config, err := o.credentials.TLSConfig()
+		if err != nil {
+			return err
+		}
+		transport = credentials.NewTLS(config)
+	}
+	authorization, err := o.credentials.authorization()
+	if err != nil {
+		return err
+	}
+	if authorization != "" {
+		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", authorization)
+	}
+	conn, err := grpc.NewClient(o.url.Host, grpc.WithTransportCredentials(transport))
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	_, err = orchestratorpb.NewLifecycleObserverClient(conn).ReportLifecycle(ctx, event)
+	return err
+}

@@ -1,0 +1,180 @@
+package lifecycle_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/encoding/protojson"
+
+	"github.com/meshwright/meshwright/api/orchestratorpb"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/lifecycle"
+)
+
+// received is an orchestrator that refuses the first events that it gets.
+type received struct {
+	orchestratorpb.UnimplementedLifecycleObserverServer
+	refuse int
+	events chan *orchestratorpb.LifecycleEvent
+}
+
+func newReceived() *received {
+	return &received{refuse: 1, events: make(chan *orchestratorpb.LifecycleEvent, 10)}
+}
+
+func (r *received) take(event *orchestratorpb.LifecycleEvent, authorization string) error {
+	r.events <- event
+	if authorization != "Bearer secret" {
+		return errors.New("no token")
+	}
+	if r.refuse--; r.refuse >= 0 {
+		return errors.New("not now")
+	}
+	return nil
+}
+
+func (r *received) ServeHTTP(w http.ResponseWriter, req *http.Request) {
+	body, err := io.ReadAll(req.Body)
+	event := &orchestratorpb.LifecycleEvent{}
+	if err = errors.Join(err, protojson.Unmarshal(body, event)); err == nil {
+		err = r.take(event, req.Header.Get("Authorization"))
+	}
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+	}
+}
+
+func (r *received) ReportLifecycle(ctx context.Context, event *orchestratorpb.LifecycleEvent) (*orchestratorpb.LifecycleResponse, error) {
+	md, _ := metadata.FromIncomingContext(ctx)
+	if err := r.take(event, strings.Join(md.Get("authorization"), "")); err != nil {
+		return nil, status.Error(codes.Unavailable, err.Error())
+	}
+	return &orchestratorpb.LifecycleResponse{}, nil
+}
+
+func newReporter(t *testing.T, stopTimeout time.Duration, c lifecycle.Credentials, urls ...string) *lifecycle.Reporter {
+	t.Helper()
+	var observers []lifecycle.Observer
+	for _, u := range urls {
+		o, err := lifecycle.NewObserver(u, c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		observers = append(observers, o)
+	}
+	return lifecycle.New(lifecycle.Config{
+		Observers: observers, Member: "hub-1:9019", Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
+		Generators: func() []string { return []string{"istio"} }, Revision: func() uint64 { return 7 }, StopTimeout: stopTimeout,
+	})
+}
+
+// TestReports checks that an orchestrator hears once that the node is ready, and once that
+// it stops, over HTTP and gRPC. It refuses the first attempt, so the node sends the same
+// event again.
+func TestReports(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	token := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(token, []byte("secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	byHTTP := newReceived()
+	web := httptest.NewServer(byHTTP)
+	defer web.Close()
+
+	byGRPC := newReceived()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	transport, err := credentials.NewServerTLSFromFile(cert, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer(grpc.Creds(transport))
+	orchestratorpb.RegisterLifecycleObserverServer(server, byGRPC)
+	go func() { _ = server.Serve(listener) }()
+	defer server.Stop()
+
+	r := newReporter(t, time.Minute, lifecycle.Credentials{CAFile: authority.CAFile, TokenFile: token}, web.URL+"/nodes?key=hidden", "grpcs://"+listener.Addr().String())
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	ready, done := make(chan struct{}), make(chan error)
+	go func() { done <- r.Run(ctx, ready) }()
+	for _, report := range r.Reports() {
+		if report.Event != "" || strings.Contains(report.Name, "hidden") {
+			t.Errorf("before the node is ready: %+v", report)
+		}
+	}
+	close(ready)
+	for _, orchestrator := range []*received{byHTTP, byGRPC} {
+		first, again := <-orchestrator.events, <-orchestrator.events
+		if first.GetId() == "" || first.GetId() != again.GetId() || again.GetState() != orchestratorpb.LifecycleEvent_READY ||
+			again.GetMember() != "hub-1:9019" || again.GetRevision() != 7 || !slices.Equal(again.GetGenerators(), []string{"istio"}) {
+			t.Errorf("the orchestrator gets %v, then %v", first, again)
+		}
+	}
+	for slices.ContainsFunc(r.Reports(), func(r lifecycle.Report) bool { return !r.Taken || r.Attempts < 2 || r.Event != "ready" }) {
+		if t.Context().Err() != nil {
+			t.Fatalf("%+v", r.Reports())
+		}
+		time.Sleep(time.Millisecond)
+	}
+	stop()
+	if err := <-done; err != nil {
+		t.Error(err)
+	}
+	for _, orchestrator := range []*received{byHTTP, byGRPC} {
+		for (<-orchestrator.events).GetState() != orchestratorpb.LifecycleEvent_STOPPING {
+			// On a slow machine the node may have sent the first event more often.
+		}
+	}
+}
+
+// TestSilentOrchestrator checks that an orchestrator that never answers does not hold up
+// the end of the node.
+func TestSilentOrchestrator(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0") // nobody accepts
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	r := newReporter(t, 100*time.Millisecond, lifecycle.Credentials{}, "http://"+listener.Addr().String())
+	ctx, stop := context.WithCancel(t.Context())
+	ready, done := make(chan struct{}), make(chan error)
+	close(ready)
+	go func() { done <- r.Run(ctx, ready) }()
+	for r.Reports()[0].Event == "" {
+		time.Sleep(time.Millisecond)
+	}
+	stop()
+	select {
+	case err := <-done:
+		if err != nil {
+			t.Error(err)
+		}
+	case <-time.After(30 * time.Second):
+		t.Fatal("the node waits for the orchestrator")
+	}
+	if last := r.Reports()[0]; last.Taken || last.Event != "stopping" {
+		t.Errorf("%+v", last)
+	}
+}

@@ -1,0 +1,83 @@
+package transport
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Errors that end the node which gets them from the leader.
+var (
+	ErrRemoved       = errors.New("this node was removed from its store: to let it in again, start it with an empty data directory")
+	ErrReleaseTooOld = errors.New("this node must run a newer release")
+	ErrDuplicateNode = errors.New("another node runs with the same data directory, or a copy of it: start this one with an empty data directory")
+)
+
+// errorStatus lists the HTTP status of each error that is sent between nodes. The
+// first one that an error wraps counts.
+var errorStatus = []struct {
+	err    error
+	status int
+}{
+	{ErrRemoved, http.StatusGone},
+	{ErrReleaseTooOld, http.StatusUpgradeRequired},
+	{ErrDuplicateNode, http.StatusLocked},
+	{intent.ErrDiskFull, http.StatusInsufficientStorage},
+	{intent.ErrUnavailable, http.StatusServiceUnavailable},
+	{intent.ErrUnknownOutcome, http.StatusInternalServerError},
+}
+
+// Reply writes the response to [Transport.Call]: a value as JSON, or the error.
+func Reply(w http.ResponseWriter, response any, err error) {
+	var refusal *intent.Error
+	if errors.As(err, &refusal) {
+		w.WriteHeader(http.StatusConflict)
+		response = refusal
+	} else if err != nil {
+		status := http.StatusInternalServerError
+		for _, e := range errorStatus {
+			if errors.Is(err, e.err) {
+				status = e.status
+				break
+			}
+		}
+		http.Error(w, err.Error(), status)
+		return
+	}
+	if response != nil {
+		_ = json.NewEncoder(w).Encode(response) // a caller that is gone asks again
+	}
+}
+
+// responseError returns the error that [Reply] wrote.
+func responseError(resp *http.Response) error {
+	text, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
+	if err != nil {
+		text = []byte(resp.Status)
+	}
+	if resp.StatusCode == http.StatusConflict {
+		var refusal intent.Error
+		if err := json.Unmarshal(text, &refusal); err == nil {
+			return &refusal
+		}
+	}
+	class := intent.ErrUnavailable
+	for _, e := range errorStatus {
+		if e.status == resp.StatusCode {
+			class = e.err
+		}
+	}
+	if class == intent.ErrDiskFull {
+		return fmt.Errorf("%w: %w", intent.ErrUnavailable, class)
+	}
+	detail := strings.TrimSpace(string(text))
+	if detail == class.Error() {
+		return class
+	}
+	return fmt.Errorf("%w: %s", class, strings.TrimPrefix(detail, class.Error()+": "))
+}

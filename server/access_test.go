@@ -1,0 +1,191 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"log/slog"
+	"os"
+	"testing"
+	"time"
+
+	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// secureServer requires credentials over TLS, and none over plaintext. Cluster a has
+// the route ra, and cluster b has rb.
+type secureServer struct {
+	*testServer
+	authority *accesstest.Authority
+	issuer    *accesstest.Issuer
+}
+
+func startSecureServer(t *testing.T, change ...func(*Config)) secureServer {
+	t.Helper()
+	g := secureServer{authority: accesstest.NewAuthority(t), issuer: accesstest.NewIssuer(t)}
+	m := newStore(t)
+	m.apply(t, route(t, "ra", "one", "a"), route(t, "rb", "one", "b"))
+	g.testServer = startServer(t, m, append([]func(*Config){func(c *Config) {
+		verifier, err := access.New(access.Config{Issuers: []string{g.issuer.URL}, Audiences: []string{accesstest.Audience}, Logger: slog.New(slog.DiscardHandler), Now: time.Now})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.TLSAddr, c.ClientCAFile = "127.0.0.1:0", g.authority.CAFile
+		c.CertFile, c.KeyFile = g.authority.ServerFiles("a.example", "b.example")
+		c.Authenticator, c.RequireCredentials = verifier, true
+		c.AdmissionTimeout = time.Millisecond
+	}}, change...)...)
+	return g
+}
+
+// grantEdge gives a user the role edge for some clusters.
+func (h secureServer) grantEdge(t *testing.T, user string, clusters ...string) {
+	t.Helper()
+	for _, cluster := range clusters {
+		h.store.apply(t, fleettest.PutOp(t, intent.Path("/v2/role-bindings/"+user+"-"+cluster), &intent.RoleBindingSpec{
+			Role: intent.Edge, Cluster: "edge/" + cluster, Subjects: []intent.Subject{{User: h.issuer.URL + "#" + user}},
+		}))
+	}
+}
+
+// over returns a client that dials a name over TLS, with client certificates.
+func (h secureServer) over(authority string, pairs ...tls.Certificate) dialer {
+	return func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
+		config := &tls.Config{RootCAs: h.authority.Pool, Certificates: pairs}
+		return dial(t, h.server.TLSAddr().String(), grpc.WithTransportCredentials(credentials.NewTLS(config)), grpc.WithAuthority(authority))
+	}
+}
+
+type dialer func(*testing.T) discovery.AggregatedDiscoveryServiceClient
+
+// firstRoutes returns, for each protocol, the name of the first route that a client
+// receives, or the status that ends its stream.
+func firstRoutes(t *testing.T, ctx context.Context, dial dialer) [2]string {
+	t.Helper()
+	client, node := dial(t), &core.Node{Id: "relay"}
+	whole := func() (string, error) {
+		stream, err := client.StreamAggregatedResources(ctx)
+		if err != nil {
+			return "", err
+		}
+		_ = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, Node: node}) // Recv tells why not
+		r, err := stream.Recv()
+		if err != nil {
+			return "", err
+		}
+		return names(t, r)[0], nil
+	}
+	changes := func() (string, error) {
+		stream, err := client.DeltaAggregatedResources(ctx)
+		if err != nil {
+			return "", err
+		}
+		_ = stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, Node: node})
+		r, err := stream.Recv()
+		if err != nil {
+			return "", err
+		}
+		return r.Resources[0].Name, nil
+	}
+	var out [2]string
+	for i, ask := range []func() (string, error){whole, changes} {
+		name, err := ask()
+		if err != nil {
+			name = status.Code(err).String()
+		}
+		out[i] = name
+	}
+	return out
+}
+
+// TestCredentialDecidesCluster checks that the credential decides which configuration
+// a client gets, whatever name it dials.
+func TestCredentialDecidesCluster(t *testing.T) {
+	g := startSecureServer(t)
+	g.grantEdge(t, "one", "b")
+	g.grantEdge(t, "both", "a", "b")
+	g.grantEdge(t, "gone", "c")
+	bearer := func(user string) context.Context {
+		return metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token(user))
+	}
+	alice := g.authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "alice"}})
+	foreign := accesstest.NewAuthority(t).EdgeCertificate("edge/a")
+	plaintext := func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
+		return dial(t, g.server.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority("a.example"))
+	}
+	for name, test := range map[string]struct {
+		ctx  context.Context
+		dial dialer
+		want string
+	}{
+		"certificate":                          {t.Context(), g.over("a.example", g.authority.EdgeCertificate("edge/a")), "shop/ra"},
+		"certificate, another's name":          {t.Context(), g.over("b.example", g.authority.EdgeCertificate("edge/a")), "shop/ra"},
+		"certificate of an unknown cluster":    {t.Context(), g.over("a.example", g.authority.EdgeCertificate("edge/new")), codes.NotFound.String()},
+		"certificate without a role":           {t.Context(), g.over("a.example", alice), codes.PermissionDenied.String()},
+		"token":                                {bearer("one"), g.over("b.example"), "shop/rb"},
+		"token, another's name":                {bearer("one"), g.over("a.example"), "shop/rb"},
+		"token of two clusters":                {bearer("both"), g.over("b.example"), "shop/rb"},
+		"token of a cluster that is not there": {bearer("gone"), g.over("a.example"), codes.NotFound.String()},
+		"token without a role":                 {bearer("stranger"), g.over("a.example"), codes.PermissionDenied.String()},
+		"token before certificate":             {bearer("one"), g.over("a.example", g.authority.EdgeCertificate("edge/a")), "shop/rb"},
+		"token over plaintext":                 {bearer("one"), plaintext, "shop/rb"},
+		"nothing over plaintext":               {t.Context(), plaintext, "shop/ra"},
+		"nothing":                              {t.Context(), g.over("a.example"), codes.Unauthenticated.String()},
+		"junk":                                 {metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer x"), g.over("a.example"), codes.Unauthenticated.String()},
+		"certificate of another authority":     {t.Context(), g.over("a.example", foreign), codes.Unauthenticated.String()},
+	} {
+		t.Run(name, func(t *testing.T) {
+			diff(t, "by either protocol", [2]string{test.want, test.want}, firstRoutes(t, test.ctx, test.dial))
+		})
+	}
+}
+
+// TestClientCAReload checks that a changed file of client authorities counts
+// without a restart.
+func TestClientCAReload(t *testing.T) {
+	g := startSecureServer(t)
+	next := accesstest.NewAuthority(t)
+	old, renewed := g.over("a.example", g.authority.EdgeCertificate("edge/a")), g.over("a.example", next.EdgeCertificate("edge/a"))
+	served, refused := [2]string{"shop/ra", "shop/ra"}, [2]string{codes.Unauthenticated.String(), codes.Unauthenticated.String()}
+	diff(t, "the old one's", served, firstRoutes(t, t.Context(), old))
+	diff(t, "the new one's", refused, firstRoutes(t, t.Context(), renewed))
+	text, err := os.ReadFile(next.CAFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, g.authority.CAFile, text)
+	eventually(t, "the new one's is served", func() bool { return firstRoutes(t, t.Context(), renewed) == served })
+	diff(t, "the old one's, afterwards", refused, firstRoutes(t, t.Context(), old))
+}
+
+// TestStreamEndsWithRole checks that a stream ends when its client loses the role
+// edge.
+func TestStreamEndsWithRole(t *testing.T) {
+	g := startSecureServer(t, func(c *Config) { c.RecheckInterval = 5 * time.Millisecond })
+	g.grantEdge(t, "one", "a")
+	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token("one"))
+	stream, err := g.over("a.example")(t).StreamAggregatedResources(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &istiod{newEdge(t, stream)}
+	c.ask(virtualServices)
+	diff(t, "before", []string{"shop/ra"}, names(t, c.next()))
+	g.store.apply(t, fleettest.RemoveOp("/v2/role-bindings/one-a"))
+	if got := c.end(); got != codes.PermissionDenied {
+		t.Errorf("the stream ended with %v, want PermissionDenied", got)
+	}
+}

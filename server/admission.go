@@ -1,0 +1,334 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+)
+
+// These are the reasons why a stream is refused or ended. The client gets them
+// as the status of its stream.
+var (
+	errStopping          = status.Error(codes.Unavailable, "this node is stopping: dial again")
+	errNodeBehind        = status.Error(codes.Unavailable, "this node may be behind the others: dial again")
+	errNoSnapshot        = status.Error(codes.Unavailable, "this hub has no configuration for the cluster yet: try another one")
+	errNodeFull          = status.Error(codes.ResourceExhausted, "this node has reached its limit of streams: try another one")
+	errUnknownCluster    = status.Error(codes.NotFound, "no cluster is registered for this client: list the name that it dials in the cluster's authorities, or register the cluster that its credential names")
+	errClusterFull       = status.Error(codes.ResourceExhausted, "the cluster has reached its limit of streams")
+	errClusterDeleted    = status.Error(codes.NotFound, "the cluster is not registered any more")
+	errOtherCluster      = status.Error(codes.NotFound, "the dialed name belongs to another cluster now: dial again")
+	errNoCredential      = status.Error(codes.Unauthenticated, access.ErrNoCredential.Error())
+	errCredentialExpired = status.Error(codes.Unauthenticated, "the credential has expired: dial again with a new one")
+	errRelayUnidentified = status.Error(codes.Unauthenticated, "a relay needs a client certificate: start it with a join token")
+	errRevoked           = status.Error(codes.Unauthenticated, access.ErrRevoked.Error())
+	errNotAnEdge         = status.Error(codes.PermissionDenied, "the credential has the role edge for no cluster, or for several clusters but not for the dialed one")
+)
+
+// client is what is known of a client when it opens a stream.
+type client struct {
+	address, sni, authority string
+
+	isRelay          bool
+	requestedCluster string // provider/cluster that a relay asks for, "" for that of its credential
+
+	identity *access.Identity // nil without a credential
+	refusal  error            // set when the client must have a credential and has none
+}
+
+// identifyClient finds out who opened a stream. It returns an error when the
+// client has a credential that is not valid.
+func (s *Server) identifyClient(ctx context.Context) (client, error) {
+	var c client
+	var connection *tls.ConnectionState
+	if p, ok := peer.FromContext(ctx); ok {
+		c.address = p.Addr.String()
+		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
+			c.sni, connection = info.State.ServerName, &info.State
+		}
+	}
+	if names := metadata.ValueFromIncomingContext(ctx, ":authority"); len(names) > 0 {
+		c.authority = names[0]
+	}
+	relays := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
+	if c.isRelay = len(relays) > 0; c.isRelay {
+		c.refusal = errRelayUnidentified // unless it has a credential
+		if names := metadata.ValueFromIncomingContext(ctx, checkpoint.ClusterKey); len(names) > 0 {
+			c.requestedCluster = names[0]
+		}
+	}
+	if s.config.Authenticator == nil {
+		return c, nil
+	}
+	var err error
+	c.identity, err = s.authenticate(ctx, connection, metadata.ValueFromIncomingContext(ctx, "authorization"))
+	switch {
+	case err == access.ErrNoCredential:
+		if connection != nil && s.config.RequireCredentials && c.refusal == nil {
+			c.refusal = errNoCredential
+		}
+		return c, nil
+	case errors.Is(err, access.ErrKeysUnavailable):
+		return c, status.Error(codes.Unavailable, err.Error())
+	case err != nil:
+		return c, status.Error(codes.Unauthenticated, err.Error())
+	}
+	c.refusal = nil
+	return c, nil
+}
+
+// resolveCluster returns the cluster whose configuration a client gets. The
+// client's credential decides. The dialed name decides only without a credential,
+// or between several clusters that the credential is good for.
+func (s *Server) resolveCluster(c client) (intent.Path, error) {
+	if c.refusal != nil {
+		return "", c.refusal
+	}
+	cluster, known := s.config.Resolver.Resolve(c.sni, c.authority)
+	if c.identity == nil {
+		if !known {
+			return "", errUnknownCluster
+		}
+		return cluster, nil
+	}
+	if !time.Now().Before(c.identity.ExpiresAt) {
+		return "", errCredentialExpired
+	}
+	set := s.config.Store.Set()
+	if c.identity.IsRevoked(set, s.relayAuthority()) {
+		return "", errRevoked
+	}
+	if c.requestedCluster != "" {
+		cluster = intent.ParseClusterName(c.requestedCluster)
+	} else if edges := c.identity.EdgeClusters(set); len(edges) == 1 {
+		cluster = intent.ParseClusterName(edges[0])
+	}
+	if !c.identity.IsEdge(set, cluster) {
+		return "", errNotAnEdge
+	}
+	if set.Get(cluster) == nil {
+		return "", errUnknownCluster
+	}
+	return cluster, nil
+}
+
+// dialedName is the name by which the client found this server.
+func (c client) dialedName() string {
+	if c.sni != "" {
+		return c.sni
+	}
+	return c.authority
+}
+
+// identityName is the client's name by its credential, or "".
+func (c client) identityName() string {
+	if c.identity == nil {
+		return ""
+	}
+	return truncate(c.identity.Name)
+}
+
+// A waiting stream is checked again when the store changes, though not more often
+// than every minAdmissionInterval, and in any case every maxAdmissionInterval.
+const (
+	minAdmissionInterval = 50 * time.Millisecond
+	maxAdmissionInterval = time.Second
+)
+
+// admitStream finds the cluster of a new stream and counts the stream toward the
+// limits. The caller must call releaseStream when the stream ends.
+//
+// The stream waits while its cluster is unknown or has as many streams as it may:
+// a stock istiod that is refused retries about twice a second, forever.
+func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error) {
+	if err := s.waitUntilCurrent(ctx); err != nil {
+		// istiod would retry on the same connection, and so never reach another node behind
+		// a load balancer. A relay dials again by itself.
+		if err == errNodeBehind && !c.isRelay {
+			closeConnection(ctx)
+		}
+		return "", err
+	}
+	cluster, err := s.reserveStream(c)
+	if err == nil || err == errNodeFull {
+		return cluster, err
+	}
+	if isFinal(err) || !s.startWaiting() {
+		s.reportUnserved(c, err, "refused at once")
+		return "", err
+	}
+	defer s.stopWaiting()
+	s.reportUnserved(c, err, "waiting")
+	return s.waitForAdmission(ctx, c, err)
+}
+
+// waitForAdmission tries to admit a stream until Config.AdmissionTimeout has passed.
+// reason says why the stream waits.
+func (s *Server) waitForAdmission(ctx context.Context, c client, reason error) (intent.Path, error) {
+	waiting, cancel := context.WithTimeout(ctx, s.config.AdmissionTimeout)
+	defer cancel()
+	for {
+		changed := s.config.Store.Changed() // before the check, so that no change is missed
+		cluster, err := s.reserveStream(c)
+		if err == nil && reason == errUnknownCluster {
+			s.metrics.unknownClusters.WithLabelValues("served").Inc()
+		}
+		if err == nil || err == errNodeFull {
+			return cluster, err
+		}
+		reason = err
+		if isFinal(reason) {
+			s.reportUnserved(c, reason, "refused")
+			return "", reason
+		}
+		select {
+		case <-waiting.Done():
+		case <-s.stopping:
+			return "", errStopping
+		case <-changed:
+			sleep(waiting, minAdmissionInterval)
+		case <-time.After(maxAdmissionInterval):
+		}
+		if ctx.Err() != nil {
+			return "", ctx.Err()
+		}
+		if waiting.Err() != nil {
+			s.reportUnserved(c, reason, "refused")
+			return "", reason
+		}
+	}
+}
+
+// isFinal reports whether a stream is refused without waiting. Only clients with
+// credentials get these errors, and they do not retry as fast as a stock istiod.
+func isFinal(err error) bool {
+	return err == errNotAnEdge || err == errCredentialExpired || err == errRelayUnidentified || err == errRevoked
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// waitUntilCurrent waits until the snapshots contain everything that was committed
+// before the call. Earlier, a cluster may seem unknown, and a client that comes
+// from another node could get an older configuration than it has.
+//
+// It gives up after Config.CatchUpTimeout, because another node may be up to date.
+func (s *Server) waitUntilCurrent(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, s.config.CatchUpTimeout)
+	defer cancel()
+	if err := s.waitForRevision(ctx, 0); err != nil {
+		return err
+	}
+	current := make(chan error, 1)
+	go func() { current <- s.config.Store.WaitCurrent(ctx) }()
+	select {
+	case <-s.stopping:
+		return errStopping
+	case err := <-current:
+		if err != nil {
+			return errNodeBehind
+		}
+	}
+	return s.waitForRevision(ctx, s.config.Store.Set().Revision())
+}
+
+// waitForRevision waits until the snapshots are built from a revision or a later
+// one.
+func (s *Server) waitForRevision(ctx context.Context, revision intent.Revision) error {
+	for {
+		advanced := s.config.Snapshots.Advanced()
+		if s.config.Snapshots.IsReady() && s.config.Snapshots.Revision() >= revision {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return errNodeBehind
+		case <-s.stopping:
+			return errStopping
+		case <-advanced:
+		}
+	}
+}
+
+// reserveStream counts a stream toward the limits of the node and of the
+// client's cluster, which it returns.
+func (s *Server) reserveStream(c client) (intent.Path, error) {
+	cluster, err := s.resolveCluster(c)
+	if err != nil {
+		return "", err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.streamCount >= s.config.MaxStreams {
+		s.metrics.refused.WithLabelValues("streams").Inc()
+		return "", errNodeFull
+	}
+	if s.clusterStreams[cluster] >= s.config.MaxStreamsPerCluster {
+		return "", errClusterFull
+	}
+	s.streamCount++
+	s.clusterStreams[cluster]++
+	return cluster, nil
+}
+
+// releaseStream undoes reserveStream.
+func (s *Server) releaseStream(cluster intent.Path) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.streamCount--
+	if s.clusterStreams[cluster]--; s.clusterStreams[cluster] == 0 {
+		delete(s.clusterStreams, cluster)
+	}
+}
+
+// startWaiting counts a waiting stream. It returns false when Config.MaxWaitingStreams
+// streams wait already.
+func (s *Server) startWaiting() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.waitingCount >= s.config.MaxWaitingStreams {
+		return false
+	}
+	s.waitingCount++
+	s.metrics.waiting.Set(float64(s.waitingCount))
+	return true
+}
+
+// stopWaiting undoes startWaiting.
+func (s *Server) stopWaiting() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.waitingCount--
+	s.metrics.waiting.Set(float64(s.waitingCount))
+}
+
+// reportUnserved counts and logs that a stream waits or is refused.
+func (s *Server) reportUnserved(c client, reason error, outcome string) {
+	switch {
+	case reason == errUnknownCluster:
+		s.metrics.unknownClusters.WithLabelValues(outcome).Inc()
+	case outcome == "waiting":
+	case reason == errClusterFull:
+		s.metrics.refused.WithLabelValues("streams per cluster").Inc()
+	default:
+		s.metrics.refused.WithLabelValues("credentials").Inc()
+	}
+	if s.logLimiter.Allow(outcome + " " + c.dialedName()) {
+		s.config.Logger.Warn("stream not served", "outcome", outcome, "reason", status.Convert(reason).Message(),
+			"sni", truncate(c.sni), "authority", truncate(c.authority), "peer", c.address, "identity", c.identityName())
+	}
+}

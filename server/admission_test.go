@@ -1,0 +1,188 @@
+package server
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+
+	"github.com/meshwright/meshwright/clusters"
+)
+
+// TestUnknownClusterIsServedOnceRegistered registers the cluster while its istiod
+// waits.
+func TestUnknownClusterIsServedOnceRegistered(t *testing.T) {
+	m := newStore(t)
+	h := startServer(t, m)
+	c := h.connect(t, "new.example:15010")
+	c.ask(virtualServices)
+	eventually(t, "the stream waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	m.apply(t, cluster(t, "new"), route(t, "r", "one", "new"))
+	diff(t, "first response", []string{"shop/r"}, names(t, c.next()))
+	for outcome, want := range map[string]float64{"waiting": 1, "served": 1, "refused": 0} {
+		if got := h.metric(t, "unknown_cluster_streams_total", outcome); got != want {
+			t.Errorf("%v unknown connections counted as %s, want %v", got, outcome, want)
+		}
+	}
+	eventually(t, "nothing waits", func() bool { return h.metric(t, "waiting_streams") == 0 })
+}
+
+func TestUnknownClusterIsRefused(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout = time.Millisecond })
+	c := h.connect(t, "who.example")
+	if got := c.end(); got != codes.NotFound {
+		t.Errorf("the stream ended with %v, want NotFound", got)
+	}
+	if d := h.open(t, "who.example"); d.end() != codes.NotFound {
+		t.Error("the delta stream was not refused")
+	}
+	if got := h.metric(t, "unknown_cluster_streams_total", "refused"); got != 2 {
+		t.Errorf("%v refusals are counted, want 2", got)
+	}
+}
+
+// TestWaitingStreamsAreLimited checks that a stream above the limit of waiting streams
+// is refused at once, and that a client that gives up makes room for another one.
+func TestWaitingStreamsAreLimited(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout, c.MaxWaitingStreams = time.Hour, 1 })
+	ctx, giveUp := context.WithCancel(t.Context())
+	if _, err := h.dial(t, "one.example").StreamAggregatedResources(ctx); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the first waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	if got := h.connect(t, "two.example").end(); got != codes.NotFound {
+		t.Errorf("the second ended with %v, want NotFound", got)
+	}
+	if got := h.metric(t, "unknown_cluster_streams_total", "refused at once"); got != 1 {
+		t.Errorf("%v are counted as refused at once, want 1", got)
+	}
+	giveUp()
+	eventually(t, "there is room", func() bool { return h.metric(t, "waiting_streams") == 0 })
+	h.connect(t, "three.example")
+	eventually(t, "the third waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+}
+
+// TestDefaultCluster checks that a name that no cluster lists leads to the default
+// cluster.
+func TestDefaultCluster(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "b"))
+	h := startServer(t, m, func(c *Config) { c.Resolver = resolver(t, m, "edge/b") })
+	c := h.connect(t, "whatever.example:1")
+	c.ask(virtualServices)
+	diff(t, "default cluster's routes", []string{"shop/r"}, names(t, c.next()))
+}
+
+// TestStreamEndsWhenNameMoves checks that a stream ends when its dialed name
+// moves to another cluster.
+func TestStreamEndsWhenNameMoves(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "ra", "one", "a"), route(t, "rb", "one", "b"))
+	h := startServer(t, m, func(c *Config) { c.RecheckInterval = 5 * time.Millisecond })
+	c, stays := h.connect(t, "a.example:15010"), h.connect(t, "b.example:15010")
+	for _, c := range []*istiod{c, stays} {
+		c.ask(virtualServices)
+		c.ack(c.next())
+	}
+	m.apply(t, cluster(t, "a", "elsewhere.example"), cluster(t, "b", "a.example", "b.example"))
+	if got := c.end(); got != codes.NotFound {
+		t.Errorf("the stream ended with %v, want NotFound", got)
+	}
+	c = h.connect(t, "a.example:15010")
+	c.ask(virtualServices)
+	diff(t, "routes under the moved name", []string{"shop/rb"}, names(t, c.next()))
+	m.apply(t, route(t, "rb2", "one", "b"))
+	diff(t, "routes of the stream that stayed", []string{"shop/rb", "shop/rb2"}, names(t, stays.next()))
+}
+
+// TestStreamsPerClusterAreLimited checks that a stream above its cluster's limit waits
+// until another one ends.
+func TestStreamsPerClusterAreLimited(t *testing.T) {
+	m := newStore(t)
+	h := startServer(t, m, func(c *Config) { c.MaxStreamsPerCluster = 1; c.AdmissionTimeout = time.Hour })
+	ctx, leave := context.WithCancel(t.Context())
+	first, err := h.dial(t, "a.example").StreamAggregatedResources(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the first is served", func() bool {
+		return h.tracker.Status(clusterPath("a")).Connectivity == clusters.Connected
+	})
+	second := h.connect(t, "a.example")
+	second.ask(virtualServices)
+	eventually(t, "the second waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	other := h.connect(t, "b.example")
+	other.ask(virtualServices)
+	other.next()
+	leave()
+	_, _ = first.Recv() // canceled
+	second.next()
+}
+
+func TestStreamsAreLimited(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.MaxStreams = 1 })
+	c := h.connect(t, "a.example")
+	c.ask(virtualServices)
+	c.next()
+	if got := h.connect(t, "b.example").end(); got != codes.ResourceExhausted {
+		t.Errorf("the stream ended with %v, want ResourceExhausted", got)
+	}
+}
+
+// TestConnectionLimit checks that a connection above the limit is closed at once.
+func TestConnectionLimit(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.MaxConnections = 1 })
+	c := h.connect(t, "a.example")
+	c.ask(virtualServices)
+	c.next()
+	stream, err := h.dial(t, "b.example").StreamAggregatedResources(t.Context())
+	if err == nil {
+		_, err = stream.Recv()
+	}
+	if err == nil {
+		t.Error("a connection above the limit was served")
+	}
+	if h.metric(t, "refused_total", "connections") == 0 {
+		t.Error("the refusal is not counted")
+	}
+}
+
+// TestIstiodLeavesNodeThatIsBehind puts a node that is not up to date and a good one behind
+// one address. A client that retries on its channel, as istiod does, must get nothing from
+// the first, and reach the second.
+func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
+	loading, cutOff := newMemoryStore(), newStore(t)
+	loading.Ready, cutOff.current = make(chan struct{}), make(chan struct{})
+	current := newStore(t)
+	current.apply(t, route(t, "r", "one", "a"))
+	good := startServer(t, current)
+	for name, m := range map[string]*memoryStore{"loading": loading, "cut off": cutOff} {
+		t.Run(name, func(t *testing.T) {
+			behind := startServer(t, m, func(c *Config) { c.CatchUpTimeout = time.Millisecond })
+			var isDialed atomic.Bool
+			client := behind.dial(t, "a.example", grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
+				if isDialed.Swap(true) {
+					addr = good.server.Addr().String()
+				}
+				return new(net.Dialer).DialContext(ctx, "tcp", addr)
+			}))
+			var response *discovery.DiscoveryResponse
+			eventually(t, "a response", func() bool {
+				stream, err := client.StreamAggregatedResources(t.Context())
+				if err == nil {
+					err = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices})
+				}
+				if err == nil {
+					response, err = stream.Recv()
+				}
+				return err == nil
+			})
+			diff(t, "first response", []string{"shop/r"}, names(t, response))
+		})
+	}
+}

@@ -1,0 +1,99 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const errUntrustedCertificate access.CredentialError = "the client certificate has expired, or is of no authority that this server trusts"
+
+// tlsConfigForClient returns the configuration for a handshake. TLS asks for a client
+// certificate, and checks that the client has its key. Whether the certificate is good is
+// decided for each stream: the authorities may have changed since the handshake, the client
+// hears what is wrong, and a relay can join again although its old certificate has expired.
+func (s *Server) tlsConfigForClient(*tls.ClientHelloInfo) (*tls.Config, error) {
+	c := s.certificateFiles.CurrentConfig().Clone()
+	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
+	return c, nil
+}
+
+// authenticate identifies a client by its token or its certificate.
+func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionState, authorization []string) (*access.Identity, error) {
+	if !s.config.RequireCredentials && !s.config.Authenticator.AcceptsTokens() {
+		authorization = nil // nobody could check a token
+	}
+	if connection != nil && len(connection.PeerCertificates) > 0 && len(authorization) == 0 {
+		relay, chains, err := s.verifyCertificate(connection.PeerCertificates)
+		if relay != nil || err != nil {
+			return relay, err
+		}
+		verified := *connection
+		verified.VerifiedChains = chains
+		connection = &verified
+	}
+	return s.config.Authenticator.Authenticate(ctx, connection, authorization)
+}
+
+// verifyCertificate returns the identity of a relay, or the verified chains of another
+// client's certificate. It returns neither if the server trusts no authority at all: the
+// client is then like one without a certificate.
+func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
+	authority, others := s.relayAuthority(), s.certificateFiles.CurrentConfig().ClientCAs
+	if authority == nil && others == nil {
+		return nil, nil, nil
+	}
+	if authority != nil {
+		relay, err := authority.IdentifyRelay(certificates[0], time.Now())
+		if err == nil || err == access.ErrRelayExpired || others == nil {
+			return relay, nil, err
+		}
+	}
+	intermediates := x509.NewCertPool()
+	for _, c := range certificates[1:] {
+		intermediates.AddCert(c)
+	}
+	chains, err := certificates[0].Verify(x509.VerifyOptions{Roots: others, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	if err != nil {
+		return nil, nil, errUntrustedCertificate
+	}
+	return nil, chains, nil
+}
+
+func (s *Server) relayAuthority() *access.Authority {
+	if s.config.RelayAuthority == nil {
+		return nil
+	}
+	return s.config.RelayAuthority()
+}
+
+// relayRecheckDelay is the time after which streams are checked again when relays have
+// changed. It is short, because a revoked relay must go, and long enough for many relays to
+// join at the same time.
+const relayRecheckDelay = 200 * time.Millisecond
+
+// relayWatch notices when something has changed that decides about relays.
+type relayWatch struct {
+	store   Store
+	changed <-chan struct{} // closed when the store changes
+	set     *intent.Set     // that was looked at last
+}
+
+func newRelayWatch(store Store) *relayWatch {
+	w := &relayWatch{store: store}
+	w.next()
+	return w
+}
+
+// next looks at the store again. It reports whether relays are concerned by what has changed
+// since the last time.
+func (w *relayWatch) next() bool {
+	last := w.set
+	w.changed = w.store.Changed() // before Set, so that no change is missed
+	w.set = w.store.Set()
+	return last != nil && !last.HasSameRelays(w.set)
+}

@@ -1,0 +1,89 @@
+package server
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"maps"
+	"runtime"
+	"slices"
+	"testing"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/stats"
+
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// compressedCounter counts how often each compressed message was sent.
+type compressedCounter struct {
+	payloadCounter
+	messages map[*grpc.PreparedMsg]int
+}
+
+func (c *compressedCounter) HandleRPC(_ context.Context, event stats.RPCStats) {
+	if sent, ok := event.(*stats.OutPayload); ok && sent.CompressedLength < sent.Length {
+		message, _ := sent.Payload.(*grpc.PreparedMsg)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.messages[message]++
+	}
+}
+
+// TestResponseIsCompressedOnce has clients come back that have missed the same, half of them with compression.
+func TestResponseIsCompressedOnce(t *testing.T) {
+	m, seen := newStore(t), &compressedCounter{messages: map[*grpc.PreparedMsg]int{}}
+	m.apply(t, route(t, "r", "one", "a", "b"), route(t, "s", "two", "a", "b"))
+	h := startServer(t, m, func(c *Config) { c.options, c.SubscribeTimeout = []grpc.ServerOption{grpc.StatsHandler(seen)}, 0 })
+	h.waitUntilBuilt(t)
+	have := map[string]string{"shop/gone": "1"}
+	keep := h.desired("a", resource.VirtualService).EncodeDeltaFrom(have, virtualServices, nil)
+	for i := range 20 {
+		stream, err := h.dial(t, []string{"a.example", "b.example"}[i/10]).DeltaAggregatedResources(t.Context(), grpc.UseCompressor([]string{Compressor, "identity"}[i%2]))
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := newEdge(t, stream)
+		e.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, InitialResourceVersions: have})
+		diff(t, "response", encoded(keep), mustEncode(e.next()))
+	}
+	eventually(t, "one compressed message for ten streams", func() bool {
+		seen.mu.Lock()
+		defer seen.mu.Unlock()
+		return seen.messages[nil] == 0 && slices.Equal(slices.Collect(maps.Values(seen.messages)), []int{10})
+	})
+	eventually(t, "the message to be forgotten", func() bool {
+		runtime.GC()
+		for range h.server.compressed.known.Range {
+			return false
+		}
+		return true
+	})
+}
+
+// FuzzDecompress checks that no input spoils a decoder for the next message.
+func FuzzDecompress(f *testing.F) {
+	f.Add([]byte("\x28\xb5\x2f\xfd\x04\x00\x29\x00\x00hel"))
+	c := &zstdCompressor{}
+	decompress := func(in io.Reader) []byte {
+		r, err := c.Decompress(io.MultiReader(in)) // gRPC's reader does not show its bytes either
+		if err != nil {
+			return nil
+		}
+		defer r.(io.Closer).Close()
+		out, _ := io.ReadAll(io.LimitReader(r, 16<<20)) // the caller compares it
+		return out
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		decompress(bytes.NewReader(data))
+		var compressed bytes.Buffer
+		w, err := c.Compress(&compressed)
+		if err == nil {
+			_, err = w.Write(data)
+		}
+		if err != nil || w.Close() != nil || !bytes.Equal(data, decompress(&compressed)) {
+			t.Errorf("the message did not survive: %v", err)
+		}
+	})
+}

@@ -1,0 +1,190 @@
+package server
+
+import (
+	"testing"
+
+	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
+	mcp "istio.io/api/mcp/v1alpha1"
+
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// deltaClient speaks the delta protocol.
+type deltaClient struct {
+	*edge[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse]
+	t *testing.T
+	h *testServer
+}
+
+func (h *testServer) open(t *testing.T, authority string) *deltaClient {
+	t.Helper()
+	stream, err := h.dial(t, authority).DeltaAggregatedResources(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &deltaClient{edge: newEdge(t, stream), t: t, h: h}
+}
+
+func (r *deltaClient) ask(typeURL string, have map[string]string) {
+	r.t.Helper()
+	r.send(&discovery.DeltaDiscoveryRequest{
+		TypeUrl: typeURL, InitialResourceVersions: have, ResourceNamesSubscribe: []string{"*"}, Node: &core.Node{Id: "relay"},
+	})
+}
+
+func (r *deltaClient) ack(response *discovery.DeltaDiscoveryResponse) {
+	r.t.Helper()
+	r.send(&discovery.DeltaDiscoveryRequest{TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce})
+}
+
+func (r *deltaClient) nack(response *discovery.DeltaDiscoveryResponse) {
+	r.t.Helper()
+	r.send(&discovery.DeltaDiscoveryRequest{
+		TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce, ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no"},
+	})
+}
+
+// expect takes the next response. It must have the current version of cluster a,
+// some changed resources, and the names of removed ones.
+func (r *deltaClient) expect(what string, id resource.TypeID, changed, removed []string) *discovery.DeltaDiscoveryResponse {
+	r.t.Helper()
+	got := r.next()
+	typ := resource.Types[id]
+	diff(r.t, what, wholeDelta(r.t, r.h.desired("a", id), typ.APIVersion()+"/"+typ.Kind, changed, removed), got)
+	return got
+}
+
+func wholeDelta(t *testing.T, set *snapshot.ResourceSet, typeURL string, changed, removed []string) *discovery.DeltaDiscoveryResponse {
+	t.Helper()
+	r := &discovery.DeltaDiscoveryResponse{
+		SystemVersionInfo: set.Version(), Nonce: set.Version(), TypeUrl: typeURL, RemovedResources: removed,
+	}
+	whole := unmarshalled(t, set.EncodeStateOfTheWorld(typeURL))
+	for _, name := range changed {
+		o := set.Get(name)
+		if o == nil {
+			t.Fatalf("%s is not in the set", name)
+		}
+		resource := &discovery.Resource{Name: name, Version: o.Version}
+		for _, entry := range whole.Resources {
+			var m mcp.Resource
+			if err := entry.UnmarshalTo(&m); err != nil {
+				t.Fatal(err)
+			}
+			if m.Metadata.Name == name {
+				resource.Resource = entry
+			}
+		}
+		r.Resources = append(r.Resources, resource)
+	}
+	return r
+}
+
+// TestDelta checks that a client gets everything first, and then only the
+// differences.
+func TestDelta(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.ask(virtualServices, nil)
+	c.ask(gateways, nil)
+	first := c.expect("first response", resource.VirtualService, []string{"shop/r1", "shop/r2", "shop/r3"}, nil)
+	c.ack(first)
+	empty := c.expect("empty type", resource.Gateway, nil, nil)
+	c.ack(empty)
+
+	m.apply(t, route(t, "r2", "two", "a"), fleettest.RemoveOp(resourcePath("r1")), route(t, "r4", "one", "a"), route(t, "b", "one", "b"))
+	second := c.expect("second response", resource.VirtualService, []string{"shop/r2", "shop/r4"}, []string{"shop/r1"})
+
+	// Until the client answers, nothing else is sent for the type. Changes in the
+	// meantime come in one response.
+	m.apply(t, route(t, "r5", "one", "a"))
+	h.waitUntilBuilt(t)
+	m.apply(t, fleettest.RemoveOp(resourcePath("r5")), route(t, "r6", "one", "a"))
+	h.waitUntilBuilt(t)
+	c.ack(second)
+	c.expect("third response", resource.VirtualService, []string{"shop/r6"}, nil)
+}
+
+// TestDeltaAfterRefusal checks that the response after a NACK starts from what the
+// client acknowledged last.
+func TestDeltaAfterRefusal(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r1", "one", "a"))
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.ask(virtualServices, nil)
+	c.ack(c.next())
+	m.apply(t, route(t, "r2", "one", "a"))
+	c.nack(c.next())
+	m.apply(t, route(t, "r3", "one", "a"))
+	third := c.expect("response after a refusal", resource.VirtualService, []string{"shop/r2", "shop/r3"}, nil)
+	c.nack(third)
+	// The resources are back to what the client has, so no response is due.
+	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("r3")))
+	h.waitUntilBuilt(t)
+	m.apply(t, route(t, "r1", "two", "a"))
+	c.expect("response after the way back", resource.VirtualService, []string{"shop/r1"}, nil)
+}
+
+// TestDeltaResume checks that a client that reconnects gets only the difference to
+// what it has.
+func TestDeltaResume(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))
+	h := startServer(t, m)
+	h.waitUntilBuilt(t)
+	have := map[string]string{}
+	for o := range h.desired("a", resource.VirtualService).All() {
+		have[o.FullName()] = o.Version
+	}
+	have["shop/old"] = "0"
+	m.apply(t, fleettest.RemoveOp(resourcePath("r1")), route(t, "r3", "two", "a"))
+	h.waitUntilBuilt(t)
+
+	c := h.open(t, "a.example:15010")
+	c.ask(virtualServices, have)
+	first := c.expect("net change", resource.VirtualService, []string{"shop/r3"}, []string{"shop/old", "shop/r1"})
+
+	// After a NACK, the client still has what it said.
+	c.nack(first)
+	m.apply(t, route(t, "r4", "one", "a"))
+	second := c.expect("net change after a refusal", resource.VirtualService, []string{"shop/r3", "shop/r4"}, []string{"shop/old", "shop/r1"})
+	c.ack(second)
+	m.apply(t, route(t, "r5", "one", "a"))
+	c.expect("next step", resource.VirtualService, []string{"shop/r5"}, nil)
+
+	// A client that has everything gets an empty response.
+	have = map[string]string{}
+	for o := range h.desired("a", resource.VirtualService).All() {
+		have[o.FullName()] = o.Version
+	}
+	c = h.open(t, "a.example:15010")
+	c.ask(virtualServices, have)
+	c.expect("nothing missed", resource.VirtualService, nil, nil)
+}
+
+// TestDeltaNamesAreWildcard checks that subscribing to names, or unsubscribing,
+// changes nothing: the client gets all resources of the type.
+func TestDeltaNamesAreWildcard(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"))
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesSubscribe: []string{"shop/r1"}})
+	first := c.expect("all", resource.VirtualService, []string{"shop/r1", "shop/r2"}, nil)
+	c.ack(first)
+	c.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesSubscribe: []string{"shop/r2"}})
+	c.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesUnsubscribe: []string{"*"}})
+	c.ask("networking.istio.io/v2/Future", nil)
+	diff(t, "unknown type of Istio's", &discovery.DeltaDiscoveryResponse{
+		SystemVersionInfo: emptyVersion, Nonce: emptyVersion, TypeUrl: "networking.istio.io/v2/Future",
+	}, c.next())
+	m.apply(t, route(t, "r3", "one", "a"))
+	c.expect("next step", resource.VirtualService, []string{"shop/r3"}, nil)
+}

@@ -1,0 +1,171 @@
+package enrollment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/relaypb"
+)
+
+// Store is the replicated store.
+type Store interface {
+	Set() *intent.Set
+	Propose(context.Context, intent.Command) (intent.Result, error)
+	// Barrier waits until Set has everything that was committed before the call.
+	Barrier(context.Context) error
+}
+
+// Config is what a Server needs.
+type Config struct {
+	Store       Store
+	Authorities *access.AuthorityCache
+	Logger      *slog.Logger
+	Registerer  prometheus.Registerer
+	Now         func() time.Time
+}
+
+// Server answers the requests of relays for certificates.
+type Server struct {
+	relaypb.UnimplementedEnrollmentServer
+
+	config      Config
+	enrollments *prometheus.CounterVec
+	refusals    *lru.Cache[string, *rate.Limiter] // by the address of the peer
+}
+
+// A peer may be refused this often at once, and then once in each interval. A relay that is
+// refused stops, so only mistakes and attacks get here.
+const (
+	maxRefusals     = 10
+	refusalInterval = 10 * time.Second
+	maxPeers        = 10_000 // whose refusals are remembered
+)
+
+var errTooManyRefusals = status.Error(codes.ResourceExhausted, "requests from this address were refused too often: try again in a minute")
+
+// New returns a Server.
+func New(config Config) *Server {
+	refusals, err := lru.New[string, *rate.Limiter](maxPeers)
+	if err != nil {
+		panic(err) // the size is positive
+	}
+	s := &Server{
+		config: config, refusals: refusals,
+		enrollments: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "meshwright_relay_enrollments_total",
+			Help: "Requests of relays for certificates, by request (join, renew) and result: issued, refused, limited if the peer was refused too often, failed if it may try again.",
+		}, []string{"request", "result"}),
+	}
+	for _, request := range []string{"join", "renew"} {
+		for _, result := range []string{"issued", "refused", "limited", "failed"} {
+			s.enrollments.WithLabelValues(request, result)
+		}
+	}
+	config.Registerer.MustRegister(s.enrollments)
+	return s
+}
+
+// Join exchanges a join token for the first certificate of a relay.
+func (s *Server) Join(ctx context.Context, r *relaypb.JoinRequest) (*relaypb.Credentials, error) {
+	return s.answer(ctx, "join", func() (*relaypb.Credentials, error) {
+		key, err := parseRequest(r.CertificateRequest)
+		if err != nil {
+			return nil, err
+		}
+		set, cluster, err := s.useToken(ctx, r.Token, key)
+		if err != nil {
+			return nil, err
+		}
+		return s.issue(set, cluster, key)
+	})
+}
+
+// Renew exchanges a certificate that is still valid for a new one.
+func (s *Server) Renew(ctx context.Context, r *relaypb.RenewRequest) (*relaypb.Credentials, error) {
+	return s.answer(ctx, "renew", func() (*relaypb.Credentials, error) {
+		key, err := parseRequest(r.CertificateRequest)
+		if err != nil {
+			return nil, err
+		}
+		// A node that is behind could renew a certificate that is revoked already.
+		if err := s.config.Store.Barrier(ctx); err != nil {
+			return nil, err
+		}
+		set := s.config.Store.Set()
+		cluster, err := s.identify(set, r)
+		if err != nil {
+			return nil, err
+		}
+		return s.issue(set, cluster, key)
+	})
+}
+
+// answer answers one request, and counts and logs the result.
+func (s *Server) answer(ctx context.Context, request string, issue func() (*relaypb.Credentials, error)) (*relaypb.Credentials, error) {
+	address := "unknown"
+	if p, ok := peer.FromContext(ctx); ok {
+		address = p.Addr.String()
+	}
+	refusals := s.refusalsOf(address)
+	if refusals.TokensAt(s.config.Now()) < 1 {
+		s.enrollments.WithLabelValues(request, "limited").Inc()
+		return nil, errTooManyRefusals
+	}
+	credentials, err := issue()
+	log := s.config.Logger.With("request", request, "peer", address)
+	var refusal refusalError
+	switch {
+	case err == nil:
+		s.enrollments.WithLabelValues(request, "issued").Inc()
+		log.InfoContext(ctx, "certificate issued to a relay", "cluster", credentials.Cluster)
+		return credentials, nil
+	case errors.As(err, &refusal):
+		s.enrollments.WithLabelValues(request, "refused").Inc()
+		refusals.AllowN(s.config.Now(), 1)
+		log.WarnContext(ctx, "relay refused", "reason", refusal.reason)
+		return nil, status.Error(refusal.code, refusal.reason)
+	}
+	s.enrollments.WithLabelValues(request, "failed").Inc()
+	log.ErrorContext(ctx, "no certificate could be issued to a relay", "error", err)
+	return nil, status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
+}
+
+// refusalsOf returns the limit of refusals for the host of an address.
+func (s *Server) refusalsOf(address string) *rate.Limiter {
+	if host, _, err := net.SplitHostPort(address); err == nil {
+		address = host
+	}
+	limiter, known := s.refusals.Get(address)
+	if !known {
+		limiter = rate.NewLimiter(rate.Every(refusalInterval), maxRefusals)
+		if first, found, _ := s.refusals.PeekOrAdd(address, limiter); found { // another request was first
+			limiter = first
+		}
+	}
+	return limiter
+}
+
+// refusalError is why a relay gets no certificate, whichever hub it asks.
+type refusalError struct {
+	code   codes.Code
+	reason string // one sentence for the operator of the relay
+}
+
+func (e refusalError) Error() string { return e.reason }
+
+func refusef(code codes.Code, format string, args ...any) error {
+	return refusalError{code, fmt.Sprintf(format, args...)}
+}

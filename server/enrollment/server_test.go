@@ -1,0 +1,334 @@
+package enrollment_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"fmt"
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/raftstore"
+	"github.com/meshwright/meshwright/server/enrollment"
+)
+
+var shop = intent.ClusterPath("acme", "shop-1")
+
+// hub is a server with a store of its own, the cluster shop, and a clock that the test sets.
+type hub struct {
+	*enrollment.Server
+	t        *testing.T
+	store    *raftstore.Store
+	now      time.Time
+	log      bytes.Buffer
+	registry *prometheus.Registry
+}
+
+func newHub(t *testing.T) *hub {
+	t.Helper()
+	config := raftstore.DefaultConfig()
+	config.Dir = t.TempDir()
+	store, err := raftstore.Open(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := store.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	if err := store.WaitReady(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	h := &hub{t: t, store: store, now: time.Now().Truncate(time.Second), registry: prometheus.NewRegistry()}
+	h.Server = enrollment.New(enrollment.Config{
+		Store: store, Authorities: &access.AuthorityCache{}, Logger: slog.New(slog.NewTextHandler(&h.log, nil)),
+		Registerer: h.registry, Now: func() time.Time { return h.now },
+	})
+	h.apply(intent.Op{Method: intent.Put, Path: shop, Object: &intent.Object{Metadata: intent.Metadata{Name: shop.Name()}, Spec: &intent.ClusterSpec{}}})
+	h.replaceAuthority()
+	return h
+}
+
+func (h *hub) apply(ops ...intent.Op) {
+	h.t.Helper()
+	if _, err := h.store.Propose(h.t.Context(), intent.Command{Kind: intent.Transact, At: h.now, Ops: ops}); err != nil {
+		h.t.Fatal(err)
+	}
+}
+
+func (h *hub) replaceAuthority() {
+	h.t.Helper()
+	authority, err := access.NewAuthority(h.now)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	spec, err := authority.Spec()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	p := intent.RelayAuthorityPath
+	h.apply(intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}})
+}
+
+// token returns a new join token that is good for an hour.
+func (h *hub) token() string {
+	h.t.Helper()
+	token, hash := access.NewJoinToken(shop)
+	relay := h.store.Set().Relay(shop)
+	relay.JoinTokens = append(relay.JoinTokens[:len(relay.JoinTokens):len(relay.JoinTokens)], intent.JoinToken{Hash: hash, ExpiresAt: h.now.Add(time.Hour)})
+	h.apply(h.store.Set().PutRelay(shop, relay))
+	return token
+}
+
+func (h *hub) revoke() {
+	h.apply(h.store.Set().PutRelay(shop, intent.RelaySpec{CertificatesValidFrom: h.now}))
+}
+
+func (h *hub) deleteCluster() { h.apply(intent.Op{Method: intent.Delete, Path: shop}) }
+
+// relay is the key of a relay, and its certificate if it has one.
+type relay struct {
+	key         *ecdsa.PrivateKey
+	credentials *relaypb.Credentials
+}
+
+func newRelay(t *testing.T) *relay {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &relay{key: key}
+}
+
+func (r *relay) request(t *testing.T) []byte {
+	t.Helper()
+	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, r.key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return der
+}
+
+// join returns why the relay is refused, or "".
+func (r *relay) join(h *hub, token string) string {
+	h.t.Helper()
+	credentials, err := h.Join(h.t.Context(), &relaypb.JoinRequest{Token: token, CertificateRequest: r.request(h.t)})
+	return r.accept(h, credentials, err)
+}
+
+// renew replaces the key and the certificate, or returns why the relay is refused. change
+// alters the request.
+func (r *relay) renew(h *hub, change func(*relaypb.RenewRequest)) string {
+	h.t.Helper()
+	next := newRelay(h.t)
+	request := &relaypb.RenewRequest{Certificate: r.credentials.Certificate, CertificateRequest: next.request(h.t)}
+	var err error
+	if request.Signature, err = access.Sign(r.key, access.RenewalSignature, request.CertificateRequest); err != nil {
+		h.t.Fatal(err)
+	}
+	change(request)
+	credentials, err := h.Renew(h.t.Context(), request)
+	refusal := next.accept(h, credentials, err)
+	if refusal == "" {
+		*r = *next
+	}
+	return refusal
+}
+
+// accept checks the credentials that a relay got.
+func (r *relay) accept(h *hub, credentials *relaypb.Credentials, err error) string {
+	h.t.Helper()
+	if err != nil {
+		return status.Convert(err).Message()
+	}
+	certificate, err := x509.ParseCertificate(credentials.Certificate)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	authority, err := new(access.AuthorityCache).Authority(h.store.Set())
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	id, err := authority.IdentifyRelay(certificate, h.now)
+	if err != nil {
+		h.t.Fatalf("the hub does not accept its own certificate: %v", err)
+	}
+	if id.EdgeCluster() != shop || id.IsRevoked(h.store.Set(), authority) || credentials.Cluster != "acme/shop-1" || !r.key.PublicKey.Equal(certificate.PublicKey) {
+		h.t.Errorf("the certificate is for %s and %s, and revoked: %t", id.Name, credentials.Cluster, id.IsRevoked(h.store.Set(), authority))
+	}
+	if !bytes.Equal(credentials.Authorities[0], authority.Certificates[0].Raw) {
+		h.t.Error("the credentials lack the authority")
+	}
+	r.credentials = credentials
+	return ""
+}
+
+// TestJoin joins with tokens that are good, used, late, revoked, unknown and none at all.
+func TestJoin(t *testing.T) {
+	h := newHub(t)
+	first := newRelay(t)
+	token := h.token()
+	check := func(what, want, got string) {
+		t.Helper()
+		if got != want && (want == "" || !strings.Contains(got, want)) {
+			t.Errorf("%s: %q, want %q", what, got, want)
+		}
+	}
+	check("a new token", "", first.join(h, token))
+	check("the same relay again, because it did not get the answer", "", first.join(h, token))
+	check("another relay with the same token", "the join token was used at "+h.now.UTC().Format(time.RFC3339), newRelay(t).join(h, token))
+
+	late := h.token()
+	h.now = h.now.Add(time.Hour)
+	check("a late token", "the join token expired at "+h.now.UTC().Format(time.RFC3339), newRelay(t).join(h, late))
+	check("the same relay again, too late", "the join token expired", first.join(h, token))
+
+	revoked := h.token()
+	h.revoke()
+	check("a revoked token", "the join token is not known", newRelay(t).join(h, revoked))
+	check("a new token after the revocation", "", newRelay(t).join(h, h.token()))
+
+	check("no token", "this is not a join token", newRelay(t).join(h, "x"))
+	check("the token of an unknown cluster", "the join token is not known", newRelay(t).join(h, "acme/none/x"))
+	deleted := h.token()
+	h.deleteCluster()
+	check("the token of a deleted cluster", "the join token is not known", newRelay(t).join(h, deleted))
+
+	for _, secret := range []string{token, late, revoked, deleted} {
+		if strings.Contains(h.log.String(), secret[strings.LastIndexByte(secret, '/'):]) {
+			t.Errorf("a token is in the log: %s", h.log.String())
+		}
+	}
+	if diff := cmp.Diff(map[string]float64{"join issued": 3, "join refused": 7}, h.enrollments()); diff != "" {
+		t.Errorf("metrics (-want +got):\n%s", diff)
+	}
+}
+
+// enrollments returns the counters that are not 0.
+func (h *hub) enrollments() map[string]float64 {
+	h.t.Helper()
+	families, err := h.registry.Gather()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	out := map[string]float64{}
+	for _, m := range families[0].GetMetric() {
+		if v := m.GetCounter().GetValue(); v > 0 {
+			out[m.GetLabel()[0].GetValue()+" "+m.GetLabel()[1].GetValue()] = v
+		}
+	}
+	return out
+}
+
+// TestTokenIsUsedOnce lets many relays join with one token at the same moment.
+func TestTokenIsUsedOnce(t *testing.T) {
+	h := newHub(t)
+	token := h.token()
+	var joining sync.WaitGroup
+	var mu sync.Mutex
+	joined := 0
+	for range 10 {
+		request := newRelay(t).request(t)
+		joining.Go(func() {
+			if _, err := h.Join(t.Context(), &relaypb.JoinRequest{Token: token, CertificateRequest: request}); err == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				joined++
+			}
+		})
+	}
+	joining.Wait()
+	if joined != 1 {
+		t.Errorf("%d relays have joined with one token", joined)
+	}
+}
+
+// TestRenew renews certificates that are good, expired, revoked, of another authority, and of
+// a deleted cluster, and lets others ask for the relay.
+func TestRenew(t *testing.T) {
+	asIs := func(*relaypb.RenewRequest) {}
+	for name, test := range map[string]struct {
+		before func(*hub) // after the relay has joined
+		change func(*relaypb.RenewRequest)
+		want   string
+	}{
+		"valid":                 {func(*hub) {}, asIs, ""},
+		"valid for another day": {func(h *hub) { h.now = h.now.Add(89 * 24 * time.Hour) }, asIs, ""},
+		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the relay's certificate has expired"},
+		"revoked at once":       {func(h *hub) { h.now = h.now.Add(time.Second); h.revoke() }, asIs, "was revoked"},
+		"of a deleted cluster":  {(*hub).deleteCluster, asIs, "was revoked"},
+		"of another authority":  {(*hub).replaceAuthority, asIs, "of no authority that this server trusts"},
+		"signed by nobody":      {func(*hub) {}, func(r *relaypb.RenewRequest) { r.Signature = nil }, "the signature of the meshwright relay renewal is not valid"},
+		"for another key":       {func(*hub) {}, func(r *relaypb.RenewRequest) { r.CertificateRequest = newRelay(t).request(t) }, "the signature of the meshwright relay renewal is not valid"},
+		"junk":                  {func(*hub) {}, func(r *relaypb.RenewRequest) { r.Certificate = []byte("junk") }, "the certificate is not valid"},
+		"a request that is too large": {
+			func(*hub) {}, func(r *relaypb.RenewRequest) { r.CertificateRequest = make([]byte, 5000) },
+			"the certificate request has 5000 bytes, and may have 4096",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, r := newHub(t), newRelay(t)
+			if refusal := r.join(h, h.token()); refusal != "" {
+				t.Fatal(refusal)
+			}
+			test.before(h)
+			if got := r.renew(h, test.change); got != test.want && (test.want == "" || !strings.Contains(got, test.want)) {
+				t.Errorf("%q, want %q", got, test.want)
+			}
+			if test.want == "" {
+				if got := r.renew(h, asIs); got != "" {
+					t.Errorf("the next renewal: %s", got)
+				}
+			}
+		})
+	}
+}
+
+// TestRefusalLimit checks that a peer which is refused often has to wait, and others don't.
+func TestRefusalLimit(t *testing.T) {
+	h := newHub(t)
+	from := func(host string, port int, token string) string {
+		ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.ParseIP(host), Port: port}})
+		_, err := h.Join(ctx, &relaypb.JoinRequest{Token: token, CertificateRequest: newRelay(t).request(t)})
+		return fmt.Sprint(status.Code(err))
+	}
+	var got []string
+	for port := range 11 {
+		got = append(got, from("192.0.2.1", port, "x"))
+	}
+	got = append(got, from("192.0.2.1", 100, h.token()), from("192.0.2.2", 100, h.token()))
+	h.now = h.now.Add(10 * time.Second)
+	got = append(got, from("192.0.2.1", 101, h.token()))
+	want := strings.Fields(strings.Repeat("InvalidArgument ", 10) + "ResourceExhausted ResourceExhausted OK OK")
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("answers (-want +got):\n%s", diff)
+	}
+}
+
+// TestStoreUnavailable checks that a relay may try again when the store can't be reached.
+func TestStoreUnavailable(t *testing.T) {
+	h := newHub(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := h.Join(ctx, &relaypb.JoinRequest{Token: h.token(), CertificateRequest: newRelay(t).request(t)})
+	if got := fmt.Sprint(status.Code(err)); got != "Unavailable" {
+		t.Errorf("%s, want Unavailable: %v", got, err)
+	}
+}

@@ -1,0 +1,187 @@
+package server
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// push sends a response for every subscription whose resources have changed. It
+// sends nothing until snapshots are ready, and nothing older than what the client
+// has. published says that a new snapshot caused the push.
+func (s *stream) push(published bool) error {
+	var snap *snapshot.Snapshot
+	var err error
+	snap, s.snapshotsReady, err = s.server.currentSnapshot(s.cluster)
+	if snap == nil {
+		return err
+	}
+	if snap.Revision < s.sentRevision {
+		return nil
+	}
+	publishedAt := s.server.publishedAt(snap.Revision, published)
+	span := pushSpan{build: snap.BuildSpan}
+	s.releaseForRoutes(snap)
+	s.releaseForHosts(snap)
+	for _, sub := range s.subscriptions {
+		if err := s.pushType(sub, snap, &span); err != nil {
+			return err
+		}
+	}
+	span.end()
+	s.pushAgain = s.releaseForHosts(snap) || s.pushAgain
+	s.scheduleWakeUp()
+	if s.nodeKnown && s.subscribeDeadline.IsZero() { // further responses may wait for acknowledgments
+		s.endTurn()
+	}
+	if span.types > 0 && !publishedAt.IsZero() {
+		s.server.metrics.pushSeconds.Observe(time.Since(publishedAt).Seconds())
+	}
+	return nil
+}
+
+// currentSnapshot returns what a cluster should have. It returns nil while that is not
+// known. While no snapshot is ready, it also returns a channel that is closed when that may
+// have changed. The error says that the cluster was deleted: its edges keep what they have,
+// and are never sent an empty configuration.
+func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, changed <-chan struct{}, err error) {
+	cache := s.config.Snapshots
+	if !cache.IsReady() {
+		changed = cache.Advanced()
+		if !cache.IsReady() { // otherwise they became ready between the two calls
+			return nil, changed, nil
+		}
+	}
+	snap = cache.Snapshot(cluster)
+	if snap == nil && s.config.Store.Set().Get(cluster) == nil {
+		return nil, nil, errClusterDeleted
+	}
+	if snap != nil && !snap.IsComplete() {
+		if s.logLimiter.Allow("incomplete " + string(cluster)) {
+			s.config.Logger.Error("a cluster gets no updates: a defect keeps some of its objects from being generated", "cluster", cluster.ClusterName())
+		}
+		return nil, nil, nil
+	}
+	return snap, nil, nil // nil when the cluster's first snapshot is not built yet
+}
+
+// pushType sends the response for one subscription, if it is due.
+func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *pushSpan) error {
+	if sub.resourceType == nil {
+		if sub.nonce != "" {
+			return nil
+		}
+		sub.nonce = emptyVersion
+		return s.sendResponse(sub, s.protocol.encodeEmpty(sub.typeURL), span)
+	}
+	next := s.desired(sub, snap)
+	if sub.sent == next || !s.canSend(sub, snap) { // a response that the client has, or has refused, is not sent again
+		return nil
+	}
+	// What the response makes the client use is recorded before it is sent: the end
+	// of a stream is often noticed late.
+	switch {
+	case sub.order() == orderPolicies:
+		s.setUsedByRoutes(sub, next)
+	case sub.order() == orderRoutes:
+		s.openRemovalWindow(snap)
+	case sub.resourceType.ID == resource.ServiceEntry:
+		s.recordSentHosts(snap)
+	}
+	response := s.protocol.encodeResponse(sub, next)
+	if response == nil { // the resources are back to what the client has
+		sub.sent, sub.rejected = next, false
+		s.pushAgain = true // for types that wait for this one
+		return nil
+	}
+	if err := s.sendResponse(sub, response, span); err != nil {
+		return err
+	}
+	sub.sent, sub.nonce, sub.awaitingACK, sub.rejected = next, next.Version(), true, false
+	sub.traced = span.response()
+	s.sentRevision = snap.Revision
+	s.connection.Sent(sub.typeName(), sub.nonce, snap.Revision)
+	return nil
+}
+
+// desired returns the resources that the client should have now: those of the
+// snapshot, and removed ones that it may still use.
+func (s *stream) desired(sub *subscription, snap *snapshot.Snapshot) *snapshot.ResourceSet {
+	next := snap.XDSResources(sub.resourceType.ID)
+	switch sub.order() {
+	case orderPolicies:
+		if s.hasExactly(snap) {
+			return next
+		}
+		return next.RetainFrom(sub.usedByRoutes)
+	case orderSidecars, orderDestinationRules, orderHosts:
+		return next.RetainFrom(sub.inUse.all())
+	}
+	return next
+}
+
+// hasExactly reports whether the client has exactly the snapshot's routes, hosts and
+// destination rules. Policies for older ones can then be removed.
+func (s *stream) hasExactly(snap *snapshot.Snapshot) bool {
+	if s.awaitsSubscriptions(orderEnd) {
+		return false
+	}
+	for sub := range s.ordered(orderDestinationRules, orderRoutes) {
+		if !sub.isAcked() || sub.sent != snap.XDSResources(sub.resourceType.ID) {
+			return false
+		}
+	}
+	return true
+}
+
+// sendResponse gives a response to gRPC. It blocks while the client reads slowly.
+// Changes are not queued meanwhile: the next push sends the newest resources.
+func (s *stream) sendResponse(sub *subscription, response encoded, span *pushSpan) error {
+	if sub.sent != nil { // the first response brings what was there before, too
+		span.start(s.session)
+	}
+	if err := s.send(response); err != nil {
+		span.end()
+		return err
+	}
+	s.server.countResponse(s.protocol, sub.typeName(), len(response), span)
+	return nil
+}
+
+// countResponse adds a response that was sent to the metrics and to the span of its push.
+func (s *Server) countResponse(p *protocol, typeName string, size int, span *pushSpan) {
+	span.types++
+	span.bytes += size
+	s.metrics.pushes.WithLabelValues(typeName, p.name).Inc()
+	s.metrics.sentBytes.WithLabelValues(p.name).Add(float64(size))
+}
+
+// publication is the time at which the first stream saw a revision's snapshots.
+type publication struct {
+	revision intent.Revision
+	at       time.Time
+}
+
+// publishedAt returns when the snapshots of a revision were published, to measure
+// how long a push takes. It returns the zero time when a push has another cause,
+// or comes so late that there is a newer revision.
+func (s *Server) publishedAt(revision intent.Revision, published bool) time.Time {
+	if !published {
+		return time.Time{}
+	}
+	for {
+		last := s.lastPublication.Load()
+		switch {
+		case last != nil && last.revision == revision:
+			return last.at
+		case last != nil && last.revision > revision:
+			return time.Time{}
+		}
+		next := &publication{revision, time.Now()}
+		if s.lastPublication.CompareAndSwap(last, next) {
+			return next.at
+		}
+	}
+}

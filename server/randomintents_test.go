@@ -1,0 +1,295 @@
+package server
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// fleetClusters are the clusters of a random fleet. Each may run servers and
+// clients.
+var fleetClusters = []string{"a", "b", "c"}
+
+// withoutMesh is the name of services without a mesh. They have no DestinationRule.
+const withoutMesh = "without-mesh"
+
+// randomIntents writes random intents. The store refuses those that conflict with
+// others, as it would refuse them from the REST interface.
+type randomIntents struct {
+	t      *testing.T
+	random *rand.Rand
+	store  *memoryStore
+
+	accepted map[intent.Kind]int
+	writes   []string // what was written, for who reads a failure
+}
+
+func newRandomIntents(t *testing.T, random *rand.Rand) *randomIntents {
+	t.Helper()
+	f := &randomIntents{t: t, random: random, store: newMemoryStore(), accepted: map[intent.Kind]int{}}
+	for i := range fleetClusters {
+		f.write(f.cluster(i)...)
+	}
+	for range 60 {
+		f.write(f.op()...)
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			for _, w := range f.writes {
+				t.Log(w)
+			}
+		}
+	})
+	return f
+}
+
+func (r *randomIntents) odds(percent int) bool { return r.random.IntN(100) < percent }
+
+func (r *randomIntents) one(of ...string) string { return pick(r.random, of) }
+
+// some returns a random selection of its arguments.
+func (r *randomIntents) some(of ...string) []string {
+	out := []string{}
+	for _, s := range of {
+		if r.odds(50) {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// change writes one random transaction.
+func (r *randomIntents) change() {
+	var ops []intent.Op
+	for range pick(r.random, []int{1, 1, 2, 4}) {
+		ops = append(ops, r.op()...)
+	}
+	r.write(ops...)
+}
+
+// write applies operations in one transaction. If that is refused, it applies them
+// one by one.
+func (r *randomIntents) write(ops ...intent.Op) {
+	if r.store.Apply(ops...) == nil {
+		r.record(ops)
+		return
+	}
+	for _, op := range ops {
+		if r.store.Apply(op) == nil {
+			r.record([]intent.Op{op})
+		}
+	}
+}
+
+func (r *randomIntents) record(ops []intent.Op) {
+	line := fmt.Sprint("revision ", r.store.Set().Revision(), ":")
+	for _, op := range ops {
+		r.accepted[op.Path.Kind()]++
+		line += fmt.Sprint("\n  ", op.Method, " ", op.Path)
+		if op.Object != nil {
+			line += fmt.Sprintf(" %+v", op.Object.Spec)
+		}
+	}
+	r.writes = append(r.writes, line)
+}
+
+// put returns the operation that stores a spec, or nil when the spec is invalid.
+func (r *randomIntents) put(path intent.Path, spec intent.Spec) []intent.Op {
+	o := &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}
+	if path.Kind() == intent.KindCluster {
+		o.Metadata.Labels = map[string]string{"ring": r.one("0", "1")}
+	}
+	o.Normalize()
+	if o.Validate() != nil {
+		return nil
+	}
+	return []intent.Op{{Method: intent.Put, Path: path, Object: o}}
+}
+
+// op returns one random operation, or two that belong together.
+func (r *randomIntents) op() []intent.Op {
+	group := r.group()
+	tg := group + "/traffic-group-intents/tg"
+	in := tg + "/inbound-intents/" + intent.Path(r.one("in0", "in1"))
+	client := in + "/clients/" + intent.Path(r.one("c0", "c1"))
+	rule := in + "/routing-rules/" + intent.Path(r.one("r0", "r1"))
+	out := tg + "/outbound-intents/" + intent.Path(r.one("o0", "o1"))
+	switch n := r.random.IntN(100); {
+	case n < 8:
+		return r.cluster(r.random.IntN(len(fleetClusters)))
+	case n < 18:
+		return append(r.put(group, r.groupSpec()), r.put(tg, &intent.TrafficGroupSpec{})...)
+	case n < 38:
+		return r.put(in, r.inbound(group, in))
+	case n < 55:
+		return append(r.put(client, r.client()), r.put(client+"/access-points/ap", r.accessPoint())...)
+	case n < 73:
+		return r.put(rule, r.rule(in))
+	case n < 84:
+		return r.put(out, r.outbound())
+	case n < 85:
+		return []intent.Op{fleettest.RemoveOp(group)}
+	case n < 88:
+		return []intent.Op{fleettest.RemoveOp(in)}
+	case n < 92:
+		return []intent.Op{fleettest.RemoveOp(client)}
+	case n < 96:
+		return []intent.Op{fleettest.RemoveOp(rule)}
+	}
+	return []intent.Op{fleettest.RemoveOp(out)}
+}
+
+func (r *randomIntents) group() intent.Path {
+	return intent.Path("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/" + r.one("g0", "g1"))
+}
+
+func (r *randomIntents) cluster(i int) []intent.Op {
+	name := fleetClusters[i]
+	spec := &intent.ClusterSpec{
+		Network: name, Region: r.one("eu", "us"), Zone: name, Authorities: []string{name + ".example"},
+		Delivery: intent.Delivery(r.one("both", "both", "both", "xds", "bundle")),
+	}
+	east := intent.Gateway{
+		Name: "eastwestgateway", Role: intent.EastWest, Namespace: r.one("istio-system", "istio-system", "ns1"),
+		Addresses: []string{fmt.Sprintf("198.51.100.%d", 10*i+r.random.IntN(2))},
+		Ports:     &intent.GatewayPorts{TLS: pick(r.random, []int{15443, 15444})},
+	}
+	if r.odds(20) {
+		east.Addresses = nil
+	}
+	if r.odds(85) {
+		spec.Gateways = append(spec.Gateways, east)
+	}
+	for _, g := range []intent.Gateway{{Name: "out", Role: intent.Egress}, {Name: "door", Role: intent.Ingress}} {
+		g.Addresses = []string{fmt.Sprintf("203.0.113.%d", i)}
+		g.Ports = &intent.GatewayPorts{HTTPS: pick(r.random, []int{443, 8443})}
+		if r.odds(70) {
+			spec.Gateways = append(spec.Gateways, g)
+		}
+	}
+	return r.put(clusterPath(name), spec)
+}
+
+func (r *randomIntents) groupSpec() *intent.GroupSpec {
+	spec := &intent.GroupSpec{Namespace: r.one("ns0", "ns1"), GatewayAPI: r.odds(10), SidecarScope: r.odds(30)}
+	for _, app := range []string{"server", "web"} {
+		p := intent.Placement{App: app}
+		if r.odds(30) {
+			p.Selector = &intent.Selector{MatchLabels: map[string]string{"ring": r.one("0", "1")}}
+		}
+		for _, c := range r.some(fleetClusters...) {
+			p.Clusters = append(p.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: c})
+		}
+		spec.Placements = append(spec.Placements, p)
+	}
+	if r.odds(50) {
+		spec.ServiceAccounts = map[string]string{"server": "server-sa", "web": "web-sa"}
+	}
+	return spec
+}
+
+func (r *randomIntents) inbound(group, in intent.Path) *intent.InboundSpec {
+	service := group.Name() + in.Name()
+	spec := &intent.InboundSpec{
+		App: "server", AppLabel: "app=" + r.one(service, service, service+"x"), ServiceName: r.one(service, service, service+"x", "shared"),
+		Port: pick(r.random, []int{80, 80, 8080}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "GRPC", "TCP", "TLS")), TargetPort: 8000,
+		Authorization: r.one("access-points", "clients", "open"),
+	}
+	if r.odds(40) {
+		spec.Ports = []intent.ServicePort{{Port: pick(r.random, []int{81, 82}), Protocol: intent.Protocol(r.one("HTTP", "TCP")), TargetPort: 8001}}
+	}
+	switch r.random.IntN(4) {
+	case 0:
+		spec.GlobalName = service + r.one(".one", ".two") + ".example"
+	case 1:
+		if spec.ServiceName != "shared" { // else the name could be another service's
+			spec.GlobalName = spec.ServiceName + "." + r.one("ns0", "ns1") + ".svc.cluster.local"
+		}
+	}
+	if r.odds(30) {
+		spec.ExternalSupport, spec.ExternalName = true, service+r.one("1", "2")+".example.com"
+	}
+	if r.odds(40) {
+		mode := r.one("local-first", "none", "weighted")
+		spec.TrafficPolicy = &routing.TrafficPolicy{Locality: &routing.Locality{Mode: mode}}
+		if mode == "weighted" {
+			spec.TrafficPolicy.Locality.Weights = map[string]int{"edge/" + r.one(fleetClusters...): 100}
+		}
+	}
+	switch r.random.IntN(12) {
+	case 0:
+		spec.ServiceMesh, spec.ServiceName = "none", withoutMesh
+	case 1:
+		spec.Headless = true
+	case 2:
+		spec.Management = &intent.Management{SidecarProxy: "no"}
+	case 3:
+		spec.Management = &intent.Management{SidecarProxy: "yes", TLSType: r.one("SIMPLE", "NONE")}
+	}
+	return spec
+}
+
+func (r *randomIntents) client() *intent.ClientSpec {
+	spec := &intent.ClientSpec{App: r.one("web", "web", "server"), AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}}
+	if r.odds(40) {
+		spec.Namespaces = r.some("ns0", "ns1", "istio-system")
+	}
+	if r.odds(30) {
+		spec.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: r.group().Name()}
+	}
+	return spec
+}
+
+func (r *randomIntents) accessPoint() *intent.AccessPointSpec {
+	return &intent.AccessPointSpec{Action: pick(r.random, []intent.Action{intent.Allow, intent.Deny}), URL: []string{r.one("*", "/a")}, Access: []string{"*"}}
+}
+
+func (r *randomIntents) rule(in intent.Path) *intent.RoutingRuleSpec {
+	spec := &intent.RoutingRuleSpec{Priority: r.random.IntN(2)}
+	switch r.random.IntN(4) {
+	case 0:
+		spec.Match = []routing.Match{{Path: &routing.StringMatch{Prefix: r.one("/a", "/b")}}}
+	case 1:
+		spec.Match = []routing.Match{{Clients: []string{r.one("c0", "c1")}}}
+	}
+	version := func() *routing.Version {
+		return &routing.Version{Labels: map[string]string{"version": r.one("v1", "v2", "v3")}}
+	}
+	for _, weight := range pick(r.random, [][]int{{100}, {70, 30}}) {
+		s := routing.Split{Weight: weight}
+		if r.odds(70) {
+			s.Version = version()
+		}
+		if r.odds(50) || s.Version == nil {
+			s.Cluster = "edge/" + r.one(fleetClusters...)
+		}
+		spec.Split = append(spec.Split, s)
+	}
+	switch r.random.IntN(5) {
+	case 0:
+		spec.Mirror = &routing.Mirror{Version: version()}
+	case 1:
+		if other := r.one("in0", "in1"); other != in.Name() {
+			spec.Mirror = &routing.Mirror{Inbound: other}
+		}
+	}
+	return spec
+}
+
+func (r *randomIntents) outbound() *intent.OutboundSpec {
+	spec := &intent.OutboundSpec{
+		App: r.one("web", "server"), AppLabel: r.one("app=web", "app=server"), ExternalServiceName: r.one("one.example.net", "two.example.net"),
+		Port: pick(r.random, []int{80, 443, 8443}), Protocol: intent.Protocol(r.one("HTTP", "HTTP", "TLS")), EgressGateway: r.odds(50),
+	}
+	if spec.Protocol == "HTTP" && r.odds(60) {
+		spec.TLS = &intent.OutboundTLS{Mode: r.one("SIMPLE", "MUTUAL", "NONE")}
+		if spec.TLS.Mode == "MUTUAL" {
+			spec.TLS.CredentialName = "theirs"
+		}
+	}
+	return spec
+}

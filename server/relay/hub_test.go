@@ -1,0 +1,238 @@
+package relay
+
+import (
+	"cmp"
+	"context"
+	"crypto/ecdsa"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/server"
+	"github.com/meshwright/meshwright/server/enrollment"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// waitTimeout is how long tests wait for anything.
+const waitTimeout = 20 * time.Second
+
+// testStore is the store of the test's hubs.
+type testStore struct{ *fleettest.MemoryStore }
+
+func (testStore) WaitCurrent(context.Context) error { return nil }
+
+func (testStore) Barrier(context.Context) error { return nil }
+
+func (s testStore) Propose(_ context.Context, c intent.Command) (intent.Result, error) {
+	return intent.Result{}, s.Apply(c.Ops...)
+}
+
+// fleet is a store with hubs that serve it, and what relays need to join them.
+type fleet struct {
+	t         testing.TB
+	store     testStore
+	authority *access.Authority
+	servers   *accesstest.Authority
+
+	maxRequestBytes int // of the hubs; 0: as usual
+}
+
+var errCutOff = errors.New("the hub is cut off from the others")
+
+func newFleet(t testing.TB, store *fleettest.MemoryStore) *fleet {
+	t.Helper()
+	authority, err := access.NewAuthority(time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec, err := authority.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec))
+	return &fleet{t: t, store: testStore{store}, authority: authority, servers: accesstest.NewAuthority(t)}
+}
+
+// hub is a running xDS server.
+type hub struct {
+	addr      string
+	snapshots *snapshot.Cache
+	tracker   *clusters.Tracker
+	isCutOff  atomic.Bool // from the other hubs
+	stop      func()
+}
+
+// startHub starts a hub. Without an address it chooses one.
+func (f *fleet) startHub(addr string) *hub {
+	f.t.Helper()
+	if addr == "" {
+		addr = "127.0.0.1:0"
+	}
+	log := slog.New(slog.NewTextHandler(io.Discard, nil))
+	cache := snapshot.DefaultConfig()
+	cache.Source, cache.Logger = f.store, log
+	h := &hub{snapshots: snapshot.New(cache), tracker: clusters.NewTracker(clusters.TrackerConfig{Store: f.store})}
+	c := server.DefaultConfig()
+	c.Snapshots, c.Store, c.Tracker, c.Logger = h.snapshots, f.store, h.tracker, log
+	c.Checkpoints = &checkpoint.Issuer{Store: f.store, Authorities: &access.AuthorityCache{}, Now: time.Now}
+	c.TLSAddr, c.ShutdownTimeout = addr, 0
+	authorities := &access.AuthorityCache{}
+	c.RelayAuthority = func() *access.Authority {
+		if current, err := authorities.Authority(f.store.Set()); err == nil && current != nil {
+			return current
+		}
+		return f.authority
+	}
+	if _, isTest := f.t.(*testing.T); isTest {
+		c.RecheckInterval, c.AdmissionTimeout, c.CatchUpTimeout = 50*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond
+	}
+	c.CertFile, c.KeyFile = f.servers.ServerFiles()
+	c.Degraded = func() error {
+		if h.isCutOff.Load() {
+			return errCutOff
+		}
+		return nil
+	}
+	c.MaxRequestBytes = cmp.Or(f.maxRequestBytes, c.MaxRequestBytes)
+	var err error
+	if c.Resolver, err = clusters.NewResolver(f.store, ""); err != nil {
+		f.t.Fatal(err)
+	}
+	if c.Authenticator, err = access.New(access.Config{Logger: log, Now: time.Now}); err != nil {
+		f.t.Fatal(err)
+	}
+	var xds *server.Server
+	c.RegisterServices = func(services grpc.ServiceRegistrar) {
+		relaypb.RegisterReportsServer(services, xds)
+		relaypb.RegisterEnrollmentServer(services, enrollment.New(enrollment.Config{
+			Store: f.store, Authorities: authorities, Logger: log, Registerer: prometheus.NewRegistry(), Now: time.Now,
+		}))
+	}
+	if xds, err = server.New(c); err != nil {
+		f.t.Fatal(err)
+	}
+	if err := xds.Listen(); err != nil {
+		f.t.Fatal(err)
+	}
+	h.addr = xds.TLSAddr().String()
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	for _, run := range []func(context.Context) error{h.snapshots.Run, xds.Run} {
+		running.Go(func() {
+			if err := run(ctx); err != nil {
+				f.t.Error(err)
+			}
+		})
+	}
+	h.stop = sync.OnceFunc(func() { cancel(); running.Wait() })
+	f.t.Cleanup(h.stop)
+	return h
+}
+
+// config returns the configuration of a relay that has joined for a cluster.
+func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
+	f.t.Helper()
+	c := DefaultConfig()
+	c.DataDir, c.HubCA, c.Logger = f.t.TempDir(), f.servers.CAFile, slog.New(slog.NewTextHandler(io.Discard, nil))
+	c.XDSAddrs, c.HTTPAddr = []string{"127.0.0.1:0"}, "127.0.0.1:0"
+	for _, h := range hubs {
+		c.Hubs = append(c.Hubs, h.addr)
+	}
+	key, _, err := newCertificateRequest()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	f.writeIdentity(c.DataDir, cluster, key)
+	return c
+}
+
+func (f *fleet) writeIdentity(dir string, cluster intent.Path, key *ecdsa.PrivateKey) {
+	f.t.Helper()
+	certificate, err := f.authority.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	file := &identityFile{path: filepath.Join(dir, "identity.pem")}
+	if err := file.store(&identity{cluster: cluster, certificate: certificate, key: key, authorities: f.authority.Certificates}); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// startRelay starts a relay, which stops with the test at the latest.
+func startRelay(t testing.TB, c Config) *Relay {
+	t.Helper()
+	r, err := Start(context.Background(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = r.Stop() })
+	return r
+}
+
+// waitInSync waits until a relay has what its cluster should have.
+func (f *fleet) waitInSync(r *Relay, h *hub) {
+	f.t.Helper()
+	own := r.startedLinks()[0].configuration.cluster
+	eventually(f.t, "the relay is in sync", func() bool {
+		want, got := h.snapshots.Build(f.store.Set(), own), r.mirror.Snapshot(own)
+		return got != nil && versions(want) == versions(got)
+	})
+}
+
+// versions returns the versions of all types that have resources.
+func versions(snap *snapshot.Snapshot) string {
+	out := ""
+	for _, t := range resource.XDSTypes {
+		if set := snap.XDSResources(t.ID); set.Len() > 0 {
+			out += t.Kind + " " + set.Version() + "\n"
+		}
+	}
+	return out
+}
+
+// eventually waits until a condition is true.
+func eventually(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(waitTimeout); !holds(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting until %s", what)
+		}
+	}
+}
+
+// connectIstiod subscribes to a type like a stock istiod, and returns the stream.
+func connectIstiod(t *testing.T, addr net.Addr, typeURL string) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
+	t.Helper()
+	conn, err := grpc.NewClient("passthrough:///"+addr.String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL}); err != nil {
+		t.Fatal(err)
+	}
+	return stream
+}

@@ -1,0 +1,360 @@
+package relay
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// region returns the configuration of a relay of cluster 0 that is the hub for relays of
+// others.
+func (f *fleet) region(others []int, hubs ...*hub) Config {
+	f.t.Helper()
+	c := f.config(fleettest.ClusterPath(0), hubs...)
+	c.XDSTLSAddr = "127.0.0.1:0"
+	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
+	for _, i := range others {
+		c.Clusters = append(c.Clusters, fleettest.ClusterPath(i).ClusterName())
+	}
+	return c
+}
+
+// regionRole returns the operation that lets the relay of cluster 0 have the configuration
+// of another cluster.
+func regionRole(t *testing.T, i int) intent.Op {
+	t.Helper()
+	return fleettest.PutOp(t, intent.Path(fmt.Sprint("/v2/role-bindings/region-", i)), &intent.RoleBindingSpec{
+		Role: intent.Edge, Cluster: fleettest.ClusterPath(i).ClusterName(), Subjects: []intent.Subject{{User: "spiffe://meshwright/edge/edge/c0"}},
+	})
+}
+
+// TestIstioRevision checks that a relay follows when its cluster gets another revision of
+// istiod, and when a resource names a revision of its own.
+func TestIstioRevision(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 3)
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	spec := fleettest.ClusterSpec(1)
+	spec.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"}
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
+	f.waitInSync(r, h)
+	own := fleettest.IstioResourceSpec("own", 1)
+	own.Resource.Metadata.Labels = map[string]string{"istio.io/rev": "stable"}
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 4), own))
+	f.waitInSync(r, h)
+}
+
+// TestNewAuthority checks that relays follow when the store gets another relay authority, also
+// one that has another relay as its hub.
+func TestNewAuthority(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	h := f.startHub("")
+	region := startRelay(t, f.region([]int{1}, h))
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), &hub{addr: region.XDSTLSAddr().String()}))
+	f.waitInSync(r, h)
+	next, err := access.NewAuthority(time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	next.Certificates = append(next.Certificates, f.authority.Certificates...)
+	spec, err := next.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec))
+	eventually(t, "the first relay knows the authority without any change", func() bool {
+		return slices.ContainsFunc(region.identity.current.Load().authorities, next.Certificates[0].Equal)
+	})
+	putRoutes(t, f, "second", 1, 1)
+	f.waitInSync(r, h)
+}
+
+// TestNewStore puts a hub with a new store in the place of the old one. Its revisions are
+// lower, and istiods that are connected still get its configuration.
+func TestNewStore(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 30)
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	istiod := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService")
+	first, err := istiod.Recv()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := istiod.Send(&discovery.DiscoveryRequest{TypeUrl: first.TypeUrl, ResponseNonce: first.Nonce, VersionInfo: first.VersionInfo}); err != nil {
+		t.Fatal(err)
+	}
+	h.stop()
+
+	other := &fleet{t: t, store: testStore{fleettest.Fleet(t, 2)}, authority: f.authority, servers: f.servers}
+	spec, err := f.authority.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ops := []intent.Op{fleettest.PutOp(t, intent.RelayAuthorityPath, spec)}
+	for i := 1; i <= 30; i++ {
+		ops = append(ops, route(t, i, "second"))
+	}
+	other.store.MustApply(t, ops...)
+	other.waitInSync(r, other.startHub(h.addr))
+	received := make(chan error, 1)
+	go func() {
+		_, err := istiod.Recv()
+		received <- err
+	}()
+	select {
+	case err := <-received:
+		if err != nil {
+			t.Error(err)
+		}
+	case <-time.After(waitTimeout):
+		t.Error("the istiod does not get the new configuration")
+	}
+}
+
+// TestRefusedCluster checks that a relay which may not have one of its clusters any more
+// still serves the others without interruption.
+func TestRefusedCluster(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	h := f.startHub("")
+	r := startRelay(t, f.region([]int{1}, h))
+	eventually(t, "both clusters are connected", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
+	own := func() time.Time {
+		s := r.startedLinks()[0].status
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.since
+	}
+	since := own()
+	f.store.MustApply(t, fleettest.RemoveOp("/v2/role-bindings/region-1"))
+	eventually(t, "one cluster is refused", func() bool { return strings.Contains(get(t, r, "/status"), "the role edge") })
+	f.store.MustApply(t, regionRole(t, 1))
+	eventually(t, "both clusters are connected again", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
+	if own() != since {
+		t.Error("the other cluster was interrupted")
+	}
+}
+
+// TestPermitWhileAway checks that a permit counts for a relay that connects later, when the
+// store has changed for other clusters.
+func TestPermitWhileAway(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 18)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := startRelay(t, c)
+	f.waitInSync(r, h)
+	var ops []intent.Op
+	for i := 1; i <= 12; i++ {
+		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+	}
+	f.store.MustApply(t, ops...)
+	eventually(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 50), fleettest.IstioResourceSpec("elsewhere", 0)))
+	f.waitInSync(startRelay(t, c), h)
+}
+
+// TestUsedPermit checks that a permit does not count for what an upgraded hub deletes by
+// mistake, although nothing in its store has changed since.
+func TestUsedPermit(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	c := r.downstream.configurations[fleettest.ClusterPath(1)]
+	permitted := uint64(f.store.Set().Revision())
+	eventually(t, "the relay has the revision of the permit", func() bool { return c.latest().checkpoint.Revision == permitted })
+	h.stop()
+
+	described := proto.CloneOf(c.latest().checkpoint)
+	described.Types = nil
+	var updates []*discovery.DeltaDiscoveryResponse
+	for _, x := range resource.XDSTypes {
+		update := &discovery.DeltaDiscoveryResponse{TypeUrl: x.APIVersion() + "/" + x.Kind}
+		for o := range c.latest().snap.XDSResources(x.ID).All() {
+			update.RemovedResources = append(update.RemovedResources, o.FullName())
+		}
+		updates = append(updates, update)
+	}
+	if err := c.apply(f.sign(described), updates); err == nil || !strings.Contains(err.Error(), "permit-deletes") {
+		t.Errorf("the relay says %v", err)
+	}
+}
+
+// TestRevertedDeletion checks that nobody is told of a refused update any more once the
+// cluster should have again what it has.
+func TestRevertedDeletion(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 18)
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	var remove, restore []intent.Op
+	for i := 1; i <= 12; i++ {
+		remove = append(remove, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+		restore = append(restore, route(t, i, "first"))
+	}
+	isRejected := func() bool {
+		for _, s := range h.tracker.Status(fleettest.ClusterPath(1)).Types {
+			if s.Rejected != nil {
+				return true
+			}
+		}
+		return false
+	}
+	f.store.MustApply(t, remove...)
+	eventually(t, "the relay holds the update back", func() bool {
+		return isRejected() && r.downstream.configurations[fleettest.ClusterPath(1)].refusal() != ""
+	})
+	f.store.MustApply(t, restore...)
+	eventually(t, "the relay holds nothing back", func() bool { return r.downstream.configurations[fleettest.ClusterPath(1)].refusal() == "" })
+	eventually(t, "the hub knows that", func() bool { return !isRejected() })
+	if got := h.tracker.Status(fleettest.ClusterPath(1)).Connectivity; got != clusters.Connected {
+		t.Errorf("the cluster is %s", got)
+	}
+}
+
+// TestManyClusters checks that the istiods of a relay with many clusters are served, also
+// when the hub's store has only a few revisions.
+func TestManyClusters(t *testing.T) {
+	f := newFleet(t, fleettest.NewMemoryStore())
+	var others []int
+	ops := []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0))}
+	for i := 1; i <= 10; i++ {
+		others = append(others, i)
+		ops = append(ops, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i)), regionRole(t, i))
+	}
+	f.store.MustApply(t, ops...)
+	r := startRelay(t, f.region(others, f.startHub("")))
+	eventually(t, "all clusters have their configuration", func() bool { return strings.Count(get(t, r, "/status"), `"revision":2`) == 11 })
+	received := make(chan error, 1)
+	istiod := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService")
+	go func() {
+		_, err := istiod.Recv()
+		received <- err
+	}()
+	select {
+	case err := <-received:
+		if err != nil {
+			t.Error(err)
+		}
+	case <-time.After(waitTimeout):
+		t.Error("the istiod is not served")
+	}
+}
+
+// TestUnreadyHub checks that a relay goes on with another hub when one does not become ready.
+func TestUnreadyHub(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
+	unready.store.Ready = make(chan struct{})
+	other := unready.startHub("")
+	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // it most likely begins with the other one
+	f.waitInSync(startRelay(t, c), h)
+}
+
+// TestHubBehind checks that a relay does not stay with a hub that is behind what it has.
+func TestHubBehind(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	h, current := f.startHub(""), f.startHub("")
+	region := startRelay(t, f.region([]int{1}, h))
+	eventually(t, "both clusters have their configuration", func() bool { return strings.Count(get(t, region, "/status"), `"revision":0`) == 0 })
+	h.stop()
+	putRoutes(t, f, "second", 1, 1)
+	c := f.config(fleettest.ClusterPath(1), current)
+	r := startRelay(t, c)
+	f.waitInSync(r, current)
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	behind := region.XDSTLSAddr().String()
+	c.Hubs = []string{behind, behind, behind, current.addr} // it most likely begins with the one that is behind
+	r = startRelay(t, c)
+	putRoutes(t, f, "third", 1, 1)
+	f.waitInSync(r, current)
+}
+
+// TestHubCutOff checks that a relay leaves a hub that has lost the others, and that such a hub
+// still serves a relay that has less or nothing.
+func TestHubCutOff(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	cutOff := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), cutOff)
+	r := startRelay(t, c)
+	f.waitInSync(r, cutOff)
+	cutOff.isCutOff.Store(true)
+	eventually(t, "the relay has left the hub", func() bool { return strings.Contains(get(t, r, "/status"), "may be behind") })
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	putRoutes(t, f, "second", 1, 1)
+	r = startRelay(t, c)
+	f.waitInSync(r, cutOff)
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	c.Hubs = append(c.Hubs, f.startHub("").addr)
+	r = startRelay(t, c)
+	eventually(t, "the other hub serves the relay", func() bool { return strings.Contains(get(t, r, "/status"), `"connected":true`) })
+	f.waitInSync(startRelay(t, f.config(fleettest.ClusterPath(0), cutOff)), cutOff)
+}
+
+// TestLongList checks that a relay with more resources than it can list in a request still
+// gets changes after it has connected again.
+func TestLongList(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 200)
+	f.maxRequestBytes = 4 << 10
+	usual := maxListBytes
+	t.Cleanup(func() { maxListBytes = usual })
+	maxListBytes = 3 << 10
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := startRelay(t, c)
+	f.waitInSync(r, h)
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	f.store.MustApply(t, fleettest.RemoveOp(fleettest.IstioResourcePath(0, 1)))
+	f.waitInSync(startRelay(t, c), h)
+}
+
+// TestBundleDelivery checks that a relay follows when its cluster takes bundles instead, and
+// back.
+func TestBundleDelivery(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	spec := fleettest.ClusterSpec(1)
+	spec.Delivery = intent.DeliverBundle
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
+	eventually(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	f.waitInSync(r, h)
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1), "index", "1"))
+	f.waitInSync(r, h)
+}

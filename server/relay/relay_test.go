@@ -1,0 +1,301 @@
+package relay
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// route returns the operation that stores a VirtualService for cluster 1, which leads to a
+// host.
+func route(t testing.TB, i int, host string) intent.Op {
+	t.Helper()
+	r := fleettest.IstioResourceSpec(fmt.Sprint("route", i), 1)
+	r.Resource.Spec = fmt.Appendf(nil, `{"hosts":["route%d.example"],"http":[{"route":[{"destination":{"host":"%s.example"}}]}]}`, i, host)
+	return fleettest.PutOp(t, fleettest.IstioResourcePath(0, i), r)
+}
+
+// putRoutes stores the VirtualServices with the numbers from first to last.
+func putRoutes(t *testing.T, f *fleet, host string, first, last int) {
+	t.Helper()
+	for i := first; i <= last; i++ {
+		f.store.MustApply(t, route(t, i, host))
+	}
+}
+
+// TestOffline checks that a relay serves what it had when it starts without a hub, and that
+// it then gets only what has changed.
+func TestOffline(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 200)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := startRelay(t, c)
+	f.waitInSync(r, h)
+	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+	h.stop()
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+
+	r = startRelay(t, c)
+	if !r.mirror.IsReady() || versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+		t.Fatal("without a hub, the relay does not serve what it had")
+	}
+	response, err := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService").Recv()
+	if err != nil || len(response.Resources) < 200 {
+		t.Fatalf("an istiod gets %d resources, %v", len(response.GetResources()), err)
+	}
+
+	putRoutes(t, f, "second", 1, 3)
+	h = f.startHub(h.addr)
+	f.waitInSync(r, h)
+	changed := 0
+	snap := h.snapshots.Build(f.store.Set(), fleettest.ClusterPath(1))
+	for i := 1; i <= 3; i++ {
+		for _, o := range snap.ObjectsOf(fleettest.IstioResourcePath(0, i)) {
+			changed += o.Size()
+		}
+	}
+	received := testutil.ToFloat64(r.metrics.traffic.WithLabelValues("received"))
+	if limit := float64(3*changed + 4096); received > limit {
+		t.Errorf("the relay received %.0f bytes after three changes, want at most %.0f", received, limit)
+	}
+}
+
+// TestFailover checks that a relay goes on with another hub, and that a hub that comes back
+// has what the relay has.
+func TestFailover(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	hubs := []*hub{f.startHub(""), f.startHub(""), f.startHub("")}
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), hubs...))
+	f.waitInSync(r, hubs[0])
+	for i, h := range hubs[:2] {
+		h.stop()
+		putRoutes(t, f, "after", i+1, i+1)
+		f.waitInSync(r, hubs[2])
+	}
+	hubs[2].stop()
+	putRoutes(t, f, "alone", 3, 3)
+	f.waitInSync(r, f.startHub(hubs[1].addr))
+}
+
+// TestStoredConfiguration puts files in the place of the stored configuration that must not
+// be trusted.
+func TestStoredConfiguration(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 20)
+	h := f.startHub("")
+	c, other := f.config(fleettest.ClusterPath(1), h), f.config(fleettest.ClusterPath(0), h)
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	read := func(path string) []byte {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return data
+	}
+	run := func(c Config) {
+		r := startRelay(t, c)
+		f.waitInSync(r, h)
+		if err := r.Stop(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run(c)
+	run(other)
+	older := read(path)
+	putRoutes(t, f, "second", 1, 1)
+	run(c)
+	good := read(path)
+	h.stop()
+
+	flipped := bytes.Clone(good)
+	flipped[len(flipped)/2] ^= 4
+	for name, test := range map[string]struct {
+		data []byte
+		want string // in the relay's status; "" if the file is good
+	}{
+		"as it was":    {good, ""},
+		"flipped bit":  {flipped, "damaged"},
+		"truncated":    {good[:len(good)-100], "damaged"},
+		"empty":        {nil, "signature"},
+		"other":        {read(filepath.Join(other.DataDir, "edge", "c0", "last-known-good")), "belongs to cluster edge/c0"},
+		"an older one": {older, "an older file"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if err := os.WriteFile(path, test.data, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			r := startRelay(t, c)
+			defer r.Stop()
+			if r.mirror.IsReady() != (test.want == "") {
+				t.Errorf("the relay is ready: %t", r.mirror.IsReady())
+			}
+			if status := get(t, r, "/status"); !strings.Contains(status, test.want) {
+				t.Errorf("status %s, want %q", status, test.want)
+			}
+			if refused := testutil.ToFloat64(r.metrics.refusedFiles); (refused > 0) != (test.want != "") {
+				t.Errorf("%v files were refused", refused)
+			}
+		})
+	}
+}
+
+func get(t *testing.T, r *Relay, path string) string {
+	t.Helper()
+	response, err := http.Get("http://" + r.HTTPAddr().String() + path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(body)
+}
+
+// TestDeletions checks that a relay holds back an update that deletes most of what it has,
+// until an operator permits it.
+func TestDeletions(t *testing.T) {
+	for name, remove := range map[string]func(f *fleet) []intent.Op{
+		"most of a type": func(*fleet) (ops []intent.Op) {
+			for i := 1; i <= 12; i++ {
+				ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+			}
+			return ops
+		},
+		"everything": func(*fleet) []intent.Op { return []intent.Op{fleettest.RemoveOp(fleettest.GroupPath(0))} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, fleettest.Fleet(t, 2))
+			putRoutes(t, f, "first", 1, 18)
+			h := f.startHub("")
+			r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+			f.waitInSync(r, h)
+			before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+
+			f.store.MustApply(t, remove(f)...)
+			eventually(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+			if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+				t.Fatal("the relay has not kept what it had")
+			}
+			heldBack := r.metrics.heldBack.WithLabelValues(fleettest.ClusterPath(1).ClusterName())
+			if testutil.ToFloat64(heldBack) != 1 {
+				t.Error("the metrics do not say that an update is held back")
+			}
+			f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+			f.waitInSync(r, h)
+			eventually(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(heldBack) == 0 })
+		})
+	}
+}
+
+// TestThreeDaysAway checks that a relay that was away for three days and 10,000 changes gets
+// one update, after which both sides have the same.
+func TestThreeDaysAway(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 100)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := startRelay(t, c)
+	f.waitInSync(r, h)
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	h.stop()
+
+	for i := range 10_000 {
+		f.store.MustApply(t, route(t, 1+i%120, fmt.Sprint("day", i)))
+	}
+	c.now = func() time.Time { return time.Now().Add(3 * 24 * time.Hour) }
+	r = startRelay(t, c)
+	h = f.startHub(h.addr)
+	f.waitInSync(r, h)
+	if updates := testutil.ToFloat64(r.metrics.updates.WithLabelValues("applied")); updates != 1 {
+		t.Errorf("the relay applied %v updates, want one", updates)
+	}
+}
+
+// TestChain checks that a relay can be the hub of two others: one of its own cluster, and one
+// of another cluster for which it has the role edge.
+func TestChain(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 20)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(0), h)
+	c.Clusters, c.XDSTLSAddr = []string{"edge/c1"}, "127.0.0.1:0"
+	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
+	f.store.MustApply(t, fleettest.PutOp(t, "/v2/role-bindings/region", &intent.RoleBindingSpec{
+		Role: intent.Edge, Cluster: "edge/c1", Subjects: []intent.Subject{{User: "spiffe://meshwright/edge/edge/c0"}},
+	}))
+	region := startRelay(t, c)
+	f.waitInSync(region, h)
+
+	var leaves []*Relay
+	for i := range 2 {
+		c := f.config(fleettest.ClusterPath(i), &hub{addr: region.XDSTLSAddr().String()})
+		leaves = append(leaves, startRelay(t, c))
+		f.waitInSync(leaves[i], h)
+	}
+	putRoutes(t, f, "second", 1, 3)
+	f.waitInSync(leaves[1], h)
+	response, err := connectIstiod(t, leaves[1].XDSAddr(), "networking.istio.io/v1/VirtualService").Recv()
+	if err != nil || len(response.Resources) < 20 {
+		t.Errorf("an istiod at the end gets %d resources, %v", len(response.GetResources()), err)
+	}
+
+	// The hub gets the report of a relay that it does not see.
+	reported := map[intent.Path]bool{}
+	eventually(t, "the hub has the reports of both clusters", func() bool {
+		for _, a := range h.tracker.TakeAcknowledgments() {
+			reported[a.Cluster] = reported[a.Cluster] || a.Relay != nil
+		}
+		return reported[fleettest.ClusterPath(0)] && reported[fleettest.ClusterPath(1)]
+	})
+
+	// A revocation also reaches relays that the hub does not see.
+	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{CertificatesValidFrom: time.Now().Add(time.Second)}))
+	eventually(t, "the revoked relay is refused", func() bool { return strings.Contains(get(t, leaves[1], "/status"), "revoked") })
+	if status := get(t, leaves[0], "/status"); !strings.Contains(status, `"connected":true`) {
+		t.Errorf("the relay of the other cluster: %s", status)
+	}
+}
+
+// TestEmptyHub puts a hub with an empty store in the place of the old one, as after a restart
+// on an empty disk. The cluster keeps what it has.
+func TestEmptyHub(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+	h.stop()
+
+	empty := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
+	empty.startHub(h.addr)
+	eventually(t, "the relay knows that the hub does not know its cluster", func() bool {
+		return strings.Contains(get(t, r, "/status"), "not registered") || strings.Contains(get(t, r, "/status"), "revoked")
+	})
+	spec, err := f.authority.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	empty.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)))
+	eventually(t, "the relay holds the empty configuration back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+		t.Error("the relay has not kept what it had")
+	}
+}

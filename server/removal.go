@@ -1,0 +1,189 @@
+package server
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// inUse holds the resources of one type that a client may still use, although they
+// may have been removed. Each field is a resource set that provides them all.
+type inUse struct {
+	// The client's routes refer to usedByRoutes. It becomes usedAfterRemoval when the
+	// removal window closes. usedByLastRoutes belongs to the routes that were sent last.
+	usedByRoutes, usedAfterRemoval, usedByLastRoutes *snapshot.ResourceSet
+
+	// The client's hosts need usedByHosts; the hosts that it was sent last, and has
+	// not acknowledged yet, need usedBySentHosts. Only Sidecars and DestinationRules
+	// have these; nil means none.
+	usedByHosts, usedBySentHosts *snapshot.ResourceSet
+}
+
+// all returns a set that provides everything that is in use.
+func (u *inUse) all() *snapshot.ResourceSet {
+	all := u.usedByRoutes
+	for _, set := range []*snapshot.ResourceSet{u.usedBySentHosts, u.usedByHosts} {
+		if set != nil {
+			all = set.RetainFrom(all)
+		}
+	}
+	return all
+}
+
+// removalWindow is the time during which a client keeps what only its older routes
+// refer to. It opens when new routes are sent. It closes Config.RemovalDelay after the
+// client has acknowledged them, because istiod takes a while to tell its proxies,
+// and they drop clusters before they change routes.
+type removalWindow struct {
+	open       bool
+	routesSent bool      // more routes were sent since it opened, so another window follows
+	closesAt   time.Time // zero until the client has acknowledged the routes
+}
+
+// openRemovalWindow opens a removal window because the snapshot's routes are about to be
+// sent.
+func (s *stream) openRemovalWindow(snap *snapshot.Snapshot) {
+	for sub := range s.ordered(orderSidecars, orderHosts) {
+		set := snap.XDSResources(sub.resourceType.ID)
+		if s.removal.open {
+			sub.usedAfterRemoval = set.RetainFrom(sub.usedAfterRemoval)
+		} else {
+			sub.usedAfterRemoval = set
+		}
+		sub.usedByLastRoutes = set
+		s.setUsedByRoutes(sub, set.RetainFrom(sub.usedByRoutes))
+	}
+	if s.removal.open {
+		s.removal.routesSent = true
+	} else {
+		s.removal = removalWindow{open: true}
+	}
+}
+
+// hasResourcesForOldRoutes reports whether the client keeps anything for older routes.
+func (s *stream) hasResourcesForOldRoutes() bool {
+	for sub := range s.ordered(orderSidecars, orderHosts) {
+		if sub.usedByRoutes != sub.usedByLastRoutes {
+			return true
+		}
+	}
+	return false
+}
+
+// releaseForRoutes stops keeping what no route of the client refers to any more.
+// Each push starts with it.
+func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
+	if !s.awaitsSubscriptions(orderEnd) {
+		s.subscribeDeadline = time.Time{}
+	}
+	subscribed, current := false, true
+	for sub := range s.ordered(orderRoutes, orderRoutes) {
+		subscribed = true
+		current = current && sub.sent == snap.XDSResources(sub.resourceType.ID)
+	}
+	if !subscribed {
+		if s.subscribeDeadline.IsZero() { // the client has no routes of ours
+			for sub := range s.ordered(orderSidecars, orderHosts) {
+				sub.inUse = inUse{usedByHosts: sub.usedByHosts, usedBySentHosts: sub.usedBySentHosts}
+			}
+		}
+		return
+	}
+	for s.isRemovalScheduled() && !time.Now().Before(s.removal.closesAt) {
+		for sub := range s.ordered(orderSidecars, orderHosts) {
+			s.setUsedByRoutes(sub, sub.usedAfterRemoval)
+			sub.usedAfterRemoval = sub.usedByLastRoutes
+		}
+		s.removal = removalWindow{open: s.removal.routesSent}
+	}
+	if !current {
+		return
+	}
+	// The client's routes are also the ones of this snapshot.
+	for sub := range s.ordered(orderSidecars, orderHosts) {
+		set := snap.XDSResources(sub.resourceType.ID)
+		if s.removal.open && sub.usedByLastRoutes != set {
+			s.openRemovalWindow(snap)
+			return
+		}
+		if !s.removal.open {
+			sub.usedAfterRemoval, sub.usedByLastRoutes = set, set
+			s.setUsedByRoutes(sub, set)
+		}
+	}
+}
+
+// isRemovalScheduled reports whether the removal window is open and the time of its end
+// is known. It sets that time once the client has acknowledged the routes.
+func (s *stream) isRemovalScheduled() bool {
+	if !s.removal.open || !s.removal.closesAt.IsZero() {
+		return s.removal.open
+	}
+	for sub := range s.ordered(orderRoutes, orderRoutes) {
+		if !sub.isAcked() {
+			return false
+		}
+	}
+	s.removal.closesAt = time.Now().Add(s.server.config.RemovalDelay)
+	return true
+}
+
+// recordSentHosts records that the snapshot's hosts are about to be sent, which need
+// its Sidecars and DestinationRules.
+func (s *stream) recordSentHosts(snap *snapshot.Snapshot) {
+	for sub := range s.ordered(orderSidecars, orderDestinationRules) {
+		sub.usedBySentHosts = snap.XDSResources(sub.resourceType.ID).RetainFrom(sub.usedByRoutes)
+		s.saveInUse(sub)
+	}
+}
+
+// hasResourcesForOldHosts reports whether the client keeps Sidecars or DestinationRules that
+// the snapshot does not have.
+func (s *stream) hasResourcesForOldHosts(snap *snapshot.Snapshot) bool {
+	for sub := range s.ordered(orderSidecars, orderDestinationRules) {
+		if s.desired(sub, snap) != snap.XDSResources(sub.resourceType.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// releaseForHosts stops keeping the Sidecars and DestinationRules of hosts that the
+// client no longer has. It reports whether a response is due for that reason.
+//
+// Sidecars and DestinationRules come before their hosts and go after them. Without
+// its DestinationRule a host would be called in plain text, and without its line in
+// the Sidecar a proxy would not know it.
+func (s *stream) releaseForHosts(snap *snapshot.Snapshot) (due bool) {
+	hosts := s.subscriptionTo(resource.ServiceEntry)
+	if hosts == nil || !hosts.isAcked() {
+		return false
+	}
+	current := hosts.sent == s.desired(hosts, snap)
+	for sub := range s.ordered(orderSidecars, orderDestinationRules) {
+		if sub.usedBySentHosts != nil { // the client has acknowledged those hosts
+			sub.usedByHosts, sub.usedBySentHosts = sub.usedBySentHosts, nil
+		}
+		if current {
+			sub.usedByHosts = snap.XDSResources(sub.resourceType.ID).RetainFrom(sub.usedByRoutes)
+			s.saveInUse(sub)
+			due = due || sub.sent != s.desired(sub, snap) && s.canSend(sub, snap)
+		}
+	}
+	return due
+}
+
+// scheduleWakeUp makes the stream push again when a wait is over, in case neither
+// a change nor a request comes earlier.
+func (s *stream) scheduleWakeUp() {
+	switch {
+	case s.pushAgain:
+		s.pushAgain = false
+		s.wakeUpAt(time.Now())
+	case !s.subscribeDeadline.IsZero():
+		s.wakeUpAt(s.subscribeDeadline)
+	case s.hasResourcesForOldRoutes() && s.isRemovalScheduled():
+		s.wakeUpAt(s.removal.closesAt)
+	}
+}

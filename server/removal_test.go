@@ -1,0 +1,328 @@
+package server
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestRemovedHostStaysWhileDraining checks that a removed host stays for some time
+// after the client has acknowledged routes without it, because proxies learn of the
+// routes later.
+func TestRemovedHostStaysWhileDraining(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one.entry.example", "a"), entry(t, "one", "a"))
+	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
+	c := h.connect(t, "a.example:15010")
+	c.ask(serviceEntries, virtualServices, gateways)
+	for range 3 {
+		c.ack(c.next())
+	}
+	m.apply(t, route(t, "r", "two.entry.example", "a"), fleettest.RemoveOp(resourcePath("one")), entry(t, "two", "a"))
+	made := c.next()
+	diff(t, "entries", []string{"shop/one", "shop/two"}, names(t, made))
+	c.ack(made)
+	led := c.next()
+	diff(t, "routes", []string{"shop/r"}, names(t, led))
+	c.ack(led)
+	m.apply(t, resourceOp(t, "Gateway", "g", `{"servers":[{"port":{"number":80,"name":"http","protocol":"HTTP"},"hosts":["*"]}]}`, "a"))
+	if r := c.next(); r.TypeUrl != gateways {
+		t.Errorf("%s was sent an hour early", r.TypeUrl)
+	}
+}
+
+// TestRemovedHostGoesAfterDraining checks that a removed host goes without a further
+// change, and that the status shows the current version only then.
+func TestRemovedHostGoesAfterDraining(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one.entry.example", "a"), entry(t, "one", "a"))
+	h := startServer(t, m, func(c *Config) { c.RemovalDelay = 10 * time.Millisecond })
+	c := h.connect(t, "a.example:15010")
+	c.ask(serviceEntries, virtualServices)
+	c.ack(c.next())
+	c.ack(c.next())
+	m.apply(t, fleettest.RemoveOp(resourcePath("r")), fleettest.RemoveOp(resourcePath("one")))
+	led := c.next()
+	diff(t, "first", virtualServices, led.TypeUrl)
+	c.ack(led)
+	gone := c.next()
+	diff(t, "then", serviceEntries, gone.TypeUrl)
+	diff(t, "entries", []string{}, names(t, gone))
+	c.ack(gone)
+	eventually(t, "the last version to be acknowledged", func() bool {
+		types := h.tracker.Status(clusterPath("a")).Types
+		return types[0].Acknowledged.Version == h.desired("a", resource.ServiceEntry).Version()
+	})
+}
+
+// TestFirstResponsesInOrder checks that the first responses come in order, however the
+// client subscribes, and that a client that never subscribes to some types gets the
+// others after a while.
+func TestFirstResponsesInOrder(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = time.Hour })
+	c := h.connect(t, "a.example:15010")
+	order := []string{
+		"security.istio.io/v1/PeerAuthentication", "security.istio.io/v1/RequestAuthentication", policies,
+		sidecars, serviceEntries, destinationRules, gateways, virtualServices,
+	}
+	for i := range order {
+		c.ask(order[len(order)-1-i])
+	}
+	place := map[string]int{}
+	for i := range order {
+		place[c.next().TypeUrl] = i
+	}
+	for _, pair := range [][2]int{{0, 3}, {1, 3}, {2, 3}, {3, 5}, {5, 4}, {5, 6}, {4, 7}, {6, 7}} {
+		if place[order[pair[0]]] > place[order[pair[1]]] {
+			t.Errorf("%s was answered before %s", order[pair[1]], order[pair[0]])
+		}
+	}
+
+	h = startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = 10 * time.Millisecond })
+	c = h.connect(t, "a.example:15010")
+	c.ask(virtualServices)
+	diff(t, "answer to a client that asks for one type", virtualServices, c.next().TypeUrl)
+}
+
+// TestRoutesWaitForRefusedHost checks that routes to a new host wait while the client
+// refuses that host.
+func TestRoutesWaitForRefusedHost(t *testing.T) {
+	m := newStore(t)
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.ask(serviceEntries, nil)
+	c.ask(virtualServices, nil)
+	c.ask(gateways, nil)
+	for range 3 {
+		c.ack(c.next())
+	}
+	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
+	c.nack(c.expect("the entry", resource.ServiceEntry, []string{"shop/one"}, nil))
+	m.apply(t, route(t, "r2", "one.entry.example", "a"))
+	h.waitUntilBuilt(t)
+	m.apply(t, entry(t, "two", "a"))
+	c.ack(c.expect("both entries", resource.ServiceEntry, []string{"shop/one", "shop/two"}, nil))
+	c.expect("the routes", resource.VirtualService, []string{"shop/r", "shop/r2"}, nil)
+}
+
+// TestHostGoesWithRefusedRoute changes a route, which the client refuses, and changes
+// it back. No response with routes is due then, but the new host must still go.
+func TestHostGoesWithRefusedRoute(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.ask(serviceEntries, nil)
+	c.ask(virtualServices, nil)
+	c.ack(c.next())
+	c.ack(c.next())
+	m.apply(t, entry(t, "two", "a"), route(t, "r", "two.entry.example", "a"))
+	c.ack(c.expect("an entry more", resource.ServiceEntry, []string{"shop/two"}, nil))
+	c.nack(c.expect("a route to it", resource.VirtualService, []string{"shop/r"}, nil))
+	m.apply(t, fleettest.RemoveOp(resourcePath("two")), route(t, "r", "one.entry.example", "a"))
+	c.expect("an entry less", resource.ServiceEntry, nil, []string{"shop/two"})
+}
+
+// TestPolicyGoesWithRefusedRoute checks the same for the policy that only the refused
+// route needed.
+func TestPolicyGoesWithRefusedRoute(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "a"))
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.ask(policies, nil)
+	c.ask(virtualServices, nil)
+	c.ack(c.next())
+	c.ack(c.next())
+	m.apply(t, resourceOf(t, "security.istio.io/v1", "AuthorizationPolicy", "p", `{}`, "a"), route(t, "r", "two", "a"))
+	c.ack(c.expect("a policy", resource.AuthorizationPolicy, []string{"shop/p"}, nil))
+	c.nack(c.expect("a route that needs it", resource.VirtualService, []string{"shop/r"}, nil))
+	m.apply(t, fleettest.RemoveOp(resourcePath("p")), route(t, "r", "one", "a"))
+	c.expect("no policy", resource.AuthorizationPolicy, nil, []string{"shop/p"})
+}
+
+// manualStream is a stream without goroutines: the test calls each step.
+type manualStream struct {
+	*stream
+	t    *testing.T
+	h    *testServer
+	subs map[string]*subscription
+	sent []string // kind and objects
+}
+
+func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStream {
+	t.Helper()
+	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+	t.Cleanup(connection.Close)
+	s := &manualStream{t: t, h: h, subs: map[string]*subscription{}}
+	s.stream = &stream{
+		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
+		send: func(message any) error {
+			b := message.(encoded)
+			r := unmarshalled(t, b)
+			s.sent = append(s.sent, fmt.Sprint(r.TypeUrl, names(t, r)))
+			return nil
+		},
+	}
+	for _, url := range typeURLs {
+		s.handleAndPush(request{typeURL: url, node: &core.Node{Id: "istiod"}})
+	}
+	for _, sub := range s.subscriptions {
+		s.subs[sub.typeURL] = sub
+	}
+	return s
+}
+
+// handleAndPush handles a request, if it has a type, and pushes.
+func (s *manualStream) handleAndPush(r request) {
+	s.t.Helper()
+	if r.typeURL != "" {
+		if err := s.handleRequest(r); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	s.h.waitUntilBuilt(s.t)
+	if err := s.push(true); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// acknowledge acknowledges the last response for a type.
+func (s *manualStream) acknowledge(typeURL string) {
+	s.t.Helper()
+	s.handleAndPush(request{typeURL: typeURL, nonce: s.subs[typeURL].nonce})
+}
+
+// closeRemovalWindow ends the removal window.
+func (s *manualStream) closeRemovalWindow() {
+	s.t.Helper()
+	if !s.isRemovalScheduled() {
+		s.t.Fatal("the client has not acknowledged routes")
+	}
+	s.removal.closesAt = time.Now()
+	s.handleAndPush(request{})
+}
+
+func (s *manualStream) expect(what string, want ...string) {
+	s.t.Helper()
+	diff(s.t, what, want, s.sent)
+	s.sent = nil
+}
+
+// TestRemovalWindow checks when removed hosts go: after the client has acknowledged the
+// routes without them and the removal window has closed. Routes that are sent in a
+// window start another one.
+func TestRemovalWindow(t *testing.T) {
+	m := newStore(t)
+	to := func(target string) {
+		m.apply(t, route(t, "r", target+".entry.example", "a"), entry(t, target, "a"))
+	}
+	to("one")
+	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
+	h.waitUntilBuilt(t)
+	s := newManualStream(t, h, serviceEntries, virtualServices)
+	s.expect("first responses", serviceEntries+"[shop/one]", virtualServices+"[shop/r]")
+	s.acknowledge(serviceEntries)
+	s.acknowledge(virtualServices)
+	s.closeRemovalWindow()
+	s.expect("nothing kept")
+
+	m.apply(t, fleettest.RemoveOp(resourcePath("one")), entry(t, "two", "a"), route(t, "r", "two.entry.example", "a"))
+	s.handleAndPush(request{})
+	s.expect("new host first", serviceEntries+"[shop/one shop/two]", virtualServices+"[shop/r]")
+	m.apply(t, fleettest.RemoveOp(resourcePath("two")), entry(t, "three", "a"), route(t, "r", "three.entry.example", "a"))
+	s.handleAndPush(request{})
+	s.expect("new routes wait for the ACK", serviceEntries+"[shop/one shop/three shop/two]")
+	s.acknowledge(virtualServices)
+	s.expect("after the ACK", virtualServices+"[shop/r]")
+	s.acknowledge(virtualServices)
+	s.expect("the window is still open")
+	s.closeRemovalWindow()
+	s.expect("the second window", serviceEntries+"[shop/three shop/two]")
+	s.closeRemovalWindow()
+	s.expect("after the second window", serviceEntries+"[shop/three]")
+}
+
+// TestDrainingHostsAreLimited checks that frequent changes don't make a client keep
+// more and more removed hosts.
+func TestDrainingHostsAreLimited(t *testing.T) {
+	m := newStore(t)
+	name := func(i int) string { return fmt.Sprintf("e%02d", i) }
+	m.apply(t, entry(t, name(0), "a"), route(t, "r", name(0)+".entry.example", "a"))
+	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
+	h.waitUntilBuilt(t)
+	s := newManualStream(t, h, serviceEntries, virtualServices)
+	s.acknowledge(virtualServices)
+	for i := 1; i < 50; i++ {
+		m.apply(t, fleettest.RemoveOp(resourcePath(name(i-1))), entry(t, name(i), "a"), route(t, "r", name(i)+".entry.example", "a"))
+		s.handleAndPush(request{})
+		s.acknowledge(virtualServices)
+		s.closeRemovalWindow()
+		if n := s.subs[serviceEntries].sent.Len(); n > 4 {
+			t.Fatalf("%d entries are kept after %d changes", n, i)
+		}
+	}
+}
+
+// TestSentStatesAreLimited checks that the state of a client is kept for a while after
+// its stream, and that there are never more states than streams are allowed.
+func TestSentStatesAreLimited(t *testing.T) {
+	m := newStore(t)
+	h := startServer(t, m, func(c *Config) { c.MaxStreams = 3 })
+	h.waitUntilBuilt(t)
+	for i := range 10 {
+		c := h.connect(t, "a.example:15010")
+		c.send(&discovery.DiscoveryRequest{TypeUrl: gateways, Node: &core.Node{Id: fmt.Sprint(i)}})
+		c.next()
+		if err := c.stream.CloseSend(); err != nil {
+			t.Fatal(err)
+		}
+		c.end()
+	}
+	count := func(now time.Time) int {
+		h.server.mu.Lock()
+		defer h.server.mu.Unlock()
+		h.server.expireSentStates(now)
+		return len(h.server.sentStates)
+	}
+	eventually(t, "streams have left", func() bool { return goroutines("(*Server).serveStream") == 0 })
+	if n := count(time.Now()); n != 3 {
+		t.Errorf("%d clients are remembered, want 3", n)
+	}
+	if n := count(time.Now().Add(2 * sentStateTTL)); n != 0 {
+		t.Errorf("%d clients are remembered too long", n)
+	}
+}
+
+// TestRuleOutlivesItsHost checks that a DestinationRule comes before its host and
+// goes after the client has acknowledged that the host is gone, even without routes.
+// New hosts wait for that ACK.
+func TestRuleOutlivesItsHost(t *testing.T) {
+	m := newStore(t)
+	rule := func(name string) intent.Op {
+		return resourceOp(t, "DestinationRule", name+"-rule", fmt.Sprintf(`{"host":"%s.entry.example"}`, name), "a")
+	}
+	m.apply(t, entry(t, "one", "a"), rule("one"))
+	h := startServer(t, m)
+	h.waitUntilBuilt(t)
+	s := newManualStream(t, h, destinationRules, serviceEntries)
+	s.expect("the rule first", destinationRules+"[shop/one-rule]", serviceEntries+"[shop/one]")
+	s.acknowledge(destinationRules)
+	s.acknowledge(serviceEntries)
+	m.apply(t, fleettest.RemoveOp(resourcePath("one")), fleettest.RemoveOp(resourcePath("one-rule")))
+	s.handleAndPush(request{})
+	s.expect("the host goes", serviceEntries+"[]")
+	m.apply(t, entry(t, "two", "a"), rule("two"))
+	s.handleAndPush(request{})
+	s.expect("the next host waits", destinationRules+"[shop/one-rule shop/two-rule]")
+	s.acknowledge(serviceEntries)
+	s.expect("after the ACK", destinationRules+"[shop/two-rule]", serviceEntries+"[shop/two]")
+}

@@ -1,0 +1,215 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/relaypb"
+)
+
+// Server is the xDS server of one node.
+type Server struct {
+	discovery.UnimplementedAggregatedDiscoveryServiceServer
+	relaypb.UnimplementedReportsServer
+
+	config     Config
+	metrics    *metrics
+	logLimiter *logging.Limiter
+
+	plaintextListeners []net.Listener // empty before Listen
+	tlsListener        net.Listener   // nil before Listen, and without a certificate
+	tlsConfig          *tls.Config
+	certificateFiles   *access.CertificateReloader
+	stopping           chan struct{} // closed when Run begins to shut down
+	lastPublication    atomic.Pointer[publication]
+	starts             *startQueue
+	compressed         compressedResponses
+
+	mu             sync.Mutex // guards the rest
+	stopped        bool
+	streams        map[*session]struct{} // served streams that were not told to end
+	clusterStreams map[intent.Path]int   // admitted streams by cluster
+	streamCount    int                   // admitted streams of all clusters
+	waitingCount   int                   // streams that wait for admission
+	sentStates     map[nodeKey]*sentState
+}
+
+// New returns a Server. The error is the one of [Config.Validate].
+func New(config Config) (*Server, error) {
+	if err := config.Validate(); err != nil {
+		return nil, err
+	}
+	return &Server{
+		config: config, metrics: newMetrics(config.Registerer), logLimiter: logging.NewLimiter(10*time.Minute, 1_000),
+		stopping: make(chan struct{}), streams: map[*session]struct{}{}, clusterStreams: map[intent.Path]int{},
+		sentStates: map[nodeKey]*sentState{}, starts: newStartQueue(config.MaxStartingStreams),
+	}, nil
+}
+
+// Run serves until ctx ends. It then gives responses that are being sent time to
+// go out, and returns nil. It returns an error when it can't serve. Run may be
+// called once.
+func (s *Server) Run(ctx context.Context) error {
+	if len(s.plaintextListeners) == 0 && s.tlsListener == nil {
+		if err := s.Listen(); err != nil {
+			return err
+		}
+	}
+	var servers []*grpc.Server
+	failed := make(chan error, len(s.plaintextListeners)+1)
+	var serving sync.WaitGroup
+	start := func(lis net.Listener, options ...grpc.ServerOption) {
+		srv := grpc.NewServer(append(s.grpcOptions(), options...)...)
+		discovery.RegisterAggregatedDiscoveryServiceServer(srv, s)
+		if lis == s.tlsListener && s.config.RegisterServices != nil {
+			s.config.RegisterServices(srv)
+		}
+		servers = append(servers, srv)
+		serving.Go(func() {
+			if err := srv.Serve(lis); err != nil {
+				failed <- fmt.Errorf("serve xDS on %s: %w", lis.Addr(), err)
+			}
+		})
+		s.config.Logger.Info("xDS is served", "addr", lis.Addr().String(), "tls", len(options) > 0)
+	}
+	for _, lis := range s.plaintextListeners {
+		start(lis)
+	}
+	if s.tlsListener != nil {
+		start(s.tlsListener, grpc.Creds(credentials.NewTLS(s.tlsConfig)))
+	}
+	recheck := time.NewTicker(s.config.RecheckInterval)
+	defer recheck.Stop()
+	relays := newRelayWatch(s.config.Store)
+	var soon <-chan time.Time // nil unless relays have changed
+	var err error
+	for running := true; running; {
+		select {
+		case <-ctx.Done():
+			running = false
+		case err = <-failed:
+			running = false
+		case <-recheck.C:
+			s.recheckStreams()
+		case <-relays.changed:
+			if relays.next() && soon == nil {
+				soon = time.After(relayRecheckDelay)
+			}
+		case <-soon:
+			soon = nil
+			s.recheckStreams()
+		}
+	}
+	s.shutdown(servers)
+	serving.Wait()
+	return err
+}
+
+// grpcOptions returns the gRPC options of every listener.
+func (s *Server) grpcOptions() []grpc.ServerOption {
+	return append([]grpc.ServerOption{
+		grpc.ForceServerCodecV2(newCodec()),
+		// istiod pings about every 30 seconds. By default, gRPC disconnects clients
+		// that ping more often than every five minutes.
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 10 * time.Second, PermitWithoutStream: true}),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
+		grpc.ConnectionTimeout(10 * time.Second),
+		grpc.MaxRecvMsgSize(s.config.MaxRequestBytes),
+		grpc.MaxConcurrentStreams(256), // a relay has a stream for each of its clusters
+		grpc.MaxHeaderListSize(16 << 10),
+		grpc.ReadBufferSize(4 << 10), // requests are small, connections many
+		// Dynamic windows cost a ping and its answer for each request.
+		grpc.StaticStreamWindowSize(256 << 10),
+		grpc.StaticConnWindowSize(1 << 20),
+		grpc.WriteBufferSize(64 << 10),
+	}, s.config.options...)
+}
+
+// shutdown ends all streams, waits at most Config.ShutdownTimeout for responses that
+// are being sent, and closes the connections. Clients never end streams themselves.
+func (s *Server) shutdown(servers []*grpc.Server) {
+	close(s.stopping)
+	s.mu.Lock()
+	s.stopped = true
+	for st := range s.streams {
+		s.endStream(st, errStopping)
+	}
+	s.mu.Unlock()
+	var drained sync.WaitGroup
+	for _, srv := range servers {
+		drained.Go(srv.GracefulStop)
+	}
+	done := make(chan struct{})
+	go func() {
+		drained.Wait()
+		close(done)
+	}()
+	select {
+	case <-done:
+	case <-time.After(s.config.ShutdownTimeout):
+		for _, srv := range servers {
+			srv.Stop()
+		}
+		<-done
+	}
+}
+
+// recheckStreams ends each stream whose client no longer belongs to the cluster
+// that it was admitted for: the dialed name may have moved to another cluster,
+// the credential may have expired, or its role may have been removed.
+func (s *Server) recheckStreams() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for st := range s.streams {
+		s.recheckStream(st)
+	}
+	s.expireSentStates(time.Now())
+}
+
+// recheckStream does so for one stream. The caller holds mu.
+func (s *Server) recheckStream(st *session) {
+	switch cluster, err := s.resolveCluster(st.client); {
+	case err != nil && err != errUnknownCluster:
+		s.endStream(st, err)
+	case cluster != st.cluster:
+		s.endStream(st, errOtherCluster)
+	default:
+		select {
+		case st.recheck <- struct{}{}:
+		default: // it is about to look anyway
+		}
+	}
+}
+
+// StreamAggregatedResources serves one client by the state-of-the-world protocol.
+func (s *Server) StreamAggregatedResources(stream discovery.AggregatedDiscoveryService_StreamAggregatedResourcesServer) error {
+	return s.serveStream(stream, stateOfTheWorld, s.serveClient)
+}
+
+// DeltaAggregatedResources serves one client by the delta protocol, or a relay.
+func (s *Server) DeltaAggregatedResources(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
+	switch is, err := isRelay(stream.Context()); {
+	case err != nil:
+		return err
+	case is && s.config.Checkpoints == nil:
+		return status.Error(codes.Unimplemented, "this server has no configuration for relays")
+	case is:
+		return s.serveStream(stream, relayProtocol, s.serveRelay)
+	}
+	return s.serveStream(stream, delta, s.serveClient)
+}

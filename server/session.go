@@ -1,0 +1,146 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// session is what the server knows of a stream, whatever its protocol.
+type session struct {
+	protocol   *protocol
+	cluster    intent.Path
+	client     client
+	connection *clusters.Connection
+	logger     *slog.Logger
+	nodeKnown  bool   // the client has said who it is
+	endTurn    func() // lets the next stream of the startQueue begin
+
+	endSignal chan struct{} // closed by Server.endStream
+	endReason error         // set before endSignal is closed
+	recheck   chan struct{} // wakes a relay's stream when an operator may have changed its terms
+}
+
+// serveFunc serves an admitted stream. It returns the reason when the server ends the
+// stream, and nil when requests is closed.
+type serveFunc func(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error
+
+// serveStream admits a stream and serves it until it ends. gRPC sends the
+// returned error to the client.
+func (s *Server) serveStream(transport grpc.ServerStream, p *protocol, serve serveFunc) error {
+	ctx := transport.Context()
+	session, err := s.openSession(ctx, p)
+	if err != nil {
+		return err
+	}
+	defer s.closeSession(session)
+	if session.endTurn, err = s.starts.wait(ctx, session.cluster); err != nil {
+		return err
+	}
+	defer session.endTurn()
+	select {
+	case <-session.endSignal: // its credential may have been revoked while it waited
+		return session.endReason
+	default:
+	}
+	watch := s.config.Snapshots.Watch(session.cluster)
+	defer watch.Stop()
+
+	requests := make(chan request)
+	var received error // set before requests is closed
+	go func() {
+		defer close(requests)
+		for {
+			var r request
+			if r, received = p.receive(transport); received != nil {
+				return
+			}
+			select {
+			case requests <- r:
+			case <-ctx.Done(): // serveStream has returned, or the client has gone
+				return
+			}
+		}
+	}()
+	if err = serve(session, s.compressed.sender(transport), requests, watch); err == nil && !errors.Is(received, io.EOF) {
+		err = received
+	}
+	session.logEnd(err)
+	return err
+}
+
+// openSession admits a new stream. The caller must call closeSession when it ends.
+func (s *Server) openSession(ctx context.Context, p *protocol) (*session, error) {
+	c, err := s.identifyClient(ctx)
+	if err != nil {
+		s.reportUnserved(c, err, "refused at once")
+		return nil, err
+	}
+	cluster, err := s.admitStream(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	session := &session{
+		protocol: p, cluster: cluster, client: c, endSignal: make(chan struct{}), recheck: make(chan struct{}, 1),
+		connection: s.config.Tracker.Connect(cluster, clusters.Peer{Address: c.address, Protocol: p.name, SNI: c.sni, Authority: c.authority}),
+		logger:     s.config.Logger.With("cluster", cluster.ClusterName(), "peer", c.address, "protocol", p.name),
+	}
+	s.metrics.streams.WithLabelValues(p.name).Inc()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.streams[session] = struct{}{}
+	if s.stopped {
+		s.endStream(session, errStopping)
+	} else {
+		s.recheckStream(session) // a relay may have been revoked since the stream was admitted
+	}
+	return session, nil
+}
+
+// closeSession undoes openSession.
+func (s *Server) closeSession(session *session) {
+	s.metrics.streams.WithLabelValues(session.protocol.name).Dec()
+	s.mu.Lock()
+	delete(s.streams, session)
+	s.mu.Unlock()
+	session.connection.Close()
+	s.releaseStream(session.cluster)
+}
+
+// endStream tells a stream to end with a reason. The caller holds mu.
+func (s *Server) endStream(session *session, reason error) {
+	delete(s.streams, session)
+	session.endReason = reason
+	close(session.endSignal)
+}
+
+// identify records who the client says it is.
+func (s *session) identify(node, istioRevision string) {
+	s.nodeKnown = true
+	s.connection.Identify(node, istioRevision)
+	s.logger.Info("edge connected", "node", truncate(node), "istioRevision", truncate(istioRevision))
+}
+
+// logEnd logs the end of a stream, if its start was logged.
+func (s *session) logEnd(err error) {
+	if s.nodeKnown {
+		s.logger.Info("edge disconnected", "reason", truncate(status.Convert(err).Message()))
+	}
+}
+
+// truncate limits the length of a client's text before it is logged or kept.
+func truncate(text string) string {
+	const maxLength = 512
+	if len(text) > maxLength {
+		return text[:maxLength] + "…"
+	}
+	return text
+}

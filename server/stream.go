@@ -1,0 +1,89 @@
+package server
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// stream serves one client. One goroutine receives requests. Another one runs run,
+// owns all fields, and sends responses. There is no queue: when something changes,
+// the stream compares what it sent last with what the client should have now.
+type stream struct {
+	*session
+	server *Server
+	send   sendFunc
+
+	sentRevision   intent.Revision // of the newest snapshot that was sent
+	subscriptions  []*subscription // in the order in which they are sent
+	snapshotsReady <-chan struct{} // wakes the stream while snapshots are not ready; else nil
+
+	subscribeDeadline time.Time // first responses wait for more subscriptions until then; zero: they don't
+	removal           removalWindow
+	sentState         *sentState  // nil before the first request
+	pushAgain         bool        // something may be sent now that no event would trigger
+	wakeUpTimer       *time.Timer // nil before its first use
+}
+
+// serveClient serves an istiod, or another client that gets its resources in the order in
+// which it needs them.
+func (s *Server) serveClient(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error {
+	st := &stream{session: session, server: s, send: send}
+	defer func() { s.releaseSentState(st.sentState) }()
+	return st.run(requests, watch)
+}
+
+// run serves the stream until it ends.
+func (s *stream) run(requests <-chan request, watch *snapshot.Watch) error {
+	for {
+		published := false
+		select {
+		case <-s.endSignal:
+			return s.endReason
+		case r, ok := <-requests:
+			if !ok {
+				return nil
+			}
+			if err := s.handleRequest(r); err != nil {
+				return err
+			}
+		case <-watch.C:
+			// push compares all types. That is cheap, because equal resource sets
+			// are the same pointer.
+			watch.Take()
+			published = true
+		case <-s.snapshotsReady:
+		case <-s.wakeUp():
+		}
+		if err := s.push(published); err != nil {
+			return err
+		}
+	}
+}
+
+// identifyNode records who the client says it is. Only the first request of a
+// stream carries the node.
+func (s *stream) identifyNode(r request) {
+	node := r.node.GetId()
+	s.sentState = s.server.acquireSentState(nodeKey{s.cluster, truncate(node)})
+	s.subscribeDeadline = time.Now().Add(s.server.config.SubscribeTimeout)
+	s.identify(node, r.node.GetMetadata().GetFields()["ISTIO_REVISION"].GetStringValue())
+}
+
+// wakeUpAt makes the stream push at a time, even without a change or a request.
+func (s *stream) wakeUpAt(at time.Time) {
+	if s.wakeUpTimer == nil {
+		s.wakeUpTimer = time.NewTimer(time.Until(at))
+	} else {
+		s.wakeUpTimer.Reset(time.Until(at))
+	}
+}
+
+// wakeUp returns the channel of the timer, or nil when it was never set.
+func (s *stream) wakeUp() <-chan time.Time {
+	if s.wakeUpTimer == nil {
+		return nil
+	}
+	return s.wakeUpTimer.C
+}

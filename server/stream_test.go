@@ -1,0 +1,172 @@
+package server
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// requestScript is a stream on which the client sends a list of encoded requests.
+type requestScript struct {
+	grpc.ServerStream
+	requests [][]byte
+}
+
+var errScriptEnd = errors.New("end of script")
+
+func (s *requestScript) RecvMsg(m any) error {
+	if len(s.requests) == 0 {
+		return errScriptEnd
+	}
+	err := proto.Unmarshal(s.requests[0], m.(proto.Message))
+	s.requests = s.requests[1:]
+	return err
+}
+
+// FuzzRequests sends any sequence of requests. It checks that the stream remembers
+// and sends a limited amount, and that its responses can be decoded.
+func FuzzRequests(f *testing.F) {
+	encode := func(m proto.Message) []byte {
+		b, err := proto.Marshal(m)
+		if err != nil {
+			f.Fatal(err)
+		}
+		return b
+	}
+	f.Add(false, encode(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResponseNonce: "junk"}), encode(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResponseNonce: "empty"}), "a")
+	f.Add(false, encode(&discovery.DiscoveryRequest{TypeUrl: "x.istio.io/v1/Y"}), encode(&discovery.DiscoveryRequest{TypeUrl: meshConfig}), "")
+	f.Add(true, encode(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, InitialResourceVersions: map[string]string{"shop/r": "1"}}), encode(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesUnsubscribe: []string{"*"}}), "")
+	m := newStore(f)
+	m.apply(f, route(f, "r", "one", "a"))
+	h := startServer(f, m)
+	h.waitUntilBuilt(f)
+	nonce := h.clusterSnapshot("a").XDSResources(resource.VirtualService).Version()
+
+	f.Fuzz(func(t *testing.T, asDelta bool, first, second []byte, typeURL string) {
+		typeURL = strings.ToValidUTF8(typeURL, "?")
+		p := stateOfTheWorld
+		again := encode(&discovery.DiscoveryRequest{TypeUrl: typeURL, ResponseNonce: nonce})
+		if asDelta {
+			p = delta
+			again = encode(&discovery.DeltaDiscoveryRequest{TypeUrl: typeURL, ResponseNonce: nonce})
+		}
+		transport := &requestScript{requests: [][]byte{first, second, again, first, second, first}}
+		connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+		defer connection.Close()
+		sent := 0
+		s := &stream{
+			server: h.server, session: &session{endTurn: func() {}, protocol: p, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
+			send: func(message any) error {
+				b := message.(encoded)
+				sent++
+				if p == delta {
+					return proto.Unmarshal(b, &discovery.DeltaDiscoveryResponse{})
+				}
+				return proto.Unmarshal(b, &discovery.DiscoveryResponse{})
+			},
+		}
+		for {
+			r, err := p.receive(transport)
+			if errors.Is(err, errScriptEnd) {
+				break
+			}
+			if err != nil || s.handleRequest(r) != nil {
+				return // the stream would end
+			}
+			if err := s.push(true); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if len(s.subscriptions) > 3 || sent > 6 {
+			t.Errorf("six requests made %d subscriptions and %d responses", len(s.subscriptions), sent)
+		}
+	})
+}
+
+// fixedCache is a snapshot cache that may go back to an older snapshot.
+type fixedCache struct {
+	SnapshotCache
+	current *snapshot.Snapshot
+}
+
+func (c *fixedCache) Snapshot(intent.Path) *snapshot.Snapshot { return c.current }
+
+// TestNoOlderRevisionIsSent checks that a stream sends nothing from a snapshot that
+// is older than the last one that it sent.
+func TestNoOlderRevisionIsSent(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "a"))
+	h := startServer(t, m)
+	h.waitUntilBuilt(t)
+	older := h.clusterSnapshot("a")
+	m.apply(t, route(t, "r", "two", "a"))
+	h.waitUntilBuilt(t)
+	cache := &fixedCache{h.snapshots, h.clusterSnapshot("a")}
+	config := h.server.config
+	config.Snapshots, config.Registerer = cache, nil
+	server, err := New(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+	defer connection.Close()
+	sent := []string{}
+	s := &stream{
+		server: server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: config.Logger},
+		send: func(message any) error {
+			b := message.(encoded)
+			sent = append(sent, unmarshalled(t, b).VersionInfo)
+			return nil
+		},
+	}
+	newer := cache.current
+	for _, step := range []struct {
+		snap *snapshot.Snapshot
+		asks string
+	}{{newer, virtualServices}, {older, virtualServices}, {older, gateways}, {newer, ""}} {
+		cache.current = step.snap
+		if step.asks != "" {
+			if err := s.handleRequest(request{typeURL: step.asks}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.push(true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := []string{newer.Resources(resource.VirtualService).Version(), newer.Resources(resource.Gateway).Version(), newer.Resources(resource.VirtualService).Version()}
+	diff(t, "versions sent", want, sent)
+}
+
+// TestSubscriptionsAreLimited checks the limits for the number of subscriptions and
+// the length of a type URL.
+func TestSubscriptionsAreLimited(t *testing.T) {
+	h := startServer(t, newStore(t))
+	h.waitUntilBuilt(t)
+	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+	defer connection.Close()
+	s := &stream{
+		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
+		send: func(any) error { return nil },
+	}
+	var err error
+	n := 0
+	for ; err == nil && n < 1000; n++ {
+		err = s.handleRequest(request{typeURL: "x.istio.io/v1/K" + string(rune('A'+n))})
+	}
+	if len(s.subscriptions) != maxSubscriptions || err == nil {
+		t.Errorf("%d subscriptions after %d requests, error %v", len(s.subscriptions), n, err)
+	}
+	if err := s.handleRequest(request{typeURL: string(sixtyFourKB())}); err == nil {
+		t.Error("an endless type URL is accepted")
+	}
+}

@@ -1,0 +1,317 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"runtime/pprof"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/protobuf/testing/protocmp"
+
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+const (
+	virtualServices = "networking.istio.io/v1/VirtualService"
+	serviceEntries  = "networking.istio.io/v1/ServiceEntry"
+	gateways        = "networking.istio.io/v1/Gateway"
+
+	trafficGroup intent.Path = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g/traffic-group-intents/tg"
+)
+
+// waitTimeout is how long tests wait for anything.
+const waitTimeout = 20 * time.Second
+
+// memoryStore is the store of a testServer.
+type memoryStore struct {
+	*fleettest.MemoryStore
+	current chan struct{} // closed when the store has everything that was committed
+}
+
+func newMemoryStore() *memoryStore {
+	m := &memoryStore{MemoryStore: fleettest.NewMemoryStore(), current: make(chan struct{})}
+	close(m.current)
+	return m
+}
+
+// WaitCurrent waits until current is closed.
+func (m *memoryStore) WaitCurrent(ctx context.Context) error {
+	select {
+	case <-m.current:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// apply applies a transaction that must be accepted and change something.
+func (m *memoryStore) apply(t testing.TB, ops ...intent.Op) {
+	t.Helper()
+	before := m.Set()
+	if m.MustApply(t, ops...); m.Set() == before {
+		t.Fatal("the transaction changed nothing")
+	}
+}
+
+func clusterPath(name string) intent.Path { return intent.ClusterPath("edge", name) }
+
+// cluster registers a cluster whose istiods dial NAME.example.
+func cluster(t testing.TB, name string, authorities ...string) intent.Op {
+	t.Helper()
+	if authorities == nil {
+		authorities = []string{name + ".example"}
+	}
+	return fleettest.PutOp(t, clusterPath(name), &intent.ClusterSpec{Authorities: authorities})
+}
+
+func resourcePath(name string) intent.Path {
+	return trafficGroup + "/istio-resources/" + intent.Path(name)
+}
+
+// resourceOp stores an Istio resource for some clusters.
+func resourceOp(t testing.TB, kind, name, spec string, clusters ...string) intent.Op {
+	t.Helper()
+	return resourceOf(t, "networking.istio.io/v1", kind, name, spec, clusters...)
+}
+
+// resourceOf is like resource, for any API version.
+func resourceOf(t testing.TB, apiVersion, kind, name, spec string, clusters ...string) intent.Op {
+	t.Helper()
+	r := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
+		APIVersion: apiVersion, Kind: kind, Metadata: intent.KubernetesMetadata{Name: name, Namespace: "shop"}, Spec: []byte(spec),
+	}}
+	for _, c := range clusters {
+		r.Clusters.Clusters = append(r.Clusters.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: c})
+	}
+	return fleettest.PutOp(t, resourcePath(name), r)
+}
+
+// route stores a VirtualService for NAME.global that leads to a host.
+func route(t testing.TB, name, to string, clusters ...string) intent.Op {
+	t.Helper()
+	spec := fmt.Sprintf(`{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, name+".global", to)
+	return resourceOp(t, "VirtualService", name, spec, clusters...)
+}
+
+// entry stores a ServiceEntry for NAME.entry.example.
+func entry(t testing.TB, name string, clusters ...string) intent.Op {
+	t.Helper()
+	spec := fmt.Sprintf(`{"hosts":[%q],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`, name+".entry.example")
+	return resourceOp(t, "ServiceEntry", name, spec, clusters...)
+}
+
+// testServer is a real server with real snapshots and an in-memory store.
+type testServer struct {
+	store     *memoryStore
+	snapshots *snapshot.Cache
+	tracker   *clusters.Tracker
+	server    *Server
+	registry  *prometheus.Registry
+	stop      func() // ends Run and waits for it
+	watches   []*snapshot.Watch
+}
+
+// newStore returns a store with the clusters a and b, and a group for resources.
+func newStore(t testing.TB) *memoryStore {
+	t.Helper()
+	m := newMemoryStore()
+	m.apply(t, cluster(t, "a"), cluster(t, "b"),
+		fleettest.PutOp(t, trafficGroup.Group(), &intent.GroupSpec{Namespace: "shop"}),
+		fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}))
+	return m
+}
+
+// startServer runs a server, and returns when the snapshots are built. change alters the
+// server's configuration.
+func startServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServer {
+	t.Helper()
+	h := newServer(t, m, change...)
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	for _, run := range []func(context.Context) error{h.snapshots.Run, h.server.Run} {
+		running.Go(func() {
+			if err := run(ctx); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	h.stop = sync.OnceFunc(func() { cancel(); running.Wait() })
+	t.Cleanup(h.stop)
+	select {
+	case <-m.Ready:
+		h.waitUntilBuilt(t)
+	default: // the test closes ready later
+	}
+	return h
+}
+
+// newServer returns a server that listens but does not run.
+func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServer {
+	t.Helper()
+	h := &testServer{store: m, registry: prometheus.NewRegistry()}
+	log := slog.New(slog.NewTextHandler(io.Discard, nil))
+	cache := snapshot.DefaultConfig()
+	cache.Source, cache.Logger = m, log
+	cache.IdleTimeout = 5 * time.Millisecond
+	h.snapshots = snapshot.New(cache)
+	for cluster := range m.Set().List(intent.KindCluster, "") { // so that an edge finds its snapshot ready
+		h.watches = append(h.watches, h.snapshots.Watch(cluster.Path))
+	}
+	h.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: m})
+	config := DefaultConfig()
+	config.Snapshots, config.Store, config.Tracker = h.snapshots, m, h.tracker
+	config.Logger, config.Registerer = log, h.registry
+	config.XDSAddrs = []string{"127.0.0.1:0"}
+	config.RemovalDelay, config.SubscribeTimeout = 0, 0 // most clients here ask for one type
+	config.Resolver = resolver(t, m, "")
+	for _, f := range change {
+		f(&config)
+	}
+	var err error
+	if h.server, err = New(config); err != nil {
+		t.Fatal(err)
+	}
+	if err := h.server.Listen(); err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+func resolver(t testing.TB, m *memoryStore, byDefault string) *clusters.Resolver {
+	t.Helper()
+	r, err := clusters.NewResolver(m, byDefault)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// waitUntilBuilt waits until the snapshots have the store's revision.
+func (h *testServer) waitUntilBuilt(t testing.TB) {
+	t.Helper()
+	timeout := time.After(waitTimeout)
+	for {
+		advanced := h.snapshots.Advanced()
+		if h.snapshots.IsComplete() && h.snapshots.Revision() >= h.store.Set().Revision() {
+			return
+		}
+		select {
+		case <-advanced:
+		case <-timeout:
+			t.Fatalf("the snapshots are at revision %d, the store is at %d", h.snapshots.Revision(), h.store.Set().Revision())
+		}
+	}
+}
+
+// desired returns the resources of a type that a cluster should have.
+func (h *testServer) desired(cluster string, id resource.TypeID) *snapshot.ResourceSet {
+	return h.clusterSnapshot(cluster).XDSResources(id)
+}
+
+// unwatch stops the test's own watches, so that only clients keep snapshots alive.
+func (h *testServer) unwatch() {
+	for _, w := range h.watches {
+		w.Stop()
+	}
+}
+
+// clusterSnapshot returns the snapshot of a cluster, even if nobody watches it.
+func (h *testServer) clusterSnapshot(cluster string) *snapshot.Snapshot {
+	if snap := h.snapshots.Snapshot(clusterPath(cluster)); snap != nil {
+		return snap
+	}
+	return h.snapshots.Build(h.store.Set(), clusterPath(cluster))
+}
+
+// dial connects with an authority, which tells the cluster.
+func (h *testServer) dial(t testing.TB, authority string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
+	t.Helper()
+	return dial(t, h.server.Addr().String(), append([]grpc.DialOption{
+		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(authority),
+	}, options...)...)
+}
+
+func dial(t testing.TB, addr string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
+	t.Helper()
+	conn, err := grpc.NewClient("passthrough:///"+addr, options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	return discovery.NewAggregatedDiscoveryServiceClient(conn)
+}
+
+// metric returns the sum of a metric over the series that have all the given label
+// values.
+func (h *testServer) metric(t testing.TB, name string, labels ...string) float64 {
+	t.Helper()
+	families, err := h.registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	sum := 0.0
+	for _, family := range families {
+		if got := family.GetName(); got != "meshwright_xds_"+name && got != "meshwright_"+name {
+			continue
+		}
+		for _, m := range family.GetMetric() {
+			has := map[string]bool{}
+			for _, l := range m.GetLabel() {
+				has[l.GetValue()] = true
+			}
+			match := true
+			for _, l := range labels {
+				match = match && has[l]
+			}
+			if match {
+				sum += m.GetCounter().GetValue() + m.GetGauge().GetValue() + float64(m.GetHistogram().GetSampleCount())
+			}
+		}
+	}
+	return sum
+}
+
+// eventually waits until a condition is true.
+func eventually(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(waitTimeout); !holds(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out waiting for: %s", what)
+		}
+	}
+}
+
+func diff(t testing.TB, what string, want, got any) {
+	t.Helper()
+	if d := cmp.Diff(want, got, protocmp.Transform()); d != "" {
+		t.Errorf("%s (-want +got):\n%s", what, d)
+	}
+}
+
+// goroutines counts the goroutines that run a method of the server, such as
+// (*Server).serveStream; "" counts those of all methods.
+func goroutines(function string) int {
+	var b strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&b, 2)
+	n := 0
+	for _, stack := range strings.Split(b.String(), "\n\n") {
+		if strings.Contains(stack, "meshwright/xds.(*"+strings.TrimPrefix(function, "(*")) && !strings.Contains(stack, "testing.tRunner") {
+			n++
+		}
+	}
+	return n
+}

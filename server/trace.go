@@ -1,0 +1,73 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"go.opentelemetry.io/otel"
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+)
+
+// tracerName names the tracer of pushes. The tracer itself is not kept, because it
+// would stay with the process's first provider.
+const tracerName = "github.com/meshwright/meshwright/server"
+
+// pushSpan is the trace span of one push, below that of the build which caused it. It
+// starts with the first response, so a push that sends nothing has none. Nor has one
+// whose build belongs to no trace.
+type pushSpan struct {
+	build        trace.SpanContext
+	span         trace.Span // nil before start, and without a trace
+	types, bytes int
+}
+
+func (p *pushSpan) start(s *session) {
+	if p.span != nil || !p.build.IsSampled() {
+		return
+	}
+	_, p.span = otel.Tracer(tracerName).Start(trace.ContextWithSpanContext(context.Background(), p.build), "push")
+	p.span.SetAttributes(
+		attribute.String("meshwright.cluster", s.cluster.ClusterName()),
+		attribute.String("meshwright.protocol", s.protocol.name))
+}
+
+func (p *pushSpan) end() {
+	if p.span == nil {
+		return
+	}
+	p.span.SetAttributes(attribute.Int("meshwright.types", p.types), attribute.Int("meshwright.bytes", p.bytes))
+	p.span.End()
+}
+
+// sentResponse is a response that belongs to a trace and has no answer yet.
+type sentResponse struct {
+	push trace.SpanContext
+	at   time.Time
+}
+
+// response returns what to keep of a response until the client answers it, nil without
+// a trace.
+func (p *pushSpan) response() *sentResponse {
+	if p.span == nil {
+		return nil
+	}
+	return &sentResponse{push: p.span.SpanContext(), at: time.Now()}
+}
+
+// recordAnswer adds the span of the time that the client took to acknowledge the last
+// response, or to refuse it with a message.
+func (s *subscription) recordAnswer(refusal string) {
+	if s.traced == nil {
+		return
+	}
+	_, span := otel.Tracer(tracerName).Start(trace.ContextWithSpanContext(context.Background(), s.traced.push),
+		"acknowledge", trace.WithTimestamp(s.traced.at))
+	span.SetAttributes(attribute.String("meshwright.type", s.typeName()), attribute.String("meshwright.version", s.nonce))
+	if refusal != "" {
+		span.SetStatus(codes.Error, refusal)
+	}
+	span.End()
+	s.traced = nil
+}

@@ -1,0 +1,105 @@
+package bundle
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"strconv"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+)
+
+// chartMediaType is that of a packed Helm chart.
+const chartMediaType = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
+
+// chart is a Helm chart with the objects of a cluster. The same objects always make the
+// same bytes, whichever node packs them.
+type chart struct {
+	metadata chartMetadata
+	archive  []byte
+}
+
+// chartMetadata is the content of a Chart.yaml.
+type chartMetadata struct {
+	APIVersion  string `json:"apiVersion"`
+	Name        string `json:"name"`
+	Version     string `json:"version"`
+	AppVersion  string `json:"appVersion"`
+	Description string `json:"description"`
+	Type        string `json:"type"`
+}
+
+// newChart packs a chart that is called like the cluster. It has one template for each
+// object, because Helm versions limit the size of a file.
+func newChart(cluster intent.Path, objects []map[string]any) (*chart, error) {
+	files := make([]packedFile, 1, len(objects)+1) // the first one is Chart.yaml
+	sum := sha256.New()
+	for _, object := range objects {
+		text, err := yaml.Marshal(object)
+		if err != nil {
+			return nil, err
+		}
+		sum.Write(text)
+		files = append(files, packedFile{cluster.Name() + "/templates/" + manifest.FileName(object), escapeTemplate(text)})
+	}
+	c := &chart{metadata: chartMetadata{
+		APIVersion: "v2", Name: cluster.Name(), Type: "application",
+		Version: chartVersion(sum.Sum(nil)), AppVersion: hex.EncodeToString(sum.Sum(nil)[:16]),
+		Description: "The Istio and Kubernetes objects that Meshwright makes for cluster " + cluster.ClusterName(),
+	}}
+	text, err := yaml.Marshal(c.metadata)
+	if err != nil {
+		return nil, err
+	}
+	files[0] = packedFile{cluster.Name() + "/Chart.yaml", text}
+	c.archive, err = packFiles(files)
+	return c, err
+}
+
+// chartVersion makes a semantic version of the hash of a chart's objects. The store's
+// revision would not do: it rises with every write, so that a write for one cluster
+// would upgrade the releases of all others. A hash as build metadata, behind a plus
+// sign, would not do either: registries can't have it in a tag.
+func chartVersion(sum []byte) string {
+	return "1.0." + strconv.FormatUint(uint64(binary.BigEndian.Uint32(sum)), 10)
+}
+
+// escapeTemplate returns a Helm template that renders as the given text.
+func escapeTemplate(text []byte) []byte {
+	return []byte(strings.ReplaceAll(string(text), "{{", `{{"{{"}}`))
+}
+
+// packedFile is a file in an archive.
+type packedFile struct {
+	name    string
+	content []byte
+}
+
+// packFiles returns a compressed tar archive, without times and owners.
+func packFiles(files []packedFile) ([]byte, error) {
+	var b bytes.Buffer
+	compressed := gzip.NewWriter(&b)
+	archive := tar.NewWriter(compressed)
+	for _, f := range files {
+		if err := archive.WriteHeader(&tar.Header{Name: f.name, Mode: 0o644, Size: int64(len(f.content))}); err != nil {
+			return nil, err
+		}
+		if _, err := archive.Write(f.content); err != nil {
+			return nil, err
+		}
+	}
+	if err := archive.Close(); err != nil {
+		return nil, err
+	}
+	if err := compressed.Close(); err != nil {
+		return nil, err
+	}
+	return b.Bytes(), nil
+}

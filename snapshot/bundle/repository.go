@@ -1,0 +1,180 @@
+package bundle
+
+import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/opencontainers/go-digest"
+	"github.com/opencontainers/image-spec/specs-go"
+	oci "github.com/opencontainers/image-spec/specs-go/v1"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// The tags of a repository that always exist. Another one is the version of the chart.
+const (
+	latestTag    = "latest"    // the Helm chart
+	manifestsTag = "manifests" // the objects as plain YAML, for Flux and others
+)
+
+// Media types that the image specification does not have.
+const (
+	chartConfigMediaType = "application/vnd.cncf.helm.config.v1+json"
+	fluxConfigMediaType  = "application/vnd.cncf.flux.config.v1+json"
+)
+
+// The format of cosign's signatures. They sign a text that names the digest of an artifact.
+const (
+	signatureArtifactType = "application/vnd.dev.cosign.artifact.sig.v1+json"
+	signedTextMediaType   = "application/vnd.dev.cosign.simplesigning.v1+json"
+	signedTextType        = "cosign container image signature"
+	signatureAnnotation   = "dev.cosignproject.cosign/signature"
+)
+
+// Repository is what the registry has of one cluster. It is immutable.
+type Repository struct {
+	Version    string                   // changes with the objects
+	tags       map[string]digest.Digest // of manifests
+	blobs      map[digest.Digest]Blob   // manifests, too
+	signatures map[digest.Digest]oci.Descriptor
+	previous   *Repository // for clients that had begun to pull when the bundle changed; it has no previous one
+}
+
+// Blob is a file of a repository.
+type Blob struct {
+	Digest    digest.Digest
+	MediaType string
+	Content   []byte
+}
+
+// Tags returns all tags, in order.
+func (repo *Repository) Tags() []string { return slices.Sorted(maps.Keys(repo.tags)) }
+
+// Manifest returns a manifest by its tag or digest.
+func (repo *Repository) Manifest(reference string) (Blob, bool) {
+	for _, version := range repo.versions() {
+		if sum, isTag := version.tags[reference]; isTag {
+			return repo.Blob(sum)
+		}
+	}
+	return repo.Blob(digest.Digest(reference))
+}
+
+// Blob returns a blob or a manifest by its digest.
+func (repo *Repository) Blob(sum digest.Digest) (Blob, bool) {
+	for _, version := range repo.versions() {
+		if b, found := version.blobs[sum]; found {
+			return b, true
+		}
+	}
+	return Blob{}, false
+}
+
+// Signature returns the signature of a manifest, if there is one.
+func (repo *Repository) Signature(manifest digest.Digest) (signature oci.Descriptor, isSigned bool) {
+	for _, version := range repo.versions() {
+		if signature, isSigned = version.signatures[manifest]; isSigned {
+			return signature, true
+		}
+	}
+	return signature, false
+}
+
+// Keep keeps what the repository was before the bundle changed.
+func (repo *Repository) Keep(previous *Repository) {
+	kept := *previous
+	kept.previous = nil
+	repo.previous = &kept
+}
+
+// versions returns the repository, and what it was before the bundle last changed.
+func (repo *Repository) versions() []*Repository {
+	if repo.previous == nil {
+		return []*Repository{repo}
+	}
+	return []*Repository{repo, repo.previous}
+}
+
+// NewRepository packs the objects of a cluster. Its artifacts are signed if there is a key.
+func NewRepository(cluster intent.Path, objects []map[string]any, key ed25519.PrivateKey) (*Repository, error) {
+	repo := &Repository{tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
+	c, err := newChart(cluster, objects)
+	if err != nil {
+		return nil, err
+	}
+	config, err := json.Marshal(c.metadata)
+	if err != nil {
+		return nil, err
+	}
+	chart, err := repo.addManifest(oci.Manifest{
+		Config: repo.addBlob(chartConfigMediaType, config), Layers: []oci.Descriptor{repo.addBlob(chartMediaType, c.archive)},
+	}, c.metadata.Version, latestTag)
+	if err != nil {
+		return nil, err
+	}
+	text, err := encodeYAML(objects)
+	if err != nil {
+		return nil, err
+	}
+	archive, err := packFiles([]packedFile{{"bundle.yaml", text}})
+	if err != nil {
+		return nil, err
+	}
+	manifests, err := repo.addManifest(oci.Manifest{
+		Config: repo.addBlob(fluxConfigMediaType, []byte("{}")), Layers: []oci.Descriptor{repo.addBlob(oci.MediaTypeImageLayerGzip, archive)},
+	}, manifestsTag)
+	if err != nil || key == nil {
+		return repo, err
+	}
+	name := "bundles/" + cluster.ClusterName()
+	return repo, errors.Join(repo.sign(chart, name, key), repo.sign(manifests, name, key))
+}
+
+func (repo *Repository) addBlob(mediaType string, content []byte) oci.Descriptor {
+	sum := digest.FromBytes(content)
+	repo.blobs[sum] = Blob{sum, "application/octet-stream", content}
+	return oci.Descriptor{MediaType: mediaType, Digest: sum, Size: int64(len(content))}
+}
+
+func (repo *Repository) addManifest(m oci.Manifest, tags ...string) (oci.Descriptor, error) {
+	m.Versioned, m.MediaType = specs.Versioned{SchemaVersion: 2}, oci.MediaTypeImageManifest
+	text, err := json.Marshal(m)
+	if err != nil {
+		return oci.Descriptor{}, err
+	}
+	d := repo.addBlob(m.MediaType, text)
+	repo.blobs[d.Digest] = Blob{d.Digest, m.MediaType, text}
+	for _, tag := range tags {
+		repo.tags[tag] = d.Digest
+	}
+	return d, nil
+}
+
+// sign adds the signature of an artifact. Clients find it by its tag, or ask for the
+// referrers of the artifact.
+func (repo *Repository) sign(artifact oci.Descriptor, name string, key ed25519.PrivateKey) error {
+	text, err := json.Marshal(map[string]any{
+		"critical": map[string]any{
+			"identity": map[string]any{"docker-reference": name},
+			"image":    map[string]any{"docker-manifest-digest": artifact.Digest},
+			"type":     signedTextType,
+		},
+		"optional": nil,
+	})
+	if err != nil {
+		return err
+	}
+	signed := repo.addBlob(signedTextMediaType, text)
+	signed.Annotations = map[string]string{signatureAnnotation: base64.StdEncoding.EncodeToString(ed25519.Sign(key, text))}
+	signature, err := repo.addManifest(oci.Manifest{
+		ArtifactType: signatureArtifactType, Config: repo.addBlob(oci.MediaTypeEmptyJSON, []byte("{}")), Layers: []oci.Descriptor{signed}, Subject: &artifact,
+	}, fmt.Sprintf("%s-%s.sig", artifact.Digest.Algorithm(), artifact.Digest.Encoded()))
+	signature.ArtifactType = signatureArtifactType
+	repo.signatures[artifact.Digest] = signature
+	return err
+}

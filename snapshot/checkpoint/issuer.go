@@ -1,0 +1,54 @@
+package checkpoint
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Issuer makes the checkpoints of a hub that has a store.
+type Issuer struct {
+	Store       interface{ Set() *intent.Set }
+	Authorities *access.AuthorityCache
+	Now         func() time.Time
+}
+
+// Terms returns what the store says of the relays of a snapshot's cluster.
+func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
+	set := i.Store.Set()
+	return Terms{
+		DeletionsPermittedUntil: set.Relay(snap.Cluster).DeletionsPermittedUntil,
+		CertificatesValidFrom:   set.RelayCertificatesValidFrom(snap.Cluster),
+		Authority:               set.Get(intent.RelayAuthorityPath),
+	}
+}
+
+// Checkpoint returns the signed checkpoint of a snapshot, which is built from a revision of
+// the store, for a relay that knows some types.
+func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*relaypb.SignedCheckpoint, error) {
+	set := i.Store.Set()
+	authority, err := i.Authorities.Authority(set)
+	if err != nil {
+		return nil, fmt.Errorf("sign a checkpoint: %w", err)
+	}
+	if authority == nil {
+		return nil, errors.New("the store has no relay authority any more")
+	}
+	text, err := proto.Marshal(New(snap, types, set.StoreID(), revision, terms, i.Now()))
+	if err != nil {
+		return nil, fmt.Errorf("encode a checkpoint: %w", err)
+	}
+	signature, err := authority.Sign(access.CheckpointSignature, text)
+	if err != nil {
+		return nil, err
+	}
+	return &relaypb.SignedCheckpoint{Checkpoint: text, Signature: signature}, nil
+}

@@ -1,0 +1,162 @@
+package plugin
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// maxAnswer is the size of the largest answer in bytes. The store takes no larger one.
+const maxAnswer = 1 << 20
+
+// maxReconnectAfter bounds the time between two attempts to reach a generator. They cost
+// little, and a generator that is back is asked at once.
+const maxReconnectAfter = 5 * time.Second
+
+// connect returns a connection to a generator. It is made when it is first used, and again
+// when it breaks.
+func (u *Updater) connect(spec *intent.GeneratorSpec) *grpc.ClientConn {
+	retry := backoff.DefaultConfig
+	retry.BaseDelay, retry.MaxDelay = u.config.RetryAfter, maxReconnectAfter
+	connection, err := grpc.NewClient("dns:///"+net.JoinHostPort(spec.Host, strconv.Itoa(spec.Port)),
+		grpc.WithTransportCredentials(u.credentials(spec)),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry}),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxAnswer)))
+	if err != nil {
+		panic(err) // only the options above can be wrong: the host was validated when it was written
+	}
+	return connection
+}
+
+// credentials returns how to secure the connection to a generator.
+func (u *Updater) credentials(spec *intent.GeneratorSpec) credentials.TransportCredentials {
+	address, err := netip.ParseAddr(spec.Host)
+	isLocal := spec.Host == "localhost" || err == nil && address.IsLoopback()
+	if spec.TLS == nil && (isLocal || u.config.AllowPlaintext) {
+		return insecure.NewCredentials()
+	}
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	if t := spec.TLS; t != nil {
+		config.ServerName = t.ServerName
+		if t.CACertificate != "" {
+			config.RootCAs = x509.NewCertPool()
+			config.RootCAs.AppendCertsFromPEM(decodePEM(t.CACertificate))
+		}
+		if t.ClientCertificate != "" {
+			if pair, err := tls.X509KeyPair(decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey)); err == nil { // else the generator refuses the connection
+				config.Certificates = []tls.Certificate{pair}
+			}
+		}
+	}
+	return credentials.NewTLS(config)
+}
+
+// decodePEM decodes the base64 in which a registration has PEM.
+func decodePEM(text string) []byte {
+	pem, _ := base64.StdEncoding.DecodeString(text) // validated when it was written
+	return pem
+}
+
+// newRequest returns the question about a cluster.
+func (w *worker) newRequest(set *intent.Set, cluster intent.Path) *generatorpb.GenerateRequest {
+	intents := map[intent.Path]*intent.Object{}
+	for _, path := range generate.ClusterUnits(set, cluster) {
+		if path.Kind() == intent.KindGeneratorResult {
+			continue
+		}
+		intents[path], intents[path.Group()] = set.Get(path), set.Get(path.Group())
+		if path.Kind() != intent.KindGroup { // the intents of a group that concern the cluster are in the list
+			for o := range set.Children(path) {
+				intents[o.Path] = o
+			}
+		}
+	}
+	request := &generatorpb.GenerateRequest{Generator: w.path.Name(), Cluster: w.encodeIntent(set.Get(cluster))}
+	for _, path := range slices.Sorted(maps.Keys(intents)) {
+		request.Intents = append(request.Intents, w.encodeIntent(intents[path]))
+	}
+	return request
+}
+
+func (w *worker) encodeIntent(o *intent.Object) *generatorpb.Intent {
+	text, err := json.Marshal(w.config.Redact(o))
+	if err != nil {
+		panic(err) // the REST API has written every object before
+	}
+	return &generatorpb.Intent{Path: string(o.Path), Kind: string(o.Kind()), Json: string(text)}
+}
+
+// ask sends a question, and returns the answer in the form in which it is stored.
+func (w *worker) ask(ctx context.Context, set *intent.Set, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
+	ctx, cancel := context.WithTimeout(ctx, w.timeout)
+	defer cancel()
+	response, err := w.client.Generate(ctx, question)
+	if err != nil {
+		return nil, w.describeError(err)
+	}
+	result, err := readResponse(intent.GeneratorResultPath(w.path, cluster), question, response)
+	if err == nil {
+		err = generate.ValidateGeneratorResult(result, set.Get(cluster))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("its answer is invalid: %s", shorten(err.Error()))
+	}
+	return result, nil
+}
+
+// describeError returns what to tell the administrator about a failed call. It leaves out
+// addresses, because others see it in the status of the cluster.
+func (w *worker) describeError(err error) error {
+	s := status.Convert(err)
+	switch s.Code() {
+	case codes.DeadlineExceeded:
+		return fmt.Errorf("it did not answer within %s", w.timeout)
+	case codes.Unimplemented:
+		return errors.New("it does not have the service meshwright.generator.v1.Generator: see docs/generators.md")
+	case codes.Unavailable:
+		if _, reason, isHandshake := strings.Cut(s.Message(), "authentication handshake failed: "); isHandshake {
+			return fmt.Errorf("the TLS handshake with it failed: %s", shorten(strings.TrimSuffix(reason, `"`)))
+		}
+		return errors.New("it can't be reached: check that it runs, and its host and port")
+	case codes.ResourceExhausted:
+		if strings.Contains(s.Message(), "received message larger than max") {
+			return fmt.Errorf("its answer, or the question, is too large: an answer takes at most %d bytes, and the generator itself limits questions", maxAnswer)
+		}
+	}
+	return fmt.Errorf("it answered %s: %s", s.Code(), shorten(s.Message()))
+}
+
+// maxMessage bounds what an error repeats of a generator's words.
+const maxMessage = 500
+
+// shorten returns a text as one line of limited length.
+func shorten(text string) string {
+	text = resource.OneLine(strings.ToValidUTF8(text, "?"))
+	if len(text) > maxMessage {
+		text = strings.ToValidUTF8(text[:maxMessage], "") + "…"
+	}
+	return text
+}

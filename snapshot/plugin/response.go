@@ -1,0 +1,105 @@
+package plugin
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+)
+
+// readResponse returns an answer as an object of the store. The error says what is wrong
+// with its form.
+func readResponse(path intent.Path, question *generatorpb.GenerateRequest, response *generatorpb.GenerateResponse) (*intent.Object, error) {
+	asked := map[string]bool{}
+	for _, o := range question.Intents {
+		asked[o.Path] = true
+	}
+	spec := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{}}
+	for i, o := range response.Objects {
+		object := intent.GeneratedObject{}
+		if err := readManifest(o.GetManifest(), &object.Resource); err != nil {
+			return nil, fmt.Errorf("the manifest of object %d %w", i, err)
+		}
+		for _, p := range o.GetIntents() {
+			if !asked[p] {
+				return nil, fmt.Errorf("object %d names the intent %q, which was not in the question", i, p)
+			}
+			object.Intents = append(object.Intents, intent.Path(p))
+		}
+		spec.Objects = append(spec.Objects, object)
+	}
+	slices.SortStableFunc(spec.Objects, func(a, b intent.GeneratedObject) int { // so that another order is no change
+		return cmp.Or(cmp.Compare(a.Resource.Kind, b.Resource.Kind), cmp.Compare(a.Resource.Metadata.Namespace, b.Resource.Metadata.Namespace),
+			cmp.Compare(a.Resource.Metadata.Name, b.Resource.Metadata.Name))
+	})
+	result := &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}
+	result.Normalize()
+	return result, result.Validate()
+}
+
+// readManifest reads the manifest of a Kubernetes object. Like the REST API, it ignores
+// what an API server adds to an object.
+func readManifest(text string, into *intent.KubernetesObject) error {
+	object, err := manifest.DecodeJSON([]byte(text))
+	if err != nil {
+		return err
+	}
+	manifest.DropServerFields(object)
+	data, err := json.Marshal(object)
+	if err != nil {
+		return err
+	}
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.DisallowUnknownFields()
+	if err := d.Decode(into); err != nil {
+		return fmt.Errorf("is no Kubernetes object: %w", err)
+	}
+	return nil
+}
+
+// storeError is an error of the store, for which the generator is not to blame.
+type storeError struct{ error }
+
+func (e *storeError) Unwrap() error { return e.error }
+
+// store writes a result to the store unless it is there already. An answer without objects
+// takes no room there.
+func (w *worker) store(ctx context.Context, set *intent.Set, result *intent.Object) error {
+	old := set.Get(result.Path)
+	op := intent.Op{Method: intent.Put, Path: result.Path, Object: result}
+	switch isEmpty := len(result.Spec.(*intent.GeneratorResultSpec).Objects) == 0; {
+	case old == nil && isEmpty, old != nil && sameSpec(old, result):
+		return nil
+	case old == nil:
+		op.IfNoneMatch = true
+	default:
+		op.IfMatch = []string{old.Metadata.ResourceVersion} // a former leader may still write
+		if isEmpty {
+			op.Method, op.Object = intent.Delete, nil
+		}
+	}
+	_, err := w.config.Store.Propose(ctx, intent.Command{Kind: intent.Transact, At: time.Now(), Ops: []intent.Op{op}})
+	switch {
+	case errors.Is(err, intent.ErrTooLarge):
+		return fmt.Errorf("its answer is too large: the store takes at most %d bytes", maxAnswer)
+	case err != nil:
+		return &storeError{err}
+	}
+	return nil
+}
+
+// sameSpec compares specs in the form in which they are stored, where an empty list is like
+// none.
+func sameSpec(a, b *intent.Object) bool {
+	first, err := json.Marshal(a.Spec)
+	second, err2 := json.Marshal(b.Spec)
+	return err == nil && err2 == nil && bytes.Equal(first, second)
+}

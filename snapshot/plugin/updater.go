@@ -1,0 +1,168 @@
+package plugin
+
+import (
+	"context"
+	"log/slog"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/generate"
+)
+
+// Store is the replicated store.
+type Store interface {
+	// Set is the current Set.
+	Set() *intent.Set
+	// Changed is closed at the next change of Set.
+	Changed() <-chan struct{}
+	// Since lists the transactions after a revision, in order; false when they
+	// are no longer all known.
+	Since(intent.Revision) ([]intent.Transaction, bool)
+	// Propose returns the result of a command once it is committed and applied.
+	Propose(context.Context, intent.Command) (intent.Result, error)
+	// Ready returns nil once the Set has everything that was committed.
+	Ready() error
+	// IsLeader reports whether this node leads the store.
+	IsLeader() bool
+}
+
+// Config configures an Updater.
+type Config struct {
+	Store      Store
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+
+	// Redact returns an object as generators may see it, without private keys.
+	Redact func(*intent.Object) *intent.Object
+	// AllowPlaintext has generators on other machines called without TLS, unless their
+	// registration asks for it.
+	AllowPlaintext bool
+
+	DebounceAfter time.Duration // between a change and the question about it, so that one answers several changes
+	RetryAfter    time.Duration // after the first failure; each further one doubles it
+	MaxRetryAfter time.Duration
+	Concurrency   int           // questions that a generator gets at the same time
+	PollInterval  time.Duration // between two looks at who leads the store
+}
+
+// DefaultConfig returns the times and limits that suit a server.
+func DefaultConfig() Config {
+	return Config{DebounceAfter: 100 * time.Millisecond, RetryAfter: time.Second, MaxRetryAfter: time.Minute, Concurrency: 4, PollInterval: time.Second}
+}
+
+// Updater keeps the results of external generators current while this node leads the
+// store.
+type Updater struct {
+	config  Config
+	metrics *metrics
+	seen    *intent.Set // for which all workers have their clusters; nil while this node does not lead. Owned by Run
+
+	mu      sync.Mutex // guards workers, which Run alone changes
+	workers map[intent.Path]*worker
+}
+
+// New returns an Updater. It asks nobody until Run is called.
+func New(c Config) *Updater {
+	return &Updater{config: c, metrics: newMetrics(c.Registerer), workers: map[intent.Path]*worker{}}
+}
+
+// Run asks the registered generators until ctx ends.
+func (u *Updater) Run(ctx context.Context) error {
+	defer u.stopWorkers(func(*worker) bool { return true })
+	poll := time.NewTicker(u.config.PollInterval)
+	defer poll.Stop()
+	for {
+		changed := u.config.Store.Changed()
+		if u.config.Store.IsLeader() && u.config.Store.Ready() == nil {
+			u.follow(ctx, u.config.Store.Set())
+		} else {
+			u.seen = nil
+			u.stopWorkers(func(*worker) bool { return true })
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		case <-poll.C:
+		}
+	}
+}
+
+// follow starts and stops workers according to the registrations in a Set, and queues the
+// clusters that have changed since the last one.
+func (u *Updater) follow(ctx context.Context, set *intent.Set) {
+	old := u.seen
+	if set == old {
+		return
+	}
+	u.seen = set
+	u.stopWorkers(func(w *worker) bool {
+		registration := set.Get(w.path)
+		return registration == nil || !sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec))
+	})
+	if set.Len(intent.KindGenerator) == 0 {
+		return
+	}
+	if len(u.workers) > 0 {
+		concerned := u.concernedClusters(old, set)
+		for _, w := range u.workers {
+			w.add(concerned, u.config.DebounceAfter)
+		}
+	}
+	for registration := range set.List(intent.KindGenerator, "") {
+		if u.workers[registration.Path] != nil {
+			continue
+		}
+		w := newWorker(u, registration)
+		w.add(allClusters(set), 0)
+		w.start(ctx)
+		u.mu.Lock()
+		u.workers[w.path] = w
+		u.mu.Unlock()
+	}
+}
+
+// sameConnection reports whether two versions of a registration differ at most in the
+// priority, which matters only when objects are delivered.
+func sameConnection(a, b *intent.GeneratorSpec) bool {
+	first, second := *a, *b
+	first.Priority, second.Priority = 0, 0
+	return reflect.DeepEqual(first, second)
+}
+
+// stopWorkers stops some workers and waits for them.
+func (u *Updater) stopWorkers(which func(*worker) bool) {
+	for _, w := range u.workers {
+		if which(w) {
+			w.stop()
+			u.mu.Lock()
+			delete(u.workers, w.path)
+			u.mu.Unlock()
+		}
+	}
+}
+
+// concernedClusters lists the clusters whose intents differ between two Sets.
+func (u *Updater) concernedClusters(old, set *intent.Set) []intent.Path {
+	transactions, known := u.config.Store.Since(old.Revision())
+	if !known || set.Revision() < old.Revision() {
+		return allClusters(set)
+	}
+	changes := slices.DeleteFunc(generate.ChangesOf(transactions), func(c intent.Change) bool {
+		return c.Path.Kind() == intent.KindGenerator || c.Path.Kind() == intent.KindGeneratorResult
+	})
+	return generate.ClustersAffectedBy(old, set, changes)
+}
+
+func allClusters(set *intent.Set) []intent.Path {
+	var out []intent.Path
+	for o := range set.List(intent.KindCluster, "") {
+		out = append(out, o.Path)
+	}
+	return out
+}

@@ -1,0 +1,220 @@
+package plugin
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/connectivity"
+	"google.golang.org/protobuf/proto"
+	"k8s.io/client-go/util/workqueue"
+
+	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// worker asks one generator about one cluster after the other, several at a time.
+type worker struct {
+	*Updater
+	path            intent.Path // of the registration
+	spec            *intent.GeneratorSpec
+	timeout         time.Duration
+	refreshInterval time.Duration
+	connection      *grpc.ClientConn
+	client          generatorpb.GeneratorClient
+
+	queue   workqueue.TypedDelayingInterface[intent.Path] // of clusters
+	retries workqueue.TypedRateLimiter[intent.Path]
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	mu       sync.Mutex // guards the rest
+	answered map[intent.Path]answer
+	failures map[intent.Path]Failure
+}
+
+// answer remembers the last good answer about a cluster.
+type answer struct {
+	question [sha256.Size]byte
+	at       time.Time
+	revision intent.Revision // at which the store got its objects; 0 if it has none
+}
+
+func newWorker(u *Updater, registration *intent.Object) *worker {
+	w := &worker{
+		Updater: u, path: registration.Path, spec: registration.Spec.(*intent.GeneratorSpec),
+		queue:    workqueue.NewTypedDelayingQueue[intent.Path](),
+		retries:  workqueue.NewTypedItemExponentialFailureRateLimiter[intent.Path](u.config.RetryAfter, u.config.MaxRetryAfter),
+		answered: map[intent.Path]answer{}, failures: map[intent.Path]Failure{},
+	}
+	w.timeout, _ = time.ParseDuration(w.spec.Timeout) // validated when it was written
+	w.refreshInterval, _ = time.ParseDuration(w.spec.RefreshInterval)
+	w.connection = u.connect(w.spec)
+	w.client = generatorpb.NewGeneratorClient(w.connection)
+	return w
+}
+
+// add queues clusters. One that is queued already keeps the earlier time.
+func (w *worker) add(clusters []intent.Path, after time.Duration) {
+	for _, cluster := range clusters {
+		w.queue.AddAfter(cluster, after)
+	}
+}
+
+func (w *worker) start(ctx context.Context) {
+	ctx, w.cancel = context.WithCancel(ctx)
+	for range w.config.Concurrency {
+		w.running.Go(func() {
+			for {
+				cluster, stopped := w.queue.Get()
+				if stopped {
+					return
+				}
+				if again := w.update(ctx, cluster); again > 0 {
+					w.queue.AddAfter(cluster, again)
+				}
+				w.queue.Done(cluster)
+			}
+		})
+	}
+	w.running.Go(func() { w.followConnection(ctx) })
+}
+
+// followConnection asks again about all clusters with a failure once the generator can be
+// reached again: their next attempts may be a minute away.
+func (w *worker) followConnection(ctx context.Context) {
+	for state := w.connection.GetState(); w.connection.WaitForStateChange(ctx, state); {
+		if state = w.connection.GetState(); state != connectivity.Ready {
+			continue
+		}
+		for _, f := range w.failuresOf("") {
+			w.queue.AddAfter(f.Cluster, jitter(w.config.RetryAfter))
+		}
+	}
+}
+
+func (w *worker) stop() {
+	w.cancel()
+	w.queue.ShutDown()
+	w.running.Wait()
+	_ = w.connection.Close() // fails only if it is closed already
+	w.metrics.forget(w.path.Name())
+}
+
+// update asks about a cluster unless nothing has changed, and stores the answer. It returns
+// when to do so again, or 0 if the cluster is gone.
+func (w *worker) update(ctx context.Context, cluster intent.Path) (again time.Duration) {
+	set := w.config.Store.Set()
+	if set.Get(cluster) == nil || set.Get(w.path) == nil || ctx.Err() != nil {
+		w.forget(cluster)
+		return 0
+	}
+	question := w.newRequest(set, cluster)
+	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(question)
+	if err != nil {
+		return w.fail(ctx, cluster, errors.New("the intents of the cluster can't be encoded: "+err.Error()))
+	}
+	sum := sha256.Sum256(encoded)
+	if left := w.validFor(cluster, sum); left > 0 {
+		return left
+	}
+	started := time.Now()
+	result, err := w.ask(ctx, set, cluster, question)
+	w.metrics.observe(w.path.Name(), err, time.Since(started))
+	if err == nil {
+		err = w.store(ctx, set, result)
+	}
+	if err != nil {
+		return w.fail(ctx, cluster, err)
+	}
+	w.retries.Forget(cluster)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.failures, cluster)
+	w.metrics.setFailing(w.path.Name(), len(w.failures))
+	last := answer{question: sum, at: started}
+	if stored := w.config.Store.Set().Get(result.Path); stored != nil {
+		last.revision = stored.Revision()
+	}
+	w.answered[cluster] = last
+	return jitter(w.refreshInterval)
+}
+
+// validFor returns how long the last answer about a cluster need not be asked for again.
+func (w *worker) validFor(cluster intent.Path, question [sha256.Size]byte) time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last, known := w.answered[cluster]
+	if _, isFailing := w.failures[cluster]; !known || isFailing || last.question != question {
+		return 0
+	}
+	return w.refreshInterval*8/10 - time.Since(last.at) // less than jitter leaves
+}
+
+// jitter returns a duration that is up to a fifth shorter, so that questions which were
+// asked together come apart.
+func jitter(d time.Duration) time.Duration { return d - rand.N(d/5+1) }
+
+// fail records why a cluster has no current answer, and returns when to ask again. Errors
+// of the store are not the generator's.
+func (w *worker) fail(ctx context.Context, cluster intent.Path, err error) (again time.Duration) {
+	if ctx.Err() != nil {
+		return 0
+	}
+	again = jitter(w.retries.When(cluster))
+	var storeError *storeError
+	if errors.As(err, &storeError) {
+		w.config.Logger.Warn("the answer of a generator can't be stored yet", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", err.Error())
+		return again
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last := w.failures[cluster]
+	f := Failure{Generator: w.path, Cluster: cluster, Message: err.Error(), Since: last.Since}
+	if last.Since.IsZero() {
+		f.Since = time.Now().UTC().Truncate(time.Millisecond)
+	}
+	if last.Message != f.Message {
+		w.config.Logger.Warn("a generator fails", "generator", w.path.Name(), "cluster", cluster.ClusterName(), "error", f.Message)
+	}
+	w.failures[cluster] = f
+	w.metrics.setFailing(w.path.Name(), len(w.failures))
+	return again
+}
+
+// forget drops what the worker knows of a cluster that was deleted.
+func (w *worker) forget(cluster intent.Path) {
+	w.retries.Forget(cluster)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.answered, cluster)
+	delete(w.failures, cluster)
+	w.metrics.setFailing(w.path.Name(), len(w.failures))
+}
+
+// failuresOf returns the failures of one cluster, or of all if it is "".
+func (w *worker) failuresOf(cluster intent.Path) []Failure {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	var out []Failure
+	for at, f := range w.failures {
+		if cluster == "" || cluster == at {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// hasOutcome reports whether the generator has failed for a cluster, or has given an answer that
+// the store had at a revision.
+func (w *worker) hasOutcome(cluster intent.Path, revision intent.Revision) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	last, isAnswered := w.answered[cluster]
+	_, isFailing := w.failures[cluster]
+	return isFailing || isAnswered && last.revision <= revision
+}
