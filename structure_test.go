@@ -36,10 +36,11 @@ var folders = map[string][]string{
 // soleImporters says which package alone, with the packages below it, may import a
 // module.
 var soleImporters = map[string]string{
-	"github.com/hashicorp/raft": "raftstore",
-	"go.etcd.io/bbolt":          "raftstore/internal/logstore",
-	"github.com/gin-gonic/gin":  "intentapi",
-	"istio.io/istio":            "snapshot/check",
+	"github.com/hashicorp/raft":   "raftstore",
+	"go.etcd.io/bbolt":            "raftstore/internal/logstore",
+	"github.com/cenkalti/backoff": "internal/backoff",
+	"github.com/gin-gonic/gin":    "intentapi",
+	"istio.io/istio":              "snapshot/check",
 }
 
 // purePackages, with the packages below them, compute the same result from the same input on

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -93,18 +93,10 @@ func (i *Installer) Preview(ctx context.Context) ([]Result, error) {
 // maxRetry is the longest time between two attempts to reach a server.
 const maxRetry = 30 * time.Second
 
-// newBackOff returns pauses between attempts. They grow from a second to a limit, with
-// jitter.
-func newBackOff(limit time.Duration) *backoff.ExponentialBackOff {
-	b := backoff.NewExponentialBackOff()
-	b.InitialInterval, b.MaxInterval, b.Multiplier = time.Second, limit, 2
-	return b
-}
-
 // Run installs each new bundle until ctx ends. It waits out failures of Meshwright and of
 // the API server: while one of them is away, it goes on with the other.
 func (i *Installer) Run(ctx context.Context) {
-	unavailable, failed := newBackOff(maxRetry), newBackOff(i.Interval)
+	unavailable, failed := backoff.New(time.Second, maxRetry), backoff.New(time.Second, i.Interval)
 	var last *round
 	for {
 		bundle := i.next(ctx, last)
@@ -124,9 +116,9 @@ func (i *Installer) Run(ctx context.Context) {
 		pause := i.Interval
 		switch {
 		case err != nil:
-			pause = min(pause, unavailable.NextBackOff())
+			pause = min(pause, unavailable.Next())
 		case hasFailed(results): // something has to be done about it, so there is no hurry
-			pause = min(pause, failed.NextBackOff())
+			pause = min(pause, failed.Next())
 			unavailable.Reset()
 		default:
 			unavailable.Reset()
@@ -148,10 +140,10 @@ type round struct {
 
 // next returns the next bundle. That is the last one again when it is due.
 func (i *Installer) next(ctx context.Context, last *round) *Bundle {
-	retry := newBackOff(maxRetry)
+	retry := backoff.New(time.Second, maxRetry)
 	for ctx.Err() == nil {
 		if last != nil && errors.As(last.err, new(*staleBundleError)) {
-			sleep(ctx, time.Until(last.due))
+			backoff.Sleep(ctx, time.Until(last.due))
 			last = nil
 		}
 		bundle, err := i.fetch(ctx, last)
@@ -163,12 +155,12 @@ func (i *Installer) next(ctx context.Context, last *round) *Bundle {
 		case err == nil:
 			retry.Reset()
 		case ctx.Err() == nil:
-			pause := retry.NextBackOff()
+			pause := retry.Next()
 			i.Logger.Warn("Meshwright can't be reached or refuses the request, the installer will try again", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 			if last != nil {
 				pause = min(pause, time.Until(last.due))
 			}
-			sleep(ctx, pause)
+			backoff.Sleep(ctx, pause)
 		}
 	}
 	return nil
@@ -206,12 +198,4 @@ func (i *Installer) logRound(r *round) {
 	}
 	i.Logger.Info("bundle applied", "revision", r.bundle.Revision, "created", counts[Created], "updated", counts[Updated], "replaced", counts[Replaced],
 		"unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released], "failed", counts[Failed])
-}
-
-// sleep returns after a time, or when ctx ends.
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/meshwright/meshwright/api/orchestratorpb"
+	"github.com/meshwright/meshwright/internal/backoff"
 )
 
 // Observer is an orchestrator, or a part of it, that follows the life cycle of nodes.
@@ -141,18 +141,18 @@ func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEve
 func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestratorpb.LifecycleEvent) {
 	name := strings.ToLower(event.GetState().String())
 	o.update(func(last *Report) { *last = Report{Name: last.Name, Event: name} })
-	pauses := backoff.NewExponentialBackOff()
-	pauses.MaxInterval = maxPause
-	_, _ = backoff.Retry(ctx, func() (any, error) { // the error is in the last report
+	for pauses := backoff.New(time.Second/2, maxPause); ; {
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
-		defer cancel()
 		err := o.Observe(attempt, event)
+		cancel()
 		if errors.Is(ctx.Err(), context.Canceled) && err != nil {
-			return nil, err // the node stops: that is not the observer's failure
+			return // the node stops: that is not the observer's failure
 		}
 		r.record(o, name, err)
-		return nil, err
-	}, backoff.WithBackOff(pauses), backoff.WithMaxElapsedTime(0))
+		if err == nil || !pauses.Wait(ctx) {
+			return
+		}
+	}
 }
 
 // record keeps the result of an attempt, and logs a result that differs from the last.

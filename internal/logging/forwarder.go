@@ -9,8 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/backoff"
 )
 
 // The limits of a Forwarder.
@@ -154,8 +155,7 @@ type chunkSender struct {
 // more, and gives up when flushing ends. It returns false if the chunk has no
 // acknowledgment.
 func (s *chunkSender) send(ctx, flushing context.Context, c chunk) bool {
-	pause := backoff.NewExponentialBackOff()
-	pause.MaxInterval = maxRetryPause
+	pauses := backoff.New(time.Second/2, maxRetryPause)
 	for {
 		isIdle, isLast := s.conn != nil, ctx.Err() != nil
 		err := s.try(flushing, c)
@@ -171,10 +171,7 @@ func (s *chunkSender) send(ctx, flushing context.Context, c chunk) bool {
 		case s.limiter.Allow(""):
 			s.log.Warn("the log can't be sent to Fluentd, the node will try again", "addr", s.config.Addr, "error", err.Error())
 		}
-		select {
-		case <-time.After(pause.NextBackOff()):
-		case <-ctx.Done():
-		}
+		pauses.Wait(ctx)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/relaypb"
 )
 
@@ -46,7 +47,7 @@ type joiner struct {
 // relay has no certificate, or a token for another cluster than that of its certificate: a
 // copy of another relay's disk must not configure this cluster. Any other token is left to run.
 func (j *joiner) enroll(ctx context.Context) error {
-	for pauses := newBackOff(); ; {
+	for pauses := newBackoff(); ; {
 		token := j.unusedToken()
 		if token == "" || j.canKeepCluster(token) {
 			break
@@ -54,7 +55,7 @@ func (j *joiner) enroll(ctx context.Context) error {
 		if err := j.identity.checkWritable(); err != nil { // the token would be used up for nothing
 			return err
 		}
-		if isDecided := j.tryToken(ctx, token); !isDecided && !sleep(ctx, pauses.NextBackOff()) {
+		if isDecided := j.tryToken(ctx, token); !isDecided && !pauses.Wait(ctx) {
 			return ctx.Err()
 		}
 	}
@@ -70,7 +71,7 @@ func (j *joiner) enroll(ctx context.Context) error {
 
 // run joins with each new token while the relay serves, until ctx ends.
 func (j *joiner) run(ctx context.Context) error {
-	for pauses := newBackOff(); ; {
+	for pauses := newBackoff(); ; {
 		pause := tokenCheckInterval
 		switch token := j.unusedToken(); {
 		case token == "" && j.config.TokenFile == "":
@@ -81,9 +82,9 @@ func (j *joiner) run(ctx context.Context) error {
 			j.unusableToken = token
 			j.log.Error("the new join token is for another cluster: restart the relay to use it", "cluster", j.identity.current.Load().cluster.ClusterName())
 		case !j.tryToken(ctx, token):
-			pause = pauses.NextBackOff()
+			pause = pauses.Next()
 		}
-		if !sleep(ctx, pause) {
+		if !backoff.Sleep(ctx, pause) {
 			return nil
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -61,7 +62,7 @@ func TestKill(t *testing.T) {
 			if err := f.store.Apply(route(t, 1+i%100, fmt.Sprint("changed", i))); err != nil {
 				t.Error(err)
 			}
-			sleep(ctx, 2*time.Millisecond)
+			backoff.Sleep(ctx, 2*time.Millisecond)
 		}
 	})
 	defer changing.Wait()

@@ -31,7 +31,7 @@ type link struct {
 // run follows the hubs until ctx ends. When one fails it goes on with the next at once, and
 // pauses only after all have failed.
 func (l *link) run(ctx context.Context) error {
-	pauses, failed := newBackOff(), 0
+	pauses, failed := newBackoff(), 0
 	for ctx.Err() == nil {
 		conn, err := l.upstream.connection()
 		if err != nil {
@@ -58,7 +58,7 @@ func (l *link) run(ctx context.Context) error {
 			failed = 0
 		}
 		if failed++; failed%len(l.upstream.hubs) == 0 {
-			if !sleep(ctx, pauses.NextBackOff()) {
+			if !pauses.Wait(ctx) {
 				return nil
 			}
 		}

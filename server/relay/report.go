@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/relaypb"
 )
 
@@ -28,7 +29,7 @@ func (r *Relay) report(ctx context.Context) error {
 	var sent *relaypb.ReportRequest
 	var sentAt, linkSince time.Time
 	failure := ""
-	for sleep(ctx, reportInterval) {
+	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
 		if current == nil {
 			continue

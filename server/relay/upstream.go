@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
 	"google.golang.org/grpc"
 	grpcbackoff "google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
@@ -18,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/server"
 )
 
@@ -159,20 +159,6 @@ func (u *upstream) closeConnection(conn *grpc.ClientConn) {
 	_ = conn.Close() // nobody uses it any more
 }
 
-// newBackOff returns the pauses between attempts after all hubs have failed: from one second
+// newBackoff returns the pauses between attempts after all hubs have failed: from one second
 // to half a minute, with jitter.
-func newBackOff() *backoff.ExponentialBackOff {
-	b := backoff.NewExponentialBackOff()
-	b.InitialInterval, b.MaxInterval, b.Multiplier = time.Second, 30*time.Second, 2
-	return b
-}
-
-// sleep pauses for a while. It returns false when ctx is done.
-func sleep(ctx context.Context, pause time.Duration) bool {
-	select {
-	case <-time.After(pause):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
+func newBackoff() *backoff.Backoff { return backoff.New(time.Second, 30*time.Second) }

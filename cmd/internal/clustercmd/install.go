@@ -11,7 +11,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
 	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -23,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/logging"
 )
 
@@ -190,17 +190,15 @@ func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config
 
 // retryWhileUnavailable calls act until it succeeds, fails for good, or the time is over.
 func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(context.Context) ([]installer.Result, error)) ([]installer.Result, error) {
-	end, pauses := time.Now().Add(limit), backoff.NewExponentialBackOff()
+	end, pauses := time.Now().Add(limit), backoff.New(time.Second/2, time.Minute)
 	for {
 		results, err := act(ctx)
-		pause := pauses.NextBackOff()
+		pause := pauses.Next()
 		if err == nil || cli.ExitCode(err) != cli.ExitUnreachable || time.Now().Add(pause).After(end) {
 			return results, err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, pause) {
 			return nil, err
-		case <-time.After(pause):
 		}
 	}
 }

@@ -1,0 +1,2 @@
+// Package backoff provides the pauses between the attempts of an operation that fails.
+package backoff
