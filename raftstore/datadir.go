@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -66,7 +67,7 @@ func (d *dataDir) openFiles(dir string, log *slog.Logger) (isRewritten bool, err
 	current := d.keys.CurrentKeyID()
 	switch {
 	case keyID == current:
-		return false, logstore.SyncDir(dir)
+		return false, atomicfile.SyncDir(dir)
 	case !d.hasState:
 		return false, d.bolt.Set([]byte(encryptionKeyName), []byte(current))
 	}

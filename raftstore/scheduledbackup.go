@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore/archive"
-	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // BackupSchedule says where, how often and how many backups a store makes by itself.
@@ -97,12 +97,13 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 	}
 	set, at := s.Set(), time.Now()
 	partial := filepath.Join(schedule.Dir, s.backupPrefix()+string(s.transport.NodeID[:8])+".partial")
-	size, err := s.writeBackupFile(ctx, partial, set)
-	if err != nil {
-		return err
-	}
 	path := filepath.Join(schedule.Dir, s.backupName(at))
-	if err := errors.Join(os.Rename(partial, path), logstore.SyncDir(schedule.Dir)); err != nil {
+	var size int64
+	err := atomicfile.Replace(path, partial, 0o600, func(f *os.File) (err error) {
+		size, err = s.writeBackupFile(ctx, f, set)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	s.metrics.backupTime.Set(float64(at.Unix()))
@@ -117,16 +118,7 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 
 // writeBackupFile writes a backup to a file, verifies what the file holds, and returns
 // its size.
-func (s *Store) writeBackupFile(ctx context.Context, path string, set *intent.Set) (size int64, err error) {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return 0, err
-	}
-	defer func() {
-		if err = errors.Join(err, f.Close()); err != nil {
-			err = errors.Join(err, os.Remove(path))
-		}
-	}()
+func (s *Store) writeBackupFile(ctx context.Context, f *os.File, set *intent.Set) (size int64, err error) {
 	if err := errors.Join(s.WriteBackup(ctx, f, set), f.Sync()); err != nil {
 		return 0, err
 	}

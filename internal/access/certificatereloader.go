@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -110,37 +109,25 @@ func (r *CertificateReloader) reload() {
 // readFiles replaces the current configuration if the files have changed since they
 // were last read.
 func (r *CertificateReloader) readFiles() (changed bool, err error) {
-	content := make([][]byte, 4)
-	for i, file := range []string{r.CertFile, r.KeyFile, r.ClientCAFile, r.ServerCAFile} {
-		if file == "" {
-			continue
-		}
-		if content[i], err = os.ReadFile(file); err != nil {
-			changed = r.lastRead != nil
-			r.lastRead = nil
-			return changed, err
-		}
+	content, err := readPEMFiles(r.ServerCAFile, r.CertFile, r.KeyFile, r.ClientCAFile)
+	if err != nil {
+		changed, r.lastRead = r.lastRead != nil, nil
+		return changed, err
 	}
 	if slices.EqualFunc(content, r.lastRead, bytes.Equal) {
 		return false, nil
 	}
 	r.lastRead = content
-	c := &tls.Config{MinVersion: tls.VersionTLS12}
+	c, err := parseTLSFiles(r.ServerCAFile, content)
+	if err != nil {
+		return true, err
+	}
 	if r.CertFile != "" {
-		pair, err := tls.X509KeyPair(content[0], content[1])
-		if err != nil {
-			return true, err
-		}
-		c.Certificates, c.NextProtos = []tls.Certificate{pair}, []string{"h2", "http/1.1"}
+		c.NextProtos = []string{"h2", "http/1.1"}
 	}
 	if r.ClientCAFile != "" {
 		c.ClientAuth = r.ClientAuth
-		if c.ClientCAs, err = parseCAFile(r.ClientCAFile, content[2]); err != nil {
-			return true, err
-		}
-	}
-	if r.ServerCAFile != "" {
-		if c.RootCAs, err = parseCAFile(r.ServerCAFile, content[3]); err != nil {
+		if c.ClientCAs, err = parseCAFile(r.ClientCAFile, content[3]); err != nil {
 			return true, err
 		}
 	}

@@ -32,7 +32,25 @@ func ReadCAFile(file string) (*x509.CertPool, error) {
 func parseCAFile(file string, text []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s holds no PEM certificate", file)
+		return nil, fmt.Errorf("%s %w", file, errNoCertificate)
 	}
 	return pool, nil
+}
+
+// readPEMFiles returns the content of each file, and nil for the name "". An empty file is an
+// error, so that it is not mistaken for a file that was not configured.
+func readPEMFiles(files ...string) (content [][]byte, err error) {
+	content = make([][]byte, len(files))
+	for i, file := range files {
+		if file == "" {
+			continue
+		}
+		if content[i], err = os.ReadFile(file); err != nil {
+			return nil, err
+		}
+		if len(content[i]) == 0 {
+			return nil, fmt.Errorf("%s is empty", file)
+		}
+	}
+	return content, nil
 }

@@ -23,19 +23,9 @@ type Credentials struct {
 
 // TLSConfig returns the configuration for a connection.
 func (c Credentials) TLSConfig() (*tls.Config, error) {
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if c.CAFile != "" {
-		var err error
-		if config.RootCAs, err = access.ReadCAFile(c.CAFile); err != nil {
-			return nil, fmt.Errorf("read the orchestrator's authorities: %w", err)
-		}
-	}
-	if c.CertFile != "" {
-		pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
-		if err != nil {
-			return nil, fmt.Errorf("read the certificate for the orchestrator: %w", err)
-		}
-		config.Certificates = []tls.Certificate{pair}
+	config, err := access.LoadClientTLS(c.CAFile, c.CertFile, c.KeyFile)
+	if err != nil {
+		return nil, fmt.Errorf("read the TLS files for the orchestrator: %w", err)
 	}
 	return config, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -198,7 +199,7 @@ func (s *SnapshotStore) Rewrite() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(removeEntries(s.dir, func(id string) bool { return id != copied }), logstore.SyncDir(s.dir))
+	return errors.Join(removeEntries(s.dir, func(id string) bool { return id != copied }), atomicfile.SyncDir(s.dir))
 }
 
 // copy copies a snapshot and returns the new one's id.

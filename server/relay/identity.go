@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 )
@@ -62,7 +63,7 @@ func (f *identityFile) load() error {
 // checkWritable returns an error if store would fail.
 func (f *identityFile) checkWritable() error {
 	probe := f.path + ".probe"
-	if err := replaceFile(probe, []byte{0}); err != nil {
+	if err := atomicfile.Write(probe, []byte{0}); err != nil {
 		return fmt.Errorf("--data-dir: the relay can't store its certificate: %w", err)
 	}
 	return os.Remove(probe)
@@ -122,7 +123,7 @@ func (f *identityFile) store(id *identity) error {
 	for _, authority := range id.authorities {
 		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw})...)
 	}
-	if err := replaceFile(f.path, text); err != nil {
+	if err := atomicfile.Write(f.path, text); err != nil {
 		return fmt.Errorf("store the relay's certificate: %w", err)
 	}
 	f.current.Store(id)

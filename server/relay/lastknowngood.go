@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/snapshot"
@@ -42,8 +43,8 @@ func openLastKnownGood(dataDir string, cluster intent.Path) (*lastKnownGood, err
 		return nil, fmt.Errorf("make the directory of a cluster: %w", err)
 	}
 	f := &lastKnownGood{path: filepath.Join(dir, "last-known-good"), revisionPath: filepath.Join(dir, "revision")}
-	removeUnfinished(f.path)
-	removeUnfinished(f.revisionPath)
+	atomicfile.RemovePartial(f.path)
+	atomicfile.RemovePartial(f.revisionPath)
 	return f, nil
 }
 
@@ -164,41 +165,11 @@ func (f *lastKnownGood) write(v *version) error {
 		{f.path, encoder.EncodeAll(plain, nil)},
 		{f.revisionPath, fmt.Appendf(nil, "%d %s\n", v.checkpoint.Revision, v.checkpoint.StoreId)},
 	} {
-		if err := replaceFile(next.path, next.data); err != nil {
+		if err := atomicfile.Write(next.path, next.data); err != nil {
 			return fmt.Errorf("%w: %w", errNotStored, err)
 		}
 	}
 	return nil
-}
-
-// replaceFile replaces a file as a whole, also if the power fails. The new one lies beside the
-// old one until it is complete, and its name begins with a dot.
-func replaceFile(path string, data []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path))
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	dir, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close()) // or else the old name could come back
-}
-
-// removeUnfinished removes what replaceFile left when the relay was killed. Otherwise, a relay
-// that is killed again and again would fill its disk.
-func removeUnfinished(path string) {
-	left, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "."+filepath.Base(path)+"*"))
-	for _, path := range left {
-		_ = os.Remove(path) // a relay also starts on a disk that is read-only
-	}
 }
 
 // decode reads a resource as a hub sends it.

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -11,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
 // Directory holds files that a command writes, and maybe files of others.
@@ -94,15 +95,12 @@ func (d Directory) Replace(written map[string][]byte, files []File, stdout, stde
 
 // write replaces a file at once.
 func (d Directory) write(f File) error {
-	partial, mode := filepath.Join(d.Path, partialFile), fs.FileMode(0o644)
+	mode := fs.FileMode(0o644)
 	if f.Warning != "" {
 		mode = 0o600
 	}
-	if err := os.Remove(partial); err != nil && !errors.Is(err, fs.ErrNotExist) { // of an interrupted run
+	return atomicfile.Replace(filepath.Join(d.Path, f.Name), filepath.Join(d.Path, partialFile), mode, func(partial *os.File) error {
+		_, err := partial.Write(f.Content)
 		return err
-	}
-	if err := os.WriteFile(partial, f.Content, mode); err != nil {
-		return errors.Join(err, os.Remove(partial))
-	}
-	return os.Rename(partial, filepath.Join(d.Path, f.Name))
+	})
 }

@@ -2,14 +2,15 @@ package nodecmd
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"hash"
 	"io"
+	"math"
 	"net/http"
 	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
 const backupLong = `Write everything that is stored to a file. The file holds the state of one moment, while others go on writing. It
@@ -89,33 +91,16 @@ func writeToDevice(path string, data io.Reader) error {
 }
 
 // writeBackupFile writes a backup to a file that exists only when it is complete.
-func writeBackupFile(path string, data io.Reader) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.partial")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			f.Close()
-			err = errors.Join(err, os.Remove(f.Name()))
+func writeBackupFile(path string, data io.Reader) error {
+	return atomicfile.Replace(path, path+"."+rand.Text()+".partial", 0o600, func(f *os.File) error {
+		if err := copyBackup(f, data); err != nil {
+			return err
 		}
-	}()
-	if err := copyBackup(f, data); err != nil {
-		return err
-	}
-	if err := f.Sync(); err != nil {
-		return err
-	}
-	if _, err := f.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	if err := copyBackup(io.Discard, f); err != nil {
-		return fmt.Errorf("read %s back: %w", path, err)
-	}
-	if err := f.Close(); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
+		if err := copyBackup(io.Discard, io.NewSectionReader(f, 0, math.MaxInt64)); err != nil {
+			return fmt.Errorf("read %s back: %w", path, err)
+		}
+		return nil
+	})
 }
 
 var errIncomplete = errors.New("the backup is incomplete or damaged: its checksum is not that of its content")

@@ -20,6 +20,8 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/meshwright/meshwright/internal/atomicfile"
 )
 
 const (
@@ -128,22 +130,12 @@ func Replace(dir string, fill func(*BoltStore) error) error {
 		err = errors.Join(fill(s), s.bolt.Sync(), s.Close())
 	}
 	if err == nil {
-		err = os.Rename(s.path, path)
+		err = atomicfile.Rename(s.path, path)
 	}
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(s.path))
 	}
-	return SyncDir(dir)
-}
-
-// SyncDir makes the entries of a directory durable: files that were created, renamed or
-// removed.
-func SyncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return nil
 }
 
 // Copy copies all values and entries into an empty store.

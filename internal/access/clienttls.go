@@ -1,0 +1,52 @@
+package access
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+)
+
+var errNoCertificate = errors.New("holds no PEM certificate")
+
+// ParseClientTLS returns the TLS configuration of a client that trusts the CAs in ca and presents
+// cert. All arguments are PEM. Without ca the client trusts the system's CAs, and without cert and
+// key it presents no certificate.
+//
+// The configuration is safe to use even with an error: an invalid ca trusts no server, and an
+// invalid key pair is not presented.
+func ParseClientTLS(ca, cert, key []byte) (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	if len(ca) > 0 {
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(ca) {
+			return config, errNoCertificate
+		}
+	}
+	if len(cert) > 0 || len(key) > 0 {
+		pair, err := tls.X509KeyPair(cert, key)
+		if err != nil {
+			return config, err
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+// LoadClientTLS is [ParseClientTLS] for files, each of which may be "". It reads them once. A
+// client that must survive a half-finished renewal uses a [CertificateReloader].
+func LoadClientTLS(caFile, certFile, keyFile string) (*tls.Config, error) {
+	content, err := readPEMFiles(caFile, certFile, keyFile)
+	if err != nil {
+		return nil, err
+	}
+	return parseTLSFiles(caFile, content)
+}
+
+// parseTLSFiles parses the content of a CA file, a certificate file and a key file.
+func parseTLSFiles(caFile string, content [][]byte) (*tls.Config, error) {
+	config, err := ParseClientTLS(content[0], content[1], content[2])
+	if errors.Is(err, errNoCertificate) {
+		err = fmt.Errorf("%s %w", caFile, err)
+	}
+	return config, err
+}
