@@ -43,27 +43,16 @@ func (c *Config) readToken(base *url.URL) (string, error) {
 
 // tlsConfig says which servers the client trusts, and which certificate it shows.
 func (c *Config) tlsConfig(base *url.URL) (*tls.Config, error) {
-	config := &tls.Config{}
 	if base.Scheme != "https" {
 		for _, flag := range []struct{ name, value string }{{"ca-file", c.CAFile}, {"cert-file", c.CertFile}, {"key-file", c.KeyFile}} {
 			if flag.value != "" {
 				return nil, fmt.Errorf("--%s needs an https --server, and --server is %s", flag.name, c.Server)
 			}
 		}
-		return config, nil
 	}
-	if c.CAFile != "" {
-		var err error
-		if config.RootCAs, err = access.ReadCAFile(c.CAFile); err != nil {
-			return nil, fmt.Errorf("--ca-file: %w", err)
-		}
-	}
-	if c.CertFile != "" || c.KeyFile != "" {
-		pair, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
-		if err != nil {
-			return nil, fmt.Errorf("--cert-file and --key-file: %w", err)
-		}
-		config.Certificates = []tls.Certificate{pair}
+	config, err := access.LoadClientTLS(c.CAFile, c.CertFile, c.KeyFile)
+	if err != nil {
+		return nil, fmt.Errorf("--ca-file, --cert-file and --key-file: %w", err)
 	}
 	return config, nil
 }

@@ -2,8 +2,6 @@ package plugin
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -24,6 +22,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -58,19 +57,12 @@ func (u *Updater) credentials(spec *intent.GeneratorSpec) credentials.TransportC
 	if spec.TLS == nil && (isLocal || u.config.AllowPlaintext) {
 		return insecure.NewCredentials()
 	}
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if t := spec.TLS; t != nil {
-		config.ServerName = t.ServerName
-		if t.CACertificate != "" {
-			config.RootCAs = x509.NewCertPool()
-			config.RootCAs.AppendCertsFromPEM(decodePEM(t.CACertificate))
-		}
-		if t.ClientCertificate != "" {
-			if pair, err := tls.X509KeyPair(decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey)); err == nil { // else the generator refuses the connection
-				config.Certificates = []tls.Certificate{pair}
-			}
-		}
+	t := spec.TLS
+	if t == nil {
+		return credentials.NewTLS(nil)
 	}
+	config, _ := access.ParseClientTLS(decodePEM(t.CACertificate), decodePEM(t.ClientCertificate), decodePEM(t.ClientPrivateKey)) // after an error, the handshake fails
+	config.ServerName = t.ServerName
 	return credentials.NewTLS(config)
 }
 
