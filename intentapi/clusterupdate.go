@@ -14,6 +14,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/problem"
@@ -109,11 +110,6 @@ func (a *API) decodeKeyValues(body any) (pairs, fields map[string]string, err er
 	return pairs, fields, nil
 }
 
-// maxUpdateAttempts bounds how often an update is tried again because others change the
-// object at the same time. Of those that try together, one succeeds, so it is also the number
-// of writers that an object can have at once.
-const maxUpdateAttempts = 100
-
 // updateObject replaces an object with what update makes of the current one, which is
 // nil if there is none. If somebody else changes the object meanwhile, it calls update
 // again. Content is what the request says: an Idempotency-Key stands for that, and not
@@ -131,27 +127,22 @@ func (r *request) updateObject(p intent.Path, content []any, update func(old *in
 		if err := r.Barrier(); err != nil {
 			return commitResult{}, err
 		}
-		r.Set = r.Store.Set()
 	}
-	for attempt := 1; ; attempt++ {
-		old := r.Set.Get(p)
+	var done commitResult
+	err = conflict.Retry(r.Store, func(set *intent.Set) error {
+		r.Set = set
+		old := set.Get(p)
 		o, err := update(old)
 		if err != nil {
-			return commitResult{}, err
+			return err
 		}
 		op := intent.Op{Method: intent.Put, Path: p, Object: o}
 		op.IfMatch, op.IfNoneMatch = requireVersion(old, ifMatch, ifNoneMatch)
 		command.Ops = []intent.Op{op}
-		done, err := r.commit(command)
-		var refusal *intent.Error
-		if errors.As(err, &refusal) && refusal.Kind == intent.Precondition && attempt < maxUpdateAttempts {
-			r.Set = r.Store.Set()
-			if current := resourceVersionOf(r.Set.Get(p)); current != resourceVersionOf(old) && allowsVersion(ifMatch, current) {
-				continue
-			}
-		}
-		return done, locateViolations(err, p)
-	}
+		done, err = r.commit(command)
+		return locateViolations(err, p)
+	})
+	return done, err
 }
 
 // newUpdateCommand returns the command of an update, without its operation. The digest

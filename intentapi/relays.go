@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"errors"
 	"net/http"
 	"slices"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -133,26 +133,25 @@ func (r *request) respondWithRelay(change func(cluster intent.Path, relay *inten
 // returns in the same transaction. It starts again when somebody else has changed the record
 // or the authority at the same moment.
 func (r *request) changeRelay(cluster intent.Path, change func(*intent.RelaySpec) ([]intent.Op, error)) (intent.Result, error) {
-	for {
-		if err := r.Barrier(); err != nil {
-			return intent.Result{}, err
+	if err := r.Barrier(); err != nil {
+		return intent.Result{}, err
+	}
+	var done intent.Result
+	err := conflict.Retry(r.Store, func(set *intent.Set) error {
+		if r.Set = set; set.Get(cluster) == nil {
+			return objectNotFound(cluster)
 		}
-		if r.Set = r.Store.Set(); r.Set.Get(cluster) == nil {
-			return intent.Result{}, objectNotFound(cluster)
-		}
-		relay := r.Set.Relay(cluster)
+		relay := set.Relay(cluster)
 		others, err := change(&relay)
 		if err != nil {
-			return intent.Result{}, err
+			return err
 		}
-		command := intent.Command{Kind: intent.Transact, Ops: append([]intent.Op{r.Set.PutRelay(cluster, relay)}, others...)}
+		command := intent.Command{Kind: intent.Transact, Ops: append([]intent.Op{set.PutRelay(cluster, relay)}, others...)}
 		r.SetAuthor(&command)
-		done, err := r.Propose(command)
-		var refusal *intent.Error
-		if !errors.As(err, &refusal) || refusal.Kind != intent.Precondition {
-			return done, err
-		}
-	}
+		done, err = r.Propose(command)
+		return err
+	})
+	return done, err
 }
 
 // dataPlaneWarnings compares the data plane that the intents give a cluster with what it reports.

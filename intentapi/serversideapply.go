@@ -2,11 +2,11 @@ package intentapi
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -60,26 +60,23 @@ func applyFields(r *request) (*rest.Response, error) {
 // else changes the object meanwhile.
 func (r *request) commit(command intent.Command) (commitResult, error) {
 	command.Kind = intent.Transact
-	for attempt := 1; ; attempt++ {
-		managed, isConditional, err := r.setManagers(command)
-		if err != nil {
-			return commitResult{}, err
+	var done commitResult
+	err := conflict.Retry(r.Store, func(set *intent.Set) error {
+		r.Set = set
+		managed, err := r.setManagers(command)
+		if err == nil {
+			done, err = r.commitOnce(managed)
 		}
-		done, err := r.commitOnce(managed)
-		var refusal *intent.Error
-		isOutdated := isConditional && errors.As(err, &refusal) && refusal.Kind == intent.Precondition
-		if current := r.Store.Set(); !isOutdated || current == r.Set || attempt == maxUpdateAttempts {
-			return done, err
-		}
-		r.Set = r.Store.Set()
-	}
+		return err
+	})
+	return done, err
 }
 
 // setManagers returns a command with the managers of the fields that it changes. It then holds
-// only for the current versions of these objects: isConditional says whether it did before.
-func (r *request) setManagers(command intent.Command) (managed intent.Command, isConditional bool, err error) {
+// only for the current versions of these objects.
+func (r *request) setManagers(command intent.Command) (managed intent.Command, err error) {
 	if r.knowsManagers {
-		return command, false, nil
+		return command, nil
 	}
 	seen := map[intent.Path]bool{}
 	for i, op := range command.Ops {
@@ -89,19 +86,19 @@ func (r *request) setManagers(command intent.Command) (managed intent.Command, i
 		}
 		if len(seen) == 0 { // an idempotency key stands for the command without the managers
 			if command, err = command.WithDigest(); err != nil {
-				return command, false, err
+				return command, err
 			}
 			command.Ops = slices.Clone(command.Ops)
 		}
 		seen[op.Path] = true
 		o := *op.Object
 		if o.Metadata.ManagedFields, err = r.merger.Update(old, op.Object, cmp.Or(r.Caller.Name, "unknown")); err != nil {
-			return command, false, err
+			return command, err
 		}
 		command.Ops[i].Object = &o
 		if len(op.IfMatch) == 0 && !op.IfNoneMatch {
-			command.Ops[i].IfMatch, isConditional = []string{old.Metadata.ResourceVersion}, true
+			command.Ops[i].IfMatch = []string{old.Metadata.ResourceVersion}
 		}
 	}
-	return command, isConditional, nil
+	return command, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
 )
@@ -324,22 +325,18 @@ func (r *request) commitUpdates(body any, ops []intent.Op, updates map[int]*upda
 	if err != nil {
 		return commitResult{}, ops, err
 	}
-	for attempt := 1; ; attempt++ {
-		before := r.Set
-		resolved, warnings, err := r.resolveUpdates(ops, updates)
-		if err != nil {
-			return commitResult{}, ops, err
+	var done commitResult
+	resolved := ops
+	err = conflict.Retry(r.Store, func(set *intent.Set) (err error) {
+		r.Set = set
+		var warnings []string
+		if command.Ops, warnings, err = r.resolveUpdates(ops, updates); err != nil {
+			return err
 		}
-		command.Ops = resolved
-		done, err := r.commit(command)
-		var refusal *intent.Error
-		if errors.As(err, &refusal) && refusal.Kind == intent.Precondition && updates[refusal.Op] != nil && attempt < maxUpdateAttempts {
-			p := ops[refusal.Op].Path
-			if r.Set = r.Store.Set(); resourceVersionOf(r.Set.Get(p)) != resourceVersionOf(before.Get(p)) {
-				continue
-			}
-		}
+		resolved = command.Ops
+		done, err = r.commit(command)
 		done.warnings = append(done.warnings, warnings...)
-		return done, resolved, err
-	}
+		return err
+	})
+	return done, resolved, err
 }

@@ -5,10 +5,10 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
@@ -23,9 +23,6 @@ type Store interface {
 	Since(intent.Revision) ([]intent.Transaction, bool)
 	// IsLeader reports whether this member leads the store, as far as it knows.
 	IsLeader() bool
-	// Barrier waits until this member has everything that was committed before.
-	Barrier(context.Context) error
-	WaitReady(context.Context) error
 }
 
 // Config configures an Updater.
@@ -54,28 +51,12 @@ func New(c Config) *Updater {
 	return u
 }
 
-// leaderInterval is the time between two checks whether this member leads.
-const leaderInterval = 500 * time.Millisecond
-
-// Run publishes names until ctx ends.
+// Run publishes names until ctx ends. Only the leader may run it, and only with all committed
+// intents: it withdraws the names that it does not know.
 func (u *Updater) Run(ctx context.Context) error {
-	if err := u.config.Store.WaitReady(ctx); err != nil || len(u.config.Settings.Zones) == 0 {
-		return nil //nolint:nilerr // the store reports its failure itself
+	if len(u.config.Settings.Zones) == 0 {
+		return nil
 	}
-	for ctx.Err() == nil {
-		// The barrier succeeds only if the other members agree that this one leads,
-		// and makes sure that it knows all intents: it would withdraw the others.
-		if u.config.Store.IsLeader() && u.config.Store.Barrier(ctx) == nil {
-			u.lead(ctx)
-		}
-		sleep(ctx, leaderInterval)
-	}
-	return nil
-}
-
-// lead publishes names until this member no longer leads the store.
-func (u *Updater) lead(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
 	set := u.config.Store.Set()
 	owner := u.config.Settings.Owner
 	if owner == "" {
@@ -91,28 +72,19 @@ func (u *Updater) lead(ctx context.Context) {
 	for _, z := range zones {
 		running.Go(func() { z.run(ctx) })
 	}
-	defer func() {
-		cancel()
-		running.Wait()
-		u.setZones(nil)
-	}()
+	defer u.setZones(nil)
+	defer running.Wait()
 	u.config.Logger.Info("this member updates the DNS zones", "zones", len(zones))
-	for tick := time.NewTicker(leaderInterval); ; {
+	for {
 		changed := u.config.Store.Changed()
 		if next := u.config.Store.Set(); next != set {
 			u.publish(next, u.affectedNames(set, next))
 			set = next
-			sleep(ctx, changeDelay)
+			backoff.Sleep(ctx, changeDelay)
 		}
 		select {
 		case <-ctx.Done():
-			tick.Stop()
-			return
-		case <-tick.C:
-			if !u.config.Store.IsLeader() {
-				tick.Stop()
-				return
-			}
+			return nil
 		case <-changed:
 		}
 	}

@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
-	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/meshwright/meshwright/internal/backoff"
 )
 
 // A zone keeps the published names of one DNS zone up to date while this member leads
@@ -40,12 +41,6 @@ const (
 	messagesPerSecond = 10
 	changeDelay       = 100 * time.Millisecond // collects changes before they are sent
 )
-
-// newBackoff returns the pauses between failed attempts: about 1 s, 2 s, 4 s and so on up
-// to a minute.
-func newBackoff() *wait.Backoff {
-	return &wait.Backoff{Duration: time.Second, Factor: 2, Jitter: 0.3, Steps: 1000, Cap: time.Minute}
-}
 
 func newZone(settings ZoneSettings, owner string, c *Config, m *metrics) *zone {
 	return &zone{
@@ -88,22 +83,22 @@ func (z *zone) set(name string, records []Record) {
 
 // run keeps the name server up to date until ctx ends.
 func (z *zone) run(ctx context.Context) {
-	backoff := newBackoff()
+	retries := backoff.New(time.Second, time.Minute)
 	for ctx.Err() == nil {
 		err := z.synchronize(ctx)
 		z.setError(ctx, err)
 		pause, changed := z.settings.CheckInterval, z.changed
 		if err != nil {
-			pause, changed = backoff.Step(), nil // changes don't make it try sooner
+			pause, changed = retries.Next(), nil // changes don't make it try sooner
 		} else {
-			backoff = newBackoff()
+			retries.Reset()
 		}
 		timer := time.NewTimer(pause)
 		select {
 		case <-ctx.Done():
 		case <-timer.C:
 		case <-changed:
-			sleep(ctx, changeDelay)
+			backoff.Sleep(ctx, changeDelay)
 		}
 		timer.Stop()
 	}
@@ -385,11 +380,4 @@ func (z *zone) publishedNames() []string {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	return slices.Collect(maps.Keys(z.names))
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

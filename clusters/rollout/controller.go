@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -23,7 +24,6 @@ type Store interface {
 	Set() *intent.Set
 	Since(intent.Revision) ([]intent.Transaction, bool)
 	Propose(context.Context, intent.Command) (intent.Result, error)
-	IsLeader() bool
 }
 
 // Config holds what a Controller needs.
@@ -68,7 +68,7 @@ type watch struct {
 
 // NewController returns a Controller. It does nothing until Run is called.
 func NewController(config Config) (*Controller, error) {
-	c := &Controller{config: config, watches: map[intent.Path]*watch{}}
+	c := &Controller{config: config}
 	metrics := promauto.With(config.Registerer)
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{Name: "meshwright_rollouts_active", Help: "Rollouts that have not ended."},
 		func() float64 { return float64(len(config.Store.Set().ActiveRollouts())) })
@@ -78,22 +78,20 @@ func NewController(config Config) (*Controller, error) {
 	return c, err
 }
 
-// Run checks the rollouts until ctx ends.
+// Run checks the rollouts until ctx ends. Only the leader may run it.
 func (c *Controller) Run(ctx context.Context) error {
+	c.watches = nil // a new leader starts the clocks again
 	for {
 		start := time.Now()
 		c.check(ctx)
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, min(max(checkInterval, idleFactor*time.Since(start)), 5*time.Second)) {
 			return nil
-		case <-time.After(min(max(checkInterval, idleFactor*time.Since(start)), 5*time.Second)):
 		}
 	}
 }
 
 func (c *Controller) check(ctx context.Context) {
-	if !c.config.Store.IsLeader() || !c.config.Snapshots.IsReady() {
-		clear(c.watches)
+	if !c.config.Snapshots.IsReady() {
 		return
 	}
 	set, known := c.config.Store.Set(), c.watches

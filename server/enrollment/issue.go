@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 )
@@ -55,39 +56,38 @@ func (s *Server) useToken(ctx context.Context, token string, key *ecdsa.PublicKe
 	}
 	sum := sha256.Sum256(der)
 	user := hex.EncodeToString(sum[:])
-	for {
-		if err := s.config.Store.Barrier(ctx); err != nil {
-			return nil, "", err
-		}
-		set, now := s.config.Store.Set(), s.config.Now()
+	if err := s.config.Store.Barrier(ctx); err != nil {
+		return nil, "", err
+	}
+	var checked *intent.Set
+	err = conflict.Retry(s.config.Store, func(set *intent.Set) error {
+		checked = set
+		now := s.config.Now()
 		relay := set.Relay(cluster)
 		relay.JoinTokens = slices.Clone(relay.JoinTokens)
 		i := slices.IndexFunc(relay.JoinTokens, func(t intent.JoinToken) bool { return t.Hash == hash })
 		if i < 0 {
-			return nil, "", refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
+			return refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
 		}
 		t := &relay.JoinTokens[i]
 		switch isUsed := !t.UsedAt.IsZero(); {
 		case isUsed && t.UsedBy != user:
-			return nil, "", refusef(codes.Unauthenticated, "the join token was used at %s, and is good for one relay: make a new one", t.UsedAt.Format(time.RFC3339))
+			return refusef(codes.Unauthenticated, "the join token was used at %s, and is good for one relay: make a new one", t.UsedAt.Format(time.RFC3339))
 		case !now.Before(t.ExpiresAt):
-			return nil, "", refusef(codes.Unauthenticated, "the join token expired at %s: make a new one", t.ExpiresAt.Format(time.RFC3339))
+			return refusef(codes.Unauthenticated, "the join token expired at %s: make a new one", t.ExpiresAt.Format(time.RFC3339))
 		case isUsed: // the relay asks again because it did not get the answer
-			return set, cluster, nil
+			return nil
 		}
 		t.UsedAt, t.UsedBy = now.UTC().Truncate(time.Millisecond), user
 		_, err := s.config.Store.Propose(ctx, intent.Command{
 			Kind: intent.Transact, At: t.UsedAt, By: access.RelayName(cluster), Ops: []intent.Op{set.PutRelay(cluster, relay)},
 		})
-		var refusal *intent.Error
-		switch {
-		case err == nil:
-			return set, cluster, nil
-		case errors.As(err, &refusal) && refusal.Kind == intent.Precondition: // somebody has changed the record: look again
-		default:
-			return nil, "", fmt.Errorf("use up a join token: %w", err)
+		if err != nil {
+			return fmt.Errorf("use up a join token: %w", err)
 		}
-	}
+		return nil
+	})
+	return checked, cluster, err
 }
 
 // identify returns the cluster of a relay that asks for its next certificate.

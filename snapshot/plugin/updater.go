@@ -25,8 +25,6 @@ type Store interface {
 	Since(intent.Revision) ([]intent.Transaction, bool)
 	// Propose returns the result of a command once it is committed and applied.
 	Propose(context.Context, intent.Command) (intent.Result, error)
-	// Ready returns nil once the Set has everything that was committed.
-	Ready() error
 	// IsLeader reports whether this node leads the store.
 	IsLeader() bool
 }
@@ -46,13 +44,12 @@ type Config struct {
 	DebounceAfter time.Duration // between a change and the question about it, so that one answers several changes
 	RetryAfter    time.Duration // after the first failure; each further one doubles it
 	MaxRetryAfter time.Duration
-	Concurrency   int           // questions that a generator gets at the same time
-	PollInterval  time.Duration // between two looks at who leads the store
+	Concurrency   int // questions that a generator gets at the same time
 }
 
 // DefaultConfig returns the times and limits that suit a server.
 func DefaultConfig() Config {
-	return Config{DebounceAfter: 100 * time.Millisecond, RetryAfter: time.Second, MaxRetryAfter: time.Minute, Concurrency: 4, PollInterval: time.Second}
+	return Config{DebounceAfter: 100 * time.Millisecond, RetryAfter: time.Second, MaxRetryAfter: time.Minute, Concurrency: 4}
 }
 
 // Updater keeps the results of external generators current while this node leads the
@@ -60,7 +57,6 @@ func DefaultConfig() Config {
 type Updater struct {
 	config  Config
 	metrics *metrics
-	seen    *intent.Set // for which all workers have their clusters; nil while this node does not lead. Owned by Run
 
 	mu      sync.Mutex // guards workers, which Run alone changes
 	workers map[intent.Path]*worker
@@ -71,36 +67,27 @@ func New(c Config) *Updater {
 	return &Updater{config: c, metrics: newMetrics(c.Registerer), workers: map[intent.Path]*worker{}}
 }
 
-// Run asks the registered generators until ctx ends.
+// Run asks the registered generators until ctx ends. Only the leader may run it.
 func (u *Updater) Run(ctx context.Context) error {
 	defer u.stopWorkers(func(*worker) bool { return true })
-	poll := time.NewTicker(u.config.PollInterval)
-	defer poll.Stop()
+	var seen *intent.Set
 	for {
 		changed := u.config.Store.Changed()
-		if u.config.Store.IsLeader() && u.config.Store.Ready() == nil {
-			u.follow(ctx, u.config.Store.Set())
-		} else {
-			u.seen = nil
-			u.stopWorkers(func(*worker) bool { return true })
+		if set := u.config.Store.Set(); set != seen {
+			u.follow(ctx, seen, set)
+			seen = set
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-		case <-poll.C:
 		}
 	}
 }
 
 // follow starts and stops workers according to the registrations in a Set, and queues the
-// clusters that have changed since the last one.
-func (u *Updater) follow(ctx context.Context, set *intent.Set) {
-	old := u.seen
-	if set == old {
-		return
-	}
-	u.seen = set
+// clusters that have changed since the old one, which is nil at first.
+func (u *Updater) follow(ctx context.Context, old, set *intent.Set) {
 	u.stopWorkers(func(w *worker) bool {
 		registration := set.Get(w.path)
 		return registration == nil || !sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec))

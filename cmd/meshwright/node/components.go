@@ -163,12 +163,12 @@ func (n *Node) runComponents(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("--prometheus-url: %w", err)
 	}
-	n.run(ctx, "rollout", rollouts.Run)
+	n.runWhileLeader(ctx, "rollout", rollouts.Run)
 	n.run(ctx, "snapshot", n.snapshots.Run)
 	n.run(ctx, "xds", n.xds.Run)
 	n.run(ctx, "acknowledgments", n.recordAcknowledgments)
-	n.run(ctx, "dnsupdate", n.dns.Run)
-	n.run(ctx, "generators", n.generators.Run)
+	n.runWhileLeader(ctx, "dnsupdate", n.dns.Run)
+	n.runWhileLeader(ctx, "generators", n.generators.Run)
 	if c := n.config; c.BackupDir != "" {
 		schedule := raftstore.BackupSchedule{Dir: c.BackupDir, Interval: c.BackupInterval, Keep: c.BackupKeep}
 		n.run(ctx, "backups", func(ctx context.Context) error { return n.store.RunBackups(ctx, schedule) })

@@ -34,6 +34,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/dnsupdate"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/leader"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/server"
@@ -149,6 +150,11 @@ func (n *Node) run(ctx context.Context, name string, component func(context.Cont
 			n.fail(fmt.Errorf("%s: %w", name, err))
 		}
 	})
+}
+
+// runWhileLeader runs a component whenever this node leads the store.
+func (n *Node) runWhileLeader(ctx context.Context, name string, component func(context.Context) error) {
+	n.run(ctx, name, func(ctx context.Context) error { return leader.Run(ctx, n.store, component) })
 }
 
 // fail stops the node, and keeps the first error.
