@@ -12,7 +12,7 @@
 //
 // To add a route:
 //
-//  1. Describe it in openapi/openapi.yaml, with the roles that may call it
+//  1. Describe it in openapi/paths.yaml.tmpl, with the roles that may call it
 //     (x-roles). Query parameters are checked against the description. The
 //     handler reads a body with r.ReadForm, which checks it.
 //  2. Add it to routes in routes.go. Its handler goes into the file of its subject.

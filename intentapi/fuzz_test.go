@@ -44,7 +44,11 @@ func decoderWithExamples(f *testing.F) (*API, map[string]any) {
 			Examples map[string]any `json:"examples"`
 		} `json:"components"`
 	}
-	if err := json.Unmarshal(document.JSON, &tree); err != nil {
+	text, err := document.JSON()
+	if err != nil {
+		f.Fatal(err)
+	}
+	if err := json.Unmarshal(text, &tree); err != nil {
 		f.Fatal(err)
 	}
 	return &API{decoder: codec.Decoder{Document: document}}, tree.Components.Examples

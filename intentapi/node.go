@@ -78,12 +78,13 @@ func putLogLevel(r *request) (*rest.Response, error) {
 	return getLogLevel(r)
 }
 
-func getOpenAPIYAML(*request) (*rest.Response, error) {
-	return &rest.Response{Status: http.StatusOK, Raw: openapi.YAML, ContentType: "application/yaml"}, nil
+func getOpenAPIYAML(r *request) (*rest.Response, error) {
+	return &rest.Response{Status: http.StatusOK, Raw: r.decoder.Document.YAML, ContentType: "application/yaml"}, nil
 }
 
 func getOpenAPIJSON(r *request) (*rest.Response, error) {
-	return &rest.Response{Status: http.StatusOK, Raw: r.decoder.Document.JSON, ContentType: "application/json"}, nil
+	text, err := r.decoder.Document.JSON()
+	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "application/json"}, err
 }
 
 // getDocumentation returns the OpenAPI document as a web page.

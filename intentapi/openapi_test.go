@@ -146,13 +146,13 @@ func TestOpenAPIRoutes(t *testing.T) {
 		for method := range item.(map[string]any) {
 			name := strings.ToUpper(method) + " " + template
 			if !served[name] {
-				t.Errorf("%s is in openapi/openapi.yaml, but has no route: add it to routes in routes.go", name)
+				t.Errorf("%s is in openapi/paths.yaml.tmpl, but has no route: add it to routes in routes.go", name)
 			}
 			delete(served, name)
 		}
 	}
 	for name := range served {
-		t.Errorf("%s has a route, but is not in openapi/openapi.yaml: describe it there, with its x-roles", name)
+		t.Errorf("%s has a route, but is not in openapi/paths.yaml.tmpl: describe it there, with its x-roles", name)
 	}
 }
 

@@ -18,33 +18,18 @@ func TestOpenAPIFields(t *testing.T) {
 		item := s.openapi.tree["paths"].(map[string]any)[k.Template()].(map[string]any)
 		body, _ := s.openapi.resolve(item["put"].(map[string]any)["requestBody"])
 		schema := body["content"].(map[string]any)["application/json"].(map[string]any)["schema"]
-		spec := s.openapi.properties(schema)["spec"]
+		object, _ := s.openapi.resolve(schema)
+		spec := asMap(object["properties"])["spec"]
 		diff(t, string(k), fields(reflect.TypeOf(intent.NewSpec(k)), "", nil), s.openapi.fields(spec, "", nil))
 	}
 }
 
-// properties returns the members of a schema, with those of the schemas that it
-// includes.
-func (c *openapiChecker) properties(schema any) map[string]any {
-	out := map[string]any{}
-	s, _ := c.resolve(schema)
-	for name, p := range asMap(s["properties"]) {
-		out[name] = p
-	}
-	parts, _ := s["allOf"].([]any)
-	for _, part := range parts {
-		for name, p := range c.properties(part) {
-			out[name] = p
-		}
-	}
-	return out
-}
 
 // fields adds the JSON pointers of all members below a schema, in order; * is
 // any index or key.
 func (c *openapiChecker) fields(schema any, at string, list []string) []string {
 	s, _ := c.resolve(schema)
-	for name, p := range c.properties(s) {
+	for name, p := range asMap(s["properties"]) {
 		list = append(list, at+"/"+name)
 		list = c.fields(p, at+"/"+name, list)
 	}

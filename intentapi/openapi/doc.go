@@ -1,5 +1,7 @@
-// Package openapi holds the OpenAPI document of the REST API, openapi.yaml, and
-// the part of it that the API itself obeys: which query parameters each operation
-// takes, which roles may call it, and the schemas of request bodies. [Document.Page]
-// shows it to people.
+// Package openapi holds the OpenAPI document of the REST API, and its only reader. The API
+// takes from it the query parameters and roles of each operation and the schemas of request
+// bodies, and `meshwright explain` the descriptions of fields.
+//
+// The document has two sources: openapi.yaml has the components, such as schemas, and
+// paths.yaml.tmpl generates the paths.
 package openapi

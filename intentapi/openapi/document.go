@@ -1,101 +1,113 @@
 package openapi
 
 import (
-	_ "embed"
-	"encoding/json"
 	"fmt"
 	"strings"
+	"sync"
 
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v3"
+	jsonyaml "sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
-// YAML is the document as it is written.
-//
-//go:embed openapi.yaml
-var YAML []byte
-
-// Document is the OpenAPI document in a form that requests are checked with.
+// Document is the OpenAPI document. It is immutable.
 type Document struct {
-	JSON       []byte // the whole document
+	YAML []byte // the whole document
+
 	operations map[string]Operation
-	schemas    map[string]*schema
-	page       func() ([]byte, error)
+	schemas    map[string]*Schema
+	json, page func() ([]byte, error) // each is computed on first use
 }
 
-// Operation is what the document says of one method of one path.
+// Operation describes one method of one path.
 type Operation struct {
-	Query []string      // names of the query parameters
-	Roles []intent.Role // that may call it
+	Query []string      // the names of its query parameters
+	Roles []intent.Role // the roles that may call it
 }
 
-// Load reads the document. The error says what in it is not understood.
-func Load() (*Document, error) {
-	text, err := yaml.YAMLToJSONStrict(YAML)
+// Load returns the document, which it reads once for each process.
+func Load() (*Document, error) { return load() }
+
+var load = sync.OnceValues(func() (*Document, error) {
+	text, err := expandSources()
+	if err != nil {
+		return nil, fmt.Errorf("generate the paths of the OpenAPI document: %w", err)
+	}
+	d, err := parseDocument(text)
 	if err != nil {
 		return nil, fmt.Errorf("read the OpenAPI document: %w", err)
 	}
-	var tree map[string]any
-	if err := json.Unmarshal(text, &tree); err != nil {
-		return nil, fmt.Errorf("read the OpenAPI document: %w", err)
+	return d, nil
+})
+
+// parameter is a parameter of an operation, or a reference to one.
+type parameter struct {
+	Ref      string `yaml:"$ref"`
+	Name, In string
+}
+
+func parseDocument(text []byte) (*Document, error) {
+	var source struct {
+		Paths map[string]map[string]struct {
+			Parameters []parameter
+			Roles      []intent.Role `yaml:"x-roles"`
+		}
+		Components struct {
+			Parameters map[string]parameter
+			Schemas    map[string]yaml.Node
+		}
 	}
-	components := tree["components"].(map[string]any)
-	schemas, err := compileSchemas(components["schemas"].(map[string]any))
+	if err := yaml.Unmarshal(text, &source); err != nil {
+		return nil, err
+	}
+	schemas, err := readSchemas(source.Components.Schemas)
 	if err != nil {
-		return nil, fmt.Errorf("compile the schemas of the OpenAPI document: %w", err)
+		return nil, err
 	}
-	d := &Document{JSON: append(text, '\n'), operations: map[string]Operation{}, schemas: schemas, page: newPage(text)}
-	for template, item := range tree["paths"].(map[string]any) {
-		for method, operation := range item.(map[string]any) {
-			if operation, ok := operation.(map[string]any); ok {
-				d.operations[strings.ToUpper(method)+" "+template] = Operation{queryNames(operation, components), rolesOf(operation)}
+	d := &Document{YAML: text, operations: map[string]Operation{}, schemas: schemas}
+	d.page = sync.OnceValues(d.renderPage)
+	d.json = sync.OnceValues(func() ([]byte, error) {
+		out, err := jsonyaml.YAMLToJSONStrict(text)
+		return append(out, '\n'), err
+	})
+	for template, methods := range source.Paths {
+		for method, given := range methods {
+			operation := Operation{Query: []string{}, Roles: given.Roles}
+			if len(operation.Roles) == 0 {
+				operation.Roles = []intent.Role{intent.Admin}
 			}
+			for _, p := range given.Parameters {
+				if name, isRef := strings.CutPrefix(p.Ref, "#/components/parameters/"); isRef {
+					if p = source.Components.Parameters[name]; p.Name == "" {
+						return nil, fmt.Errorf("%s %s: the parameter %s is not in components", method, template, name)
+					}
+				}
+				if p.In == "query" {
+					operation.Query = append(operation.Query, p.Name)
+				}
+			}
+			d.operations[strings.ToUpper(method)+" "+template] = operation
 		}
 	}
 	return d, nil
 }
 
-// Operation returns what the document says of a method of a path template. It is
-// empty for an operation that the document does not have.
+// JSON returns the whole document as JSON.
+func (d *Document) JSON() ([]byte, error) { return d.json() }
+
+// Operation returns the operation of a method and a path template, or the zero value if the
+// document has none. An operation without x-roles is for admins only.
 func (d *Document) Operation(method, template string) Operation {
 	return d.operations[method+" "+template]
 }
 
-// Check returns where a value, as manifest.DecodeJSON returns it, differs in form
-// from the schema of a name.
+// Schema returns a schema of components/schemas by its name, or nil.
+func (d *Document) Schema(name string) *Schema { return d.schemas[name] }
+
+// Check returns the places where a value, as manifest.DecodeJSON returns it, differs in form
+// from the named schema.
 func (d *Document) Check(schema string, value any) []field.Violation {
 	return d.schemas[schema].check(value)
-}
-
-// rolesOf lists the roles that may call an operation: only admins when it does
-// not say.
-func rolesOf(operation map[string]any) []intent.Role {
-	list, _ := operation["x-roles"].([]any)
-	if len(list) == 0 {
-		return []intent.Role{intent.Admin}
-	}
-	var roles []intent.Role
-	for _, role := range list {
-		roles = append(roles, intent.Role(role.(string)))
-	}
-	return roles
-}
-
-// queryNames lists the query parameters of an operation.
-func queryNames(operation, components map[string]any) []string {
-	names := []string{}
-	list, _ := operation["parameters"].([]any)
-	for _, item := range list {
-		p := item.(map[string]any)
-		if ref, ok := p["$ref"].(string); ok {
-			name := strings.TrimPrefix(ref, "#/components/parameters/")
-			p = components["parameters"].(map[string]any)[name].(map[string]any)
-		}
-		if p["in"] == "query" {
-			names = append(names, p["name"].(string))
-		}
-	}
-	return names
 }

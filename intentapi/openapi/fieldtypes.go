@@ -34,33 +34,30 @@ func anyTypeRef() merge.TypeRef {
 }
 
 // fieldType returns the type of a field. The schemas of objects have no cycles.
-func (s *schema) fieldType() merge.TypeRef {
-	for s.ref != nil {
-		s = s.ref
-	}
+func (s *Schema) fieldType() merge.TypeRef {
 	var out merge.Atom
 	scalar := merge.Untyped
 	switch {
-	case s.items != nil:
-		out.List = &merge.List{ElementType: s.items.fieldType(), ElementRelationship: merge.Atomic}
-		if s.keys != nil {
-			out.List.ElementRelationship, out.List.Keys = merge.Associative, s.keys
+	case s.Items != nil:
+		out.List = &merge.List{ElementType: s.Items.fieldType(), ElementRelationship: merge.Atomic}
+		if s.Keys != nil {
+			out.List.ElementRelationship, out.List.Keys = merge.Associative, s.Keys
 		}
 		return merge.TypeRef{Inlined: out}
-	case slices.Equal(s.types, []string{"object"}) && (len(s.properties) > 0 || s.additional != anything):
+	case slices.Equal(s.Types, []string{"object"}) && (len(s.Properties) > 0 || s.additional != anything):
 		out.Map = &merge.Map{ElementRelationship: merge.Separable}
-		for _, name := range slices.Sorted(maps.Keys(s.properties)) {
-			out.Map.Fields = append(out.Map.Fields, merge.StructField{Name: name, Type: s.properties[name].fieldType()})
+		for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+			out.Map.Fields = append(out.Map.Fields, merge.StructField{Name: name, Type: s.Properties[name].fieldType()})
 		}
 		if s.additional != nil {
 			out.Map.ElementType = s.additional.fieldType()
 		}
 		return merge.TypeRef{Inlined: out}
-	case slices.Equal(s.types, []string{"string"}):
+	case slices.Equal(s.Types, []string{"string"}):
 		scalar = merge.String
-	case slices.Equal(s.types, []string{"boolean"}):
+	case slices.Equal(s.Types, []string{"boolean"}):
 		scalar = merge.Boolean
-	case slices.Equal(s.types, []string{"integer"}), slices.Equal(s.types, []string{"number"}):
+	case slices.Equal(s.Types, []string{"integer"}), slices.Equal(s.Types, []string{"number"}):
 		scalar = merge.Numeric
 	default:
 		return anyTypeRef()

@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 )
 
 //go:embed page.html
@@ -30,32 +29,33 @@ var PagePolicy = func() string {
 // Page returns the document as a web page. It has no scripts, and loads nothing.
 func (d *Document) Page() ([]byte, error) { return d.page() }
 
-// newPage returns a function that writes the page once, when somebody first asks for it.
-func newPage(document []byte) func() ([]byte, error) {
-	return sync.OnceValues(func() ([]byte, error) {
-		t, err := template.New("page").Funcs(template.FuncMap{
-			"style":    func() template.CSS { return template.CSS(pageStyle) },
-			"name":     func(ref any) string { return path.Base(fmt.Sprint(ref)) },
-			"upper":    strings.ToUpper,
-			"text":     formatText,
-			"line":     formatLine,
-			"words":    joinWords,
-			"contains": containsWord,
-			"entries":  entriesOf,
-		}).Parse(pageTemplate)
-		if err != nil {
-			return nil, fmt.Errorf("parse the template of the API's page: %w", err)
-		}
-		var tree map[string]any
-		if err := json.Unmarshal(document, &tree); err != nil {
-			return nil, err
-		}
-		var page bytes.Buffer
-		if err := t.Execute(&page, tree); err != nil {
-			return nil, fmt.Errorf("write the API's page: %w", err)
-		}
-		return page.Bytes(), nil
-	})
+func (d *Document) renderPage() ([]byte, error) {
+	t, err := template.New("page").Funcs(template.FuncMap{
+		"style":    func() template.CSS { return template.CSS(pageStyle) },
+		"name":     func(ref any) string { return path.Base(fmt.Sprint(ref)) },
+		"upper":    strings.ToUpper,
+		"text":     formatText,
+		"line":     formatLine,
+		"words":    joinWords,
+		"contains": containsWord,
+		"entries":  entriesOf,
+	}).Parse(pageTemplate)
+	if err != nil {
+		return nil, fmt.Errorf("parse the template of the API's page: %w", err)
+	}
+	document, err := d.JSON()
+	if err != nil {
+		return nil, err
+	}
+	var tree map[string]any
+	if err := json.Unmarshal(document, &tree); err != nil {
+		return nil, err
+	}
+	var page bytes.Buffer
+	if err := t.Execute(&page, tree); err != nil {
+		return nil, fmt.Errorf("write the API's page: %w", err)
+	}
+	return page.Bytes(), nil
 }
 
 // joinWords lists the values of an array, or returns a single value.

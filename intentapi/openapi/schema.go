@@ -1,209 +1,110 @@
 package openapi
 
 import (
-	"encoding/json"
 	"fmt"
-	"math"
-	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/problem"
+	"go.yaml.in/yaml/v3"
 )
 
-// schema is the part of a JSON schema that is about form: the type of a value,
-// its properties, and which of them are required. What a schema says about values,
-// such as a range, is for readers: [intent.Object.Validate] judges values, and
-// explains a refusal better.
-type schema struct {
-	ref        *schema  // what $ref points to; then all below is empty
-	types      []string // empty: any
-	properties map[string]*schema
-	required   []string
-	additional *schema  // of properties that are not listed; nil: they are refused
-	items      *schema  // of a list
-	keys       []string // the fields that tell the items of a list apart: server-side apply merges such lists
+// Schema is a JSON schema whose references are resolved.
+//
+// [Document.Check] enforces only its form: types, properties, and required properties. Ranges
+// and enumerations are for readers, because [intent.Object.Validate] explains a wrong value better.
+type Schema struct {
+	Types         []string           `yaml:"-"` // empty: any type
+	Properties    map[string]*Schema `yaml:"-"`
+	PropertyNames []string           `yaml:"-"` // in the order of the document
+	Required      []string
+	Items         *Schema  `yaml:"-"`               // of a list
+	Keys          []string `yaml:"x-list-map-keys"` // identify the items of a list that server-side apply merges
+
+	Description               string
+	Enum                      []string
+	Default, Minimum, Maximum string
+	ReadOnly                  bool `yaml:"readOnly"`
+
+	additional *Schema // of unlisted properties; nil: they are refused
 }
 
 // anything is the schema of every value.
-var anything = func() *schema {
-	s := &schema{}
+var anything = func() *Schema {
+	s := &Schema{}
 	s.additional = s
 	return s
 }()
 
-// compileSchemas reads the schemas of the document. The error names a keyword that
-// it does not know.
-func compileSchemas(definitions map[string]any) (map[string]*schema, error) {
-	named := map[string]*schema{}
-	for name := range definitions {
-		named[name] = &schema{}
+// MapValues returns the schema of the values of a map, or nil if s does not describe a map.
+func (s *Schema) MapValues() *Schema {
+	if len(s.Properties) > 0 || s.additional == anything {
+		return nil
 	}
-	for name, definition := range definitions {
-		s, err := compileSchema(definition, named)
-		if err != nil {
-			return nil, fmt.Errorf("schema %s: %w", name, err)
-		}
-		*named[name] = *s
-	}
-	return named, nil
+	return s.additional
 }
 
-func compileSchema(definition any, named map[string]*schema) (*schema, error) {
-	keywords, ok := definition.(map[string]any)
-	if !ok { // true or false
-		if definition == false {
+// schemaReader reads the schemas of components/schemas.
+type schemaReader struct {
+	definitions map[string]yaml.Node
+	named       map[string]*Schema
+}
+
+// readSchemas reads all definitions. The error names an unsupported keyword or a broken reference.
+func readSchemas(definitions map[string]yaml.Node) (map[string]*Schema, error) {
+	r := schemaReader{definitions, map[string]*Schema{}}
+	for name := range definitions {
+		if _, err := r.readNamed(name); err != nil {
+			return nil, err
+		}
+	}
+	return r.named, nil
+}
+
+func (r schemaReader) readNamed(name string) (s *Schema, err error) {
+	if s, isRead := r.named[name]; isRead {
+		return s, nil
+	}
+	definition, exists := r.definitions[name]
+	if !exists {
+		return nil, fmt.Errorf("the schema %s is not in components", name)
+	}
+	r.named[name] = &Schema{} // before it is read, because it may refer to itself
+	if r.named[name], err = r.read(&definition, r.named[name]); err != nil {
+		return nil, fmt.Errorf("schema %s: %w", name, err)
+	}
+	return r.named[name], nil
+}
+
+// read fills s and returns it. For a reference or a boolean it returns the shared schema instead.
+func (r schemaReader) read(node *yaml.Node, s *Schema) (*Schema, error) {
+	if node.Kind != yaml.MappingNode {
+		if node.Value == "false" {
 			return nil, nil
 		}
 		return anything, nil
 	}
-	if ref, ok := keywords["$ref"].(string); ok {
-		return &schema{ref: named[strings.TrimPrefix(ref, "#/components/schemas/")]}, nil
-	}
-	s := &schema{additional: anything, properties: map[string]*schema{}}
-	var err error
-	for keyword, value := range keywords {
-		switch keyword {
+	s.additional, s.Properties = anything, map[string]*Schema{}
+	err := node.Decode(s)
+	for i := 0; i < len(node.Content) && err == nil; i += 2 {
+		switch keyword, value := node.Content[i].Value, node.Content[i+1]; keyword {
+		case "$ref":
+			return r.readNamed(strings.TrimPrefix(value.Value, "#/components/schemas/"))
 		case "type":
-			s.types = stringList(value)
-			slices.Sort(s.types)
-		case "required":
-			s.required = stringList(value)
+			if s.Types = []string{value.Value}; value.Kind == yaml.SequenceNode {
+				err = value.Decode(&s.Types)
+			}
 		case "properties":
-			for name, property := range value.(map[string]any) {
-				if s.properties[name], err = compileSchema(property, named); err != nil {
-					return nil, fmt.Errorf("%s: %w", name, err)
-				}
+			for j := 0; j < len(value.Content) && err == nil; j += 2 {
+				name := value.Content[j].Value
+				s.PropertyNames = append(s.PropertyNames, name)
+				s.Properties[name], err = r.read(value.Content[j+1], &Schema{})
 			}
 		case "additionalProperties":
-			s.additional, err = compileSchema(value, named)
-		case "x-list-map-keys":
-			s.keys = stringList(value)
+			s.additional, err = r.read(value, &Schema{})
 		case "items":
-			s.items, err = compileSchema(value, named)
+			s.Items, err = r.read(value, &Schema{})
 		case "allOf", "anyOf", "oneOf", "not", "patternProperties", "unevaluatedProperties":
 			err = fmt.Errorf("the keyword %s is not supported", keyword)
 		}
-		if err != nil {
-			return nil, err
-		}
 	}
-	return s, nil
-}
-
-// stringList reads a string, or a list of strings.
-func stringList(value any) []string {
-	list, ok := value.([]any)
-	if !ok {
-		return []string{value.(string)}
-	}
-	var out []string
-	for _, v := range list {
-		out = append(out, v.(string))
-	}
-	return out
-}
-
-// check returns where a value differs from the schema, sorted by field.
-func (s *schema) check(value any) []field.Violation {
-	var violations []field.Violation
-	s.compare(value, &violations)
-	problem.SortViolations(violations)
-	return violations
-}
-
-// compare adds the violations of a value. Their fields are completed on the way
-// up, so that a value without violations costs nothing.
-func (s *schema) compare(value any, violations *[]field.Violation) {
-	for s.ref != nil {
-		s = s.ref
-	}
-	if !s.allowsType(value) {
-		var want []string
-		for _, t := range s.types {
-			want = append(want, withArticle(t))
-		}
-		*violations = append(*violations, field.Violation{Message: "must be " + strings.Join(want, " or ") + ", is " + withArticle(typeOf(value))})
-		return
-	}
-	switch value := value.(type) {
-	case map[string]any:
-		s.compareObject(value, violations)
-	case []any:
-		if s.items == nil {
-			return
-		}
-		for i, item := range value {
-			before := len(*violations)
-			s.items.compare(item, violations)
-			problem.PrefixFields((*violations)[before:], strconv.Itoa(i))
-		}
-	}
-}
-
-func (s *schema) compareObject(object map[string]any, violations *[]field.Violation) {
-	for name, value := range object {
-		property, known := s.properties[name]
-		if !known {
-			property = s.additional
-		}
-		before := len(*violations)
-		if property == nil {
-			*violations = append(*violations, field.Violation{Message: "is not a known field"})
-		} else {
-			property.compare(value, violations)
-		}
-		problem.PrefixFields((*violations)[before:], name)
-	}
-	for _, name := range s.required {
-		if _, ok := object[name]; !ok {
-			*violations = append(*violations, field.Violation{Field: "/" + problem.EscapePointer(name), Message: "is missing"})
-		}
-	}
-}
-
-func (s *schema) allowsType(value any) bool {
-	return len(s.types) == 0 || slices.Contains(s.types, typeOf(value)) || slices.Contains(s.types, "integer") && isWhole(value)
-}
-
-// isWhole reports whether a value is a whole number, also when it is written as
-// 1.0 or 1e3.
-func isWhole(value any) bool {
-	n, ok := value.(json.Number)
-	if !ok {
-		return false
-	}
-	f, err := n.Float64()
-	return err == nil && f == math.Trunc(f)
-}
-
-// typeOf returns the JSON type of a value.
-func typeOf(value any) string {
-	switch value.(type) {
-	case nil:
-		return "null"
-	case bool:
-		return "boolean"
-	case string:
-		return "string"
-	case json.Number:
-		return "number"
-	case []any:
-		return "array"
-	}
-	return "object"
-}
-
-// withArticle returns the name of a JSON type as it stands in a sentence.
-func withArticle(jsonType string) string {
-	switch jsonType {
-	case "null":
-		return "null"
-	case "integer":
-		return "a whole number"
-	case "array", "object":
-		return "an " + jsonType
-	}
-	return "a " + jsonType
+	return s, err
 }

@@ -1,6 +1,7 @@
 package intentcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -28,15 +30,11 @@ func newExplain() *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeField,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			schemas, err := readSchemas()
-			if err != nil {
-				return err
-			}
 			w := cmd.OutOrStdout()
 			if len(args) == 0 {
 				return cli.PrintValue(w, cli.FormatTable, nil, writeKinds)
 			}
-			at, err := schemas.find(args[0])
+			at, err := findField(args[0])
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
@@ -89,18 +87,102 @@ func completeField(_ *cobra.Command, _ []string, typed string) ([]string, cobra.
 		}
 		return out, directive
 	}
-	schemas, err := readSchemas()
+	at, err := findField(typed[:dot])
 	if err != nil {
 		return nil, directive
 	}
-	at, err := schemas.find(typed[:dot])
-	if err != nil {
-		return nil, directive
-	}
-	for _, p := range at.schema.properties() {
+	for _, p := range listProperties(at.schema) {
 		out = append(out, typed[:dot+1]+p.name)
 	}
 	return out, directive
+}
+
+// field is a place in the objects of a kind.
+type field struct {
+	kind   intent.Kind
+	path   string // with dots between the names, "" for the whole object
+	schema *openapi.Schema
+}
+
+// findField returns the field that a user names as KIND[.FIELD]....
+func findField(text string) (field, error) {
+	document, err := openapi.Load()
+	if err != nil {
+		return field{}, err
+	}
+	names := strings.Split(text, ".")
+	kind, ok := findKind(names[0])
+	if !ok {
+		return field{}, fmt.Errorf("%q is no kind of object: `meshwright explain` lists them", names[0])
+	}
+	schema := document.Schema(string(kind))
+	for i, name := range names[1:] {
+		var known []string
+		for _, p := range listProperties(schema) {
+			known = append(known, p.name)
+		}
+		switch parent := strings.Join(names[:i+1], "."); {
+		case len(known) == 0:
+			return field{}, fmt.Errorf("%s has no fields", parent)
+		case !slices.Contains(known, name):
+			return field{}, fmt.Errorf("%s has no field %q: it has %s", parent, name, strings.Join(known, ", "))
+		}
+		schema = elementOf(schema).Properties[name]
+	}
+	return field{kind, strings.Join(names[1:], "."), schema}, nil
+}
+
+// property is a field of an object.
+type property struct {
+	name       string
+	schema     *openapi.Schema
+	isRequired bool
+}
+
+// listProperties returns the writable fields of an object, or of the elements of a list or map.
+func listProperties(s *openapi.Schema) []property {
+	s = elementOf(s)
+	var out []property
+	for _, name := range s.PropertyNames {
+		if p := s.Properties[name]; p != nil && !p.ReadOnly {
+			out = append(out, property{name, p, slices.Contains(s.Required, name)})
+		}
+	}
+	return out
+}
+
+// elementOf returns the schema of the innermost elements of a list or map, else s itself.
+func elementOf(s *openapi.Schema) *openapi.Schema {
+	if element := cmp.Or(s.Items, s.MapValues()); element != nil {
+		return elementOf(element)
+	}
+	return s
+}
+
+// formatType writes a type as kubectl explain does: string, []object, map[string]string.
+func formatType(s *openapi.Schema) string {
+	switch {
+	case s.Items != nil:
+		return "[]" + formatType(s.Items)
+	case s.MapValues() != nil:
+		return "map[string]" + formatType(s.MapValues())
+	}
+	return strings.Join(s.Types, " or ")
+}
+
+// describeValues returns the allowed values of a field, and its default.
+func describeValues(s *openapi.Schema) string {
+	var out []string
+	switch element := elementOf(s); {
+	case len(element.Enum) > 0:
+		out = append(out, "Values: "+strings.Join(element.Enum, ", ")+".")
+	case element.Minimum != "" && element.Maximum != "":
+		out = append(out, "Values: "+element.Minimum+" to "+element.Maximum+".")
+	}
+	if s.Default != "" {
+		out = append(out, "Default: "+s.Default+".")
+	}
+	return strings.Join(out, " ")
 }
 
 // explainWidth is the column at which descriptions are wrapped.
@@ -110,10 +192,10 @@ const explainWidth = 100
 func (f field) print(w io.Writer, isRecursive bool) {
 	fmt.Fprintf(w, "KIND:   %s\nPATH:   %s\n", f.kind, f.kind.Template())
 	if f.path != "" {
-		fmt.Fprintf(w, "FIELD:  %s <%s>\n", f.path, f.schema.typeName())
+		fmt.Fprintf(w, "FIELD:  %s <%s>\n", f.path, formatType(f.schema))
 	}
 	printDescription(w, f.schema, "")
-	if len(f.schema.properties()) == 0 {
+	if len(listProperties(f.schema)) == 0 {
 		return
 	}
 	fmt.Fprint(w, "\nFIELDS:\n")
@@ -121,7 +203,7 @@ func (f field) print(w io.Writer, isRecursive bool) {
 		printTree(w, f.schema, "  ")
 		return
 	}
-	for i, p := range f.schema.properties() {
+	for i, p := range listProperties(f.schema) {
 		if i > 0 {
 			fmt.Fprintln(w)
 		}
@@ -130,8 +212,8 @@ func (f field) print(w io.Writer, isRecursive bool) {
 	}
 }
 
-func printTree(w io.Writer, s *schema, indent string) {
-	for _, p := range s.properties() {
+func printTree(w io.Writer, s *openapi.Schema, indent string) {
+	for _, p := range listProperties(s) {
 		fmt.Fprintf(w, "%s%s\n", indent, p.title())
 		printTree(w, p.schema, indent+"  ")
 	}
@@ -139,16 +221,16 @@ func printTree(w io.Writer, s *schema, indent string) {
 
 // title is a field's name and type.
 func (p property) title() string {
-	title := p.name + " <" + p.schema.typeName() + ">"
+	title := p.name + " <" + formatType(p.schema) + ">"
 	if p.isRequired {
 		title += " (required)"
 	}
 	return title
 }
 
-func printDescription(w io.Writer, s *schema, indent string) {
-	text := strings.TrimSpace(s.text())
-	if values := s.values(); values != "" {
+func printDescription(w io.Writer, s *openapi.Schema, indent string) {
+	text := strings.TrimSpace(cmp.Or(s.Description, elementOf(s).Description))
+	if values := describeValues(s); values != "" {
 		text = strings.TrimSpace(text + "\n" + values)
 	}
 	if text == "" {

@@ -2,16 +2,9 @@
 
 import { fill, h, sentence } from './dom.js';
 
-/** Follows references, and merges the schemas that a schema includes. */
-function resolve(schema, document) {
-  if (schema.$ref) {
-    const target = schema.$ref.slice(2).split('/').reduce((at, name) => at[name], document);
-    const { $ref, ...rest } = schema;
-    return { ...resolve(target, document), ...rest };
-  }
-  if (!schema.allOf) return schema;
-  const parts = [schema, ...schema.allOf.map((part) => resolve(part, document))];
-  return { ...Object.assign({}, ...parts.toReversed()), properties: Object.assign({}, ...parts.map(({ properties }) => properties)), required: parts.flatMap(({ required }) => required ?? []) };
+/** Follows references. The server refuses a document whose schemas include others in any other way. */
+function resolve({ $ref, ...schema }, document) {
+  return $ref ? { ...resolve(document.components.schemas[$ref.split('/').pop()], document), ...schema } : schema;
 }
 
 const label = (name) => sentence(name.replaceAll(/([a-z])([A-Z])(?![A-Z])/g, (_, end, start) => `${end} ${start.toLowerCase()}`));

@@ -1,0 +1,92 @@
+package openapi
+
+import (
+	"bytes"
+	_ "embed"
+	"fmt"
+	"path"
+	"strings"
+	"text/template"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// The document has two sources: the template of its paths, and plain YAML for the rest.
+var (
+	//go:embed paths.yaml.tmpl
+	pathsTemplate string
+	//go:embed openapi.yaml
+	baseYAML string
+)
+
+// expandSources returns the whole document as YAML.
+func expandSources() ([]byte, error) {
+	t, err := template.New("paths.yaml.tmpl").Funcs(template.FuncMap{
+		"parameters": formatParameters,
+		"headers":    formatHeaders,
+		"problems":   formatProblems,
+		"pathOf":     func(kind string) string { return intent.Kind(kind).Template() },
+		"dir":        path.Dir,
+		"table":      parseTable,
+	}).Parse(pathsTemplate)
+	if err != nil {
+		return nil, err
+	}
+	_, base, _ := strings.Cut(baseYAML, "\n") // the first line is a comment for editors
+	out := bytes.NewBufferString(base)
+	err = t.Execute(out, nil)
+	return out.Bytes(), err
+}
+
+// formatParameters writes the parameters of an operation. A string argument is a list of names
+// in components/parameters, or a path, which stands for its variables. Other arguments are
+// ignored, so that (and CONDITION "name") makes a parameter optional.
+func formatParameters(arguments ...any) string {
+	out := "parameters:"
+	add := func(name string) { out += "\n        - { $ref: '#/components/parameters/" + name + "' }" }
+	for _, argument := range arguments {
+		text, _ := argument.(string)
+		for word := range strings.FieldsSeq(strings.ReplaceAll(text, "/", " ")) {
+			if !strings.HasPrefix(text, "/") || strings.HasPrefix(word, "{") {
+				add(strings.Trim(word, "{}"))
+			}
+		}
+	}
+	return out
+}
+
+// formatHeaders writes the headers of a response: the named ones, and the two that every response has.
+func formatHeaders(names ...string) string {
+	out := "headers:"
+	for _, name := range append(names, "Meshwright-Revision", "X-Request-Id") {
+		out += "\n            " + name + ": { $ref: '#/components/headers/" + name + "' }"
+	}
+	return out
+}
+
+// problemNames has the names in components/responses by HTTP status.
+var problemNames = map[int]string{
+	400: "Malformed", 401: "Unauthorized", 403: "Forbidden", 404: "NotFound", 406: "NotAcceptable",
+	409: "Conflict", 410: "Gone", 412: "PreconditionFailed", 413: "TooLarge", 415: "UnsupportedMediaType",
+	422: "Invalid", 429: "TooManyRequests", 500: "Internal", 503: "Unavailable", 504: "Timeout",
+}
+
+// formatProblems writes the error responses of an operation.
+func formatProblems(statuses ...int) (string, error) {
+	var lines []string
+	for _, status := range statuses {
+		if problemNames[status] == "" {
+			return "", fmt.Errorf("status %d is not in problemNames", status)
+		}
+		lines = append(lines, fmt.Sprintf("'%d': { $ref: '#/components/responses/%s' }", status, problemNames[status]))
+	}
+	return strings.Join(lines, "\n        "), nil
+}
+
+// parseTable reads a YAML list, over whose rows the template ranges.
+func parseTable(text string) (rows []map[string]any, err error) {
+	err = yaml.Unmarshal([]byte(text), &rows)
+	return rows, err
+}
