@@ -309,7 +309,7 @@ func goroutines(function string) int {
 	_ = pprof.Lookup("goroutine").WriteTo(&b, 2)
 	n := 0
 	for _, stack := range strings.Split(b.String(), "\n\n") {
-		if strings.Contains(stack, "meshwright/xds.(*"+strings.TrimPrefix(function, "(*")) && !strings.Contains(stack, "testing.tRunner") {
+		if strings.Contains(stack, "meshwright/server.(*"+strings.TrimPrefix(function, "(*")) && !strings.Contains(stack, "testing.tRunner") {
 			n++
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,16 +31,16 @@ type symptom struct {
 const needsEnvoy = "only a real Envoy shows it, and no test runs one"
 
 var symptoms = []symptom{
-	{section: "istiod does not start, or does not become ready", provokedBy: "test/tls_test.go TestUnreachableConfigSource"},
+	{section: "istiod does not start, or does not become ready", provokedBy: "test TestUnreachableConfigSource"},
 	{section: "A node is not ready", provoke: provokeUnreadyNode},
 	{section: "A cluster is `NeverSeen` or `Disconnected`", provoke: provokeUnknownAuthority},
 	{section: "A cluster stays `Pending`", provoke: provokePendingType},
 
 	{section: "A cluster is `Unverified`", row: "no istiod is connected to the relay", provoke: provokeMissingIstiod},
-	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test/unverified_test.go TestRelayWithoutReadBack"},
-	{section: "A cluster is `Unverified`", row: "the relay can't find out what istiod uses", provokedBy: "test/unverified_test.go TestRelayWithFailingReadBack"},
-	{section: "A cluster is `Unverified`", row: "the cluster's relay has never reported, or not since a time", provokedBy: "intentapi/syncstate_test.go TestClusterStates"},
-	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi/syncstate_test.go TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test TestRelayWithoutReadBack"},
+	{section: "A cluster is `Unverified`", row: "the relay can't find out what istiod uses", provokedBy: "test TestRelayWithFailingReadBack"},
+	{section: "A cluster is `Unverified`", row: "the cluster's relay has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
 
 	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
 	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", unprovoked: needsEnvoy},
@@ -59,32 +60,32 @@ var symptoms = []symptom{
 	{section: "A write is refused", row: "409", provoke: provokeConflict},
 	{section: "A write is refused", row: "412", provoke: provokeStaleWrite},
 	{section: "A write is refused", row: "422", provoke: provokeInvalidResource},
-	{section: "A write is refused", row: "503 with `\"outcome\": \"unknown\"`", provokedBy: "intentapi/health_test.go TestStoreErrors"},
+	{section: "A write is refused", row: "503 with `\"outcome\": \"unknown\"`", provokedBy: "intentapi TestStoreErrors"},
 	{section: "Writes answer 503 on all nodes", provoke: provokeLostMajority},
-	{section: "A node does not start", provokedBy: "cmd/meshwright/start_test.go TestFailedStart"},
+	{section: "A node does not start", provokedBy: "cmd/meshwright TestFailedStart"},
 	{section: "A member is missing", provoke: provokeMissingMember},
 	{section: "Another store answers", provoke: provokeOtherStore},
 
 	{section: "An istiod refuses a configuration", provoke: provokeRejection},
-	{section: "An istiod does not use an object", row: "`Dropped`, its release does not know the kind or the field", provokedBy: "relay/istiod/reader_test.go TestReasons"},
-	{section: "An istiod does not use an object", row: "`Dropped`, for another reason", provokedBy: "test/relay_test.go TestUnusedObjects"},
-	{section: "An istiod does not use an object", row: "`Dropped`, the istiod has none of the objects", provokedBy: "relay/istiod/reader_test.go TestReasons"},
-	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test/relay_test.go TestUnusedObjects"},
+	{section: "An istiod does not use an object", row: "`Dropped`, its release does not know the kind or the field", provokedBy: "clusters/istiod TestReasons"},
+	{section: "An istiod does not use an object", row: "`Dropped`, for another reason", provokedBy: "test TestUnusedObjects"},
+	{section: "An istiod does not use an object", row: "`Dropped`, the istiod has none of the objects", provokedBy: "clusters/istiod TestReasons"},
+	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test TestUnusedObjects"},
 
 	{section: "An installer fails", row: "the cluster does not have this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not have this kind")},
-	{section: "An installer fails", row: "a tool has other values in a field", provokedBy: "test/kubernetes/installer_test.go TestInstaller"},
+	{section: "An installer fails", row: "a tool has other values in a field", provokedBy: "test/kubernetes TestInstaller"},
 	{section: "An installer fails", row: "`forbidden`", provoke: provokeInstallerFailure("Namespace", "forbidden")},
-	{section: "An installer fails", row: "the object stays, although the bundle lacks it", provokedBy: "test/kubernetes/installer_test.go TestInstallOnce"},
+	{section: "An installer fails", row: "the object stays, although the bundle lacks it", provokedBy: "test/kubernetes TestInstallOnce"},
 
 	{section: "An intent is not given to a cluster", provoke: provokeGenerationProblem},
 	{section: "An external name is not published", provoke: provokeUnreachableNameServer},
 	{section: "An external generator fails", provoke: provokeUnreachableGenerator},
-	{section: "A node's clock is wrong", provokedBy: "raftstore/clock_test.go TestLeaderWithWrongClock"},
+	{section: "A node's clock is wrong", provokedBy: "raftstore TestLeaderWithWrongClock"},
 	{section: "An orchestrator does not know of a node", provoke: provokeUnreachableOrchestrator},
-	{section: "A disk is full or slow", provokedBy: "test/faults/disk_test.go TestFullDisk"},
+	{section: "A disk is full or slow", provokedBy: "test/faults TestFullDisk"},
 	{section: "Backups fail", provoke: provokeFailingBackup},
 	{section: "A certificate is about to expire", provoke: provokeCertificateRenewal},
-	{section: "REST requests fail with 5xx", provokedBy: "intentapi/health_test.go TestPanic"},
+	{section: "REST requests fail with 5xx", provokedBy: "intentapi TestPanic"},
 }
 
 // TestTroubleshootingIsCovered fails when docs/troubleshooting.md has a section or a table row
@@ -113,8 +114,8 @@ func TestTroubleshootingIsCovered(t *testing.T) {
 			t.Errorf("the page does not have %q", e)
 		}
 		isRequired[e] = s.provoke == nil && s.provokedBy == "" && s.unprovoked == ""
-		if file, name, ok := strings.Cut(s.provokedBy, " "); ok && !strings.Contains(readText(t, filepath.Join("../..", file)), "\nfunc "+name+"(") {
-			t.Errorf("%q: %s has no test %s", e, file, name)
+		if folder, name, ok := strings.Cut(s.provokedBy, " "); ok && !hasTest(t, folder, name) {
+			t.Errorf("%q: %s has no test %s", e, folder, name)
 		}
 	}
 	for e, isMissing := range isRequired {
@@ -122,6 +123,15 @@ func TestTroubleshootingIsCovered(t *testing.T) {
 			t.Errorf("no test provokes %q: add it to symptoms", e)
 		}
 	}
+}
+
+// hasTest reports whether a folder of the repository has a test.
+func hasTest(t *testing.T, folder, name string) bool {
+	files, err := filepath.Glob(filepath.Join("../..", folder, "*_test.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.ContainsFunc(files, func(file string) bool { return strings.Contains(readText(t, file), "\nfunc "+name+"(") })
 }
 
 // TestTroubleshooting provokes the symptoms that need nothing but the program.
