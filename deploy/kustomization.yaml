@@ -1,8 +1,8 @@
-# A Kustomize base of the servers. It renders the Helm chart, so it needs Helm:
+# A Kustomize base for the nodes. It renders the Helm chart, so it needs Helm:
 #
 #   kubectl kustomize --enable-helm deploy
 #
-# An overlay names this folder in its resources, and changes the objects with patches.
+# An overlay lists this directory in its resources, and changes the objects with patches.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: meshwright

@@ -1,8 +1,8 @@
-# Files for EMCO's emcoctl apply as they are:
+# You can apply files for EMCO's emcoctl unchanged:
 #
 #   meshwright apply -f deploy/example/emco.yaml
 #
-# Documents for which Meshwright has no resource, such as the last one, are named
+# Documents for which Meshwright has no resource, such as the last one, are reported
 # and skipped.
 ---
 version: emco/v2

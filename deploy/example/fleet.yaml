@@ -4,14 +4,14 @@
 #   meshwright server                              # in one terminal
 #   meshwright apply -f deploy/example/fleet.yaml  # in another
 #   meshwright status                              # both clusters
-#   meshwright bundle edge/shop-2                  # what the frontend's cluster gets
+#   meshwright bundle edge/shop-2                  # the configuration of the frontend's cluster
 #
 # Each document describes one object. Its anchor is the REST path of the object or
 # of its collection. The gateways' addresses are reserved for documentation
-# (RFC 5737): replace them by those of your east-west gateways.
+# (RFC 5737): replace them with those of your east-west gateways.
 ---
 # The cluster of the catalog. Its istiod connects to Meshwright at one of the
-# authorities, and Meshwright knows the cluster by that name.
+# authorities, and that name identifies the cluster.
 anchor: /v2/cluster-providers/edge/clusters
 metadata:
   name: shop-1

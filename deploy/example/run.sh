@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts a node with the example fleet, and says what to try. Ctrl-C stops the node.
+# Starts a node with the example fleet, and prints next steps. Ctrl-C stops the node.
 set -eu
 here=$(dirname "$0")
 binary=${BINARY:-bin/meshwright}
@@ -33,18 +33,18 @@ items from the catalog on cluster edge/shop-1. See both in a browser:
 
   http://127.0.0.1:9018/ui/
 
-In another terminal, see what each cluster gets:
+In another terminal, inspect the cluster configuration:
 
   $command status
   $command bundle edge/shop-2 -o table
   $command bundle edge/shop-1
 
-Change the port in $here/fleet.yaml, see what that would change, and apply it:
+Change the port in $here/fleet.yaml, preview the change, and apply it:
 
   $command apply -f $here/fleet.yaml --dry-run
   $command apply -f $here/fleet.yaml
 
-Connect a real istiod for each cluster (building istiod takes some minutes):
+Connect a real istiod for each cluster (building istiod takes a few minutes):
 
   make run-istiods
 

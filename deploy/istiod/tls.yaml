@@ -1,12 +1,12 @@
-# Values of Istio's istiod chart: istiod reads its configuration from Meshwright over TLS.
+# Values for Istio's istiod chart: istiod reads its configuration from Meshwright over TLS.
 meshConfig:
   configSources:
-    # The host is one of the authorities in the cluster's record, and in Meshwright's certificate.
+    # The host is one of the authorities in the cluster record, and is in Meshwright's certificate.
     - address: xds://shop-1.edge.example:15012
       tlsSettings:
-        # Only SIMPLE uses TLS. With MUTUAL or ISTIO_MUTUAL, istiod connects in plaintext and does not say so.
+        # Only SIMPLE uses TLS. With MUTUAL or ISTIO_MUTUAL, istiod silently connects in plaintext.
         mode: SIMPLE
-        # The authority that issued Meshwright's certificate, as text: istiod does not read it from a file here.
+        # The CA that issued Meshwright's certificate, inline: istiod does not read it from a file here.
         caCertificates: |
           -----BEGIN CERTIFICATE-----
           ...

@@ -1,4 +1,4 @@
-# Remembers which objects kubectl has applied. The label is a hash of the name and the kind.
+# The ApplySet parent, which tracks the objects that kubectl has applied. The label is a hash of the name and the kind.
 apiVersion: meshwright.io/v1
 kind: Bundle
 metadata:

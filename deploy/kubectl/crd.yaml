@@ -1,5 +1,5 @@
-# A kind for objects that remember what kubectl has applied, so that it can delete what is
-# no longer in a bundle: docs/gitops.md says how. The objects themselves have no content.
+# A kind for ApplySet parents, which let kubectl prune objects that leave a bundle:
+# see docs/gitops.md. The parents themselves have no content.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -1,11 +1,11 @@
-# /etc/meshwright/relay.yaml on a machine of a member cluster.
+# /etc/meshwright/relay.yaml on a machine of the cluster.
 data-dir: /var/lib/meshwright-relay
 
 hub: [hub-1.example:15012, hub-2.example:15012, hub-3.example:15012]
 hub-ca: /etc/meshwright/hub-ca.pem
 join-token-file: /etc/meshwright/join-token
 
-# Istiod runs in a pod, so it needs an address of this machine. The relay does not ask who
-# calls: let only the cluster's pods reach this port.
+# Istiod runs in a pod, so it needs an address of this machine. The relay does not authenticate
+# its clients: let only the cluster's pods reach this port.
 insecure: true
 xds-addr: :15010

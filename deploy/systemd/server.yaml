@@ -15,7 +15,7 @@ rest-key: /etc/meshwright/server.key
 rest-client-ca: /etc/meshwright/people.pem
 admin: alice
 
-# A stock istiod has no credential, so anybody who reaches this port can read the
+# A stock istiod has no credential, so anyone who reaches this port can read the
 # clusters' configuration. Let only the clusters reach it. If each has a relay, remove insecure.
 insecure: true
 xds-tls-addr: :15012

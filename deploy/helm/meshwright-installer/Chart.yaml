@@ -1,6 +1,6 @@
 apiVersion: v2
 name: meshwright-installer
-description: Installs what Meshwright generates for this cluster, and keeps it installed
+description: Applies this cluster's bundle from Meshwright, and keeps it up to date
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: meshwright-relay
-description: Gives this cluster's istiods their configuration from Meshwright, also while Meshwright can't be reached
+description: Serves Meshwright's configuration to this cluster's istiods, even while Meshwright is unreachable
 type: application
 version: 0.1.0
 appVersion: 0.1.0

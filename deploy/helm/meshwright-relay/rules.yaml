@@ -1,5 +1,5 @@
-# Alerts of relays for Prometheus. Each has a link to the section of the documentation that
-# says what to do. rules_test.yaml in deploy/monitoring/relay tests them: make test-alerts.
+# Relay alerts for Prometheus. Each has a link to its troubleshooting section.
+# rules_test.yaml in deploy/monitoring/relay tests them: make test-alerts.
 groups:
   - name: meshwright-relays
     rules:
@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Prometheus reaches no relay of Meshwright."
-          description: "No metrics have arrived for 5 minutes. Istiods keep their configuration, but one that is started now does not get ready."
+          description: "No metrics have arrived for 5 minutes. Istiods keep their configuration, but a newly started one does not become ready."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-does-not-become-ready
       - alert: MeshwrightRelayNotReady
         expr: |
@@ -19,7 +19,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The relay {{ $labels.instance }} has no configuration for its istiods."
-          description: "It has not joined, or no hub has answered since. An istiod that is started now does not get ready."
+          description: "It has not joined, or no hub has answered since. A newly started istiod does not become ready."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-does-not-become-ready
       - alert: MeshwrightRelayDisconnected
         expr: meshwright_relay_connected == 0
@@ -35,7 +35,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of the relay {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
-          description: "The relay has tried to renew it for weeks. After that, no hub serves it before it has a new join token."
+          description: "The relay has tried to renew it for weeks. Once it expires, the relay needs a new join token."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-reaches-no-hub
       - alert: MeshwrightRelayHoldsBack
         expr: meshwright_relay_held_back == 1
@@ -43,7 +43,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The relay of {{ $labels.cluster }} holds an update back."
-          description: "The update would delete most of what the cluster has, or is not what the hub has signed. The cluster keeps its configuration."
+          description: "The update would delete most of the cluster's objects, or does not match the hub's signature. The cluster keeps its configuration."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-holds-an-update-back
       - alert: MeshwrightRelayRefusesFile
         # The relay reads the file when it starts, so the count says nothing later.
@@ -51,5 +51,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The relay {{ $labels.instance }} can't use its stored configuration."
-          description: "It serves what a hub has sent since. While no hub answers, istiods get nothing."
+          description: "It needs a new configuration from a hub. Until one responds, istiods get nothing."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-cant-use-its-stored-configuration

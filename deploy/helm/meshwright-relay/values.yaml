@@ -1,17 +1,16 @@
-# Where Meshwright is, as host:port: `xds-tls-addr` of its servers, or of other relays. The relay
-# uses one of them, and goes on to the next when it fails.
+# The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or of other relays. The relay
+# uses one of them, and fails over to the next.
 hubs: []
-# Secret with ca.crt, the authority that has issued the certificates of the hubs. By default the
-# public authorities count.
+# Secret with ca.crt, the CA that issued the hubs' certificates. The default is the public CAs.
 hubCA: ""
 
-# Secret whose entry `token` is a join token: `meshwright cluster token PROVIDER/CLUSTER` prints
-# one. Once the relay has joined, it does not need the Secret any more.
+# Secret whose key `token` holds a join token: `meshwright cluster token PROVIDER/CLUSTER` prints
+# one. Once the relay has joined, it no longer needs the Secret.
 joinToken: ""
 
 storage:
   # Keep the certificate and the last configuration on a volume. Without it they are lost with
-  # the pod: the next one needs a new join token, and a hub that answers.
+  # the pod: the next one needs a new join token, and a reachable hub.
   persistent: true
   size: 1Gi
   className: "" # the default is the cluster's
@@ -20,19 +19,19 @@ storage:
 # 15010 without it.
 certificate: ""
 
-# The monitoring ports of istiods. The relay asks them what they use of their configuration, and
-# reports it. They answer only callers from their own namespace, so install the relay there. An
-# empty list asks none. To reach each of several replicas, name a headless Service.
+# The monitoring ports of the istiods. The relay reads which objects they use, and reports that.
+# They serve only callers from their own namespace, so install the relay there. An empty list
+# disables this. To reach each of several replicas, name a headless Service.
 istiods: ["http://istiod.istio-system:15014"]
 
-# More clusters, as provider/cluster, whose relays use this one as their hub. They need a
-# certificate above, a way to the Service, and a place in networkPolicy.xds.
+# More clusters, as provider/cluster, whose relays use this one as their hub. They need
+# `certificate` above, a route to the Service, and an entry in networkPolicy.xds.
 clusters: []
 service:
   type: ClusterIP
   annotations: {}
 
-# Who may reach the relay, as `from` of a NetworkPolicy has it. An empty list allows everybody.
+# Who may reach the relay, as a NetworkPolicy's `from`. An empty list allows everyone.
 networkPolicy:
   enabled: true
   xds:
@@ -49,15 +48,14 @@ prometheusRule:
   enabled: false
   labels: {}
 
-# More settings of the relay, by the names of its flags: `meshwright relay --help` lists them.
-# They win over those that the chart makes.
+# More relay settings, by flag name: see `meshwright relay --help`. They override the chart's.
 settings: {}
 #  max-deletions: 80
 
 image:
   repository: localhost/meshwright # the name that `make image` gives it
   tag: "" # the default is the chart's appVersion
-  digest: "" # sha256:…, which wins over the tag
+  digest: "" # sha256:…, which overrides the tag
   pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
 imagePullSecrets: []
 
@@ -65,7 +63,7 @@ resources:
   requests: { cpu: 10m, memory: 64Mi }
   limits: { memory: 512Mi }
 
-# More environment variables, as `env` of a container has them.
+# More environment variables, in the format of a container's `env`.
 env: []
 
 serviceAccount:

@@ -1,8 +1,8 @@
-# Alerts for Prometheus. Each has a link to the section of the documentation that says
-# what to do. rules_test.yaml tests them: make test-alerts. Where several nodes know the
-# same thing, `without (instance, pod)` makes one alert of it.
+# Alerts for Prometheus. Each has a link to its troubleshooting section.
+# rules_test.yaml tests them: make test-alerts. Where several nodes export the same
+# value, `without (instance, pod)` merges their alerts.
 groups:
-  # Whether the nodes work together.
+  # The nodes and their store.
   - name: meshwright-nodes
     rules:
       - alert: MeshwrightDown
@@ -11,7 +11,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Prometheus reaches no node of Meshwright."
-          description: "No metrics have arrived for 5 minutes. Edges keep their configuration, but nothing can be changed."
+          description: "No metrics have arrived for 5 minutes. Clusters keep their configuration, but nothing can be changed."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-member-is-missing
       - alert: MeshwrightNoLeader
         expr: sum without (instance, pod) (meshwright_raftstore_is_leader) == 0
@@ -27,7 +27,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} of the members can't be reached."
-          description: "The others go on as long as a majority is up."
+          description: "The others continue while a majority is up."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-member-is-missing
       - alert: MeshwrightNodeNotReady
         expr: meshwright_node_ready == 0
@@ -35,7 +35,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The node {{ $labels.instance }} is not ready."
-          description: "It runs, but it takes no writes. Its /readyz says why."
+          description: "It is running, but accepts no writes. Its /readyz gives the reason."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-node-is-not-ready
       - alert: MeshwrightOtherStore
         expr: max without (instance, pod) (meshwright_raftstore_other_stores) > 0
@@ -43,7 +43,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The nodes belong to different stores."
-          description: "Callers and edges get different data, depending on the node that they reach."
+          description: "Callers and clusters get different data, depending on the node that they reach."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#another-store-answers
       - alert: MeshwrightClockWrong
         expr: abs(meshwright_raftstore_clock_offset_seconds) > 1
@@ -59,9 +59,9 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} orchestrators do not know that {{ $labels.instance }} is ready."
-          description: "The node goes on telling them. What it generates and serves does not depend on it."
+          description: "The node keeps retrying. Generation and delivery are not affected."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-orchestrator-does-not-know-of-a-node
-  # Whether the clusters get their configuration.
+  # Delivery to the clusters.
   - name: meshwright-clusters
     rules:
       - alert: MeshwrightClusterBehind
@@ -135,7 +135,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} times, an intent can't be given to a cluster in full."
-          description: "What can be generated is delivered, the rest is left out."
+          description: "The objects that can be generated are delivered, and the rest are omitted."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-intent-is-not-given-to-a-cluster
       - alert: MeshwrightDNSNotPublished
         expr: sum without (instance, pod, state) (meshwright_dnsupdate_names{state!="published"}) > 0
@@ -151,7 +151,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The external generator {{ $labels.generator }} has no good answer for {{ $value }} clusters."
-          description: "They keep the objects that it gave last."
+          description: "They keep its last objects."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-external-generator-fails
       - alert: MeshwrightUnknownCluster
         expr: sum without (instance, pod) (meshwright_xds_waiting_streams) > 0
@@ -161,7 +161,7 @@ groups:
           summary: "{{ $value }} connections of istiods wait and get nothing."
           description: "They dial a name that no cluster lists, or their cluster has too many connections."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-cluster-is-neverseen-or-disconnected
-  # Whether requests, disks, backups and certificates are in order.
+  # Requests, disks, backups and certificates.
   - name: meshwright-operations
     rules:
       - alert: MeshwrightRESTErrors
@@ -180,7 +180,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} is full."
-          description: "This node takes no writes until there is room again."
+          description: "This node accepts no writes until space is freed."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-disk-is-full-or-slow
       - alert: MeshwrightDiskSlow
         expr: histogram_quantile(0.99, rate(meshwright_raftstore_log_append_seconds_bucket[5m])) > 0.5
@@ -188,14 +188,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for a write."
-          description: "Each change waits for the disks of a majority. A node whose disk does not answer for 10 seconds exits."
+          description: "Each change waits for the disks of a majority. A node whose disk stalls for 10 seconds exits."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-disk-is-full-or-slow
       - alert: MeshwrightBackupFails
         expr: sum without (instance, pod) (increase(meshwright_raftstore_backup_failures_total[15m])) > 3
         labels: { severity: warning }
         annotations:
           summary: "Scheduled backups fail."
-          description: "Meshwright tries again every minute."
+          description: "Meshwright retries every minute."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#backups-fail
       - alert: MeshwrightBackupOld
         expr: time() - max without (instance, pod) (meshwright_raftstore_backup_timestamp_seconds > 0) > 2 * 86400
@@ -203,7 +203,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The newest backup is {{ $value | humanizeDuration }} old."
-          description: "Change the limit of this rule if --backup-interval is longer than a day."
+          description: "Change the threshold of this rule if --backup-interval is longer than a day."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#backups-fail
       - alert: MeshwrightCertificateExpires
         expr: meshwright_certificate_expiration_timestamp_seconds - time() < 7 * 86400

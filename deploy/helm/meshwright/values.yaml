@@ -1,16 +1,15 @@
 # The number of nodes. With three, one may be lost. Before you lower it, remove the
-# members that go: docs/deployment.md says how.
+# surplus members: see docs/deployment.md.
 replicas: 3
 
 image:
   repository: localhost/meshwright # the name that `make image` gives it
   tag: "" # the default is the chart's appVersion
-  digest: "" # sha256:…, which wins over the tag
+  digest: "" # sha256:…, which overrides the tag
   pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
 imagePullSecrets: []
 
-# More settings of the server, by the names of its flags: `meshwright server --help` lists
-# them. They win over those that the chart makes.
+# More node settings, by flag name: see `meshwright server --help`. They override the chart's.
 settings: {}
 #  log-level: debug
 #  oidc-issuer: https://login.example
@@ -19,40 +18,40 @@ settings: {}
 tls:
   # Let cert-manager issue each certificate for which no Secret is named below.
   certManager: true
-  # Secret with tls.crt, tls.key and ca.crt, which the nodes show each other. Its authority
-  # must issue nothing else: who has one of its certificates can read and change everything.
+  # Secret with tls.crt, tls.key and ca.crt, for mutual TLS between the nodes. Its CA must
+  # issue nothing else: anyone with one of its certificates can read and change everything.
   members: ""
   # Secret with tls.crt and tls.key, for REST and for istiods.
   server: ""
-  # Secret with ca.crt, the authority that issues certificates to people and clusters. Name
-  # who may do everything in settings.admin.
+  # Secret with ca.crt, the CA that issues certificates to users and clusters. List the
+  # admins in settings.admin.
   clients: ""
   # The host names by which callers outside the cluster reach REST and xDS. cert-manager's
-  # certificate is for them, too.
+  # certificate includes them.
   hosts: []
 
-# Secret whose entry `keys` has the keys that encrypt the data on the disks.
+# Secret whose key `keys` holds the keys for encryption at rest.
 encryptionKeys: ""
 
 rest:
   # With the type LoadBalancer or NodePort, callers outside the cluster reach the REST API. The
-  # nodes end TLS themselves, because they read client certificates.
+  # nodes terminate TLS themselves, because they read client certificates.
   service:
     type: ClusterIP
     annotations: {}
 
 xds:
-  # Serve only clusters with a certificate or a token. A relay has one, a stock istiod can't.
+  # Serve only clusters with a certificate or a token. A relay has one; a stock istiod does not.
   requireCredentials: false
   # Serve istiods without TLS as well, on port 15010.
   plaintext: false
   # With the type LoadBalancer or NodePort, other clusters reach the nodes. Only machines that
-  # run one of the pods answer.
+  # run one of the pods accept connections.
   service:
     type: ClusterIP
     annotations: {}
 
-# Of each node's volume. Helm can't change this later.
+# Each node's volume. Helm can't change this later.
 storage:
   size: 10Gi
   className: "" # the default is the cluster's
@@ -61,7 +60,7 @@ resources:
   requests: { cpu: 250m, memory: 1Gi }
   limits: { memory: 4Gi }
 
-# Who may reach the nodes, as `from` of a NetworkPolicy has it. An empty list allows everybody.
+# Who may reach the nodes, as a NetworkPolicy's `from`. An empty list allows everyone.
 networkPolicy:
   enabled: true
   rest: []
@@ -79,7 +78,7 @@ prometheusRule:
   enabled: false
   labels: {}
 
-# More environment variables, as `env` of a container has them.
+# More environment variables, in the format of a container's `env`.
 env: []
 
 serviceAccount:
@@ -108,7 +107,7 @@ tolerations: []
 affinity: {}
 priorityClassName: ""
 
-# After the loss of a majority, as in docs/deployment.md. With the name of a pod, all nodes
+# Recovers from a lost majority: see docs/deployment.md. If you name a pod, all nodes
 # stop, and `meshwright recover` runs on the volume of that pod.
 recovery:
   pod: ""

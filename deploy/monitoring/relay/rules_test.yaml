@@ -42,7 +42,7 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The certificate of the relay a expires in 3d 0h 0m 0s.
-              description: The relay has tried to renew it for weeks. After that, no hub serves it before it has a new join token.
+              description: The relay has tried to renew it for weeks. Once it expires, the relay needs a new join token.
               runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-reaches-no-hub
 
   - name: no relay is reached

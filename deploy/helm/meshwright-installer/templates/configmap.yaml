@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "meshwright-installer.name" $ }}-cluster # the installer itself makes meshwright-installer
+  name: {{ include "meshwright-installer.name" $ }}-cluster # the installer itself creates meshwright-installer
   labels: {{- include "meshwright.labels" $ | nindent 4 }}
 data:
   cluster.yaml: |

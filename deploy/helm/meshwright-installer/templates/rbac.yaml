@@ -1,7 +1,7 @@
 {{- $name := include "meshwright-installer.name" . }}
 {{- /* ClusterRoles have no namespace, so their names do. */}}
 {{- $global := printf "%s-%s" .Release.Namespace $name }}
-# The kinds that bundles have, and no others.
+# Only the kinds that bundles contain.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,7 +9,7 @@ metadata:
   labels: {{- include "meshwright.labels" . | nindent 4 }}
 rules:
   - apiGroups: [""]
-    resources: [namespaces] # are never deleted
+    resources: [namespaces] # never deleted
     verbs: [get, list, create, patch]
   - apiGroups: [""]
     resources: [secrets, services]
@@ -56,7 +56,7 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $global }} }
 subjects: [{ kind: ServiceAccount, name: {{ include "meshwright.serviceAccountName" . }}, namespace: {{ .Release.Namespace }} }]
 ---
-# The ConfigMap that says what is installed.
+# The ConfigMap that records the installed objects.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

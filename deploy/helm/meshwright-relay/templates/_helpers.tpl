@@ -9,7 +9,7 @@
 
 {{- /* The relay's settings, by the names of its flags. */}}
 {{- define "meshwright-relay.settings" -}}
-{{- /* The relay is insecure because the NetworkPolicy says who may reach its ports. */}}
+{{- /* The relay is insecure because the NetworkPolicy restricts access to its ports. */}}
 {{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" true }}
 {{- if .Values.hubCA }}{{ $_ := set $s "hub-ca" "/etc/meshwright/hub/ca.crt" }}{{ end }}
 {{- if .Values.certificate }}

@@ -5,7 +5,7 @@ metadata:
   name: {{ include "meshwright-relay.name" . }}
   labels: {{- include "meshwright.labels" . | nindent 4 }}
   annotations:
-    helm.sh/resource-policy: keep # a relay that is installed again goes on with its certificate
+    helm.sh/resource-policy: keep # a reinstalled relay keeps its certificate
 spec:
   accessModes: [ReadWriteOnce]
   {{- with .Values.storage.className }}

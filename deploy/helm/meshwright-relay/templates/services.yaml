@@ -29,7 +29,7 @@ metadata:
     app.kubernetes.io/component: metrics
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # an alert says when the relay does not become ready
+  publishNotReadyAddresses: true # an alert fires when the relay does not become ready
   selector: {{- include "meshwright.selector" . | nindent 4 }}
   ports:
     - { name: http, port: 15020, targetPort: http }

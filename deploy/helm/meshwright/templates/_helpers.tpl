@@ -7,7 +7,7 @@
 {{ include "meshwright.name" . }}-members.{{ .Release.Namespace }}.svc
 {{- end }}
 
-{{- /* The names of the Secrets with certificates. An empty name of clients means that callers have tokens alone. */}}
+{{- /* The names of the Secrets with certificates. An empty name of clients means that callers use only tokens. */}}
 {{- define "meshwright.secrets" -}}
 {{- $name := include "meshwright.name" . }}
 {{- $tls := .Values.tls }}
@@ -25,7 +25,7 @@ clients: {{ $tls.clients | quote }}
 {{- end }}
 {{- end }}
 
-{{- /* The server's settings file. */}}
+{{- /* The node's settings file. */}}
 {{- define "meshwright.settings" -}}
 {{- $secrets := include "meshwright.secrets" . | fromYaml }}
 {{- /* Each pod is listed by its name. The name of the Service would hide those that do not run, which may have the store. */}}

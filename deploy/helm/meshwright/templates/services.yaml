@@ -1,5 +1,5 @@
 {{- $name := include "meshwright.name" . }}
-# The REST API, on the nodes that take writes.
+# The REST API, on the nodes that accept writes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,8 +28,8 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.xds.service.type }}
-  # A node without a leader is not ready, and still serves edges. A node that has not caught up
-  # since its start sends nothing, and closes the connection so that the edge tries another one.
+  # A node without a leader is not ready, but still serves clusters. A node that has not caught up
+  # since its start sends nothing, and closes the connection so that the client tries another node.
   publishNotReadyAddresses: true
   {{- if ne .Values.xds.service.type "ClusterIP" }}
   externalTrafficPolicy: Local # keeps the caller's address, which the NetworkPolicy needs

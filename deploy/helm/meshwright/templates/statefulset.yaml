@@ -8,8 +8,8 @@ metadata:
 spec:
   replicas: {{ if .Values.recovery.pod }}0{{ else }}{{ .Values.replicas }}{{ end }}
   serviceName: {{ $name }}-members
-  # New nodes make a store together, so none is ready before the others run. Updates still
-  # replace one pod after the other, each when the one before is ready.
+  # New nodes bootstrap a store together, so none is ready before the others run. Updates still
+  # replace the pods one at a time, and wait until each is ready.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   selector:
@@ -23,8 +23,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       {{- include "meshwright.pod" . | nindent 6 }}
-      # preStop takes 5 s. Then the node hands leadership over and stops, which takes a second,
-      # or some more when its disk does not answer.
+      # preStop takes 5 s. Then the node transfers leadership and stops, which takes a second,
+      # or longer if its disk stalls.
       terminationGracePeriodSeconds: 60
       containers:
         - name: server
@@ -44,7 +44,7 @@ spec:
             {{- if .Values.xds.plaintext }}
             - { name: xds, containerPort: 15010 }
             {{- end }}
-          # The node answers once it has read its log, which may take minutes.
+          # The node responds once it has read its log, which may take minutes.
           startupProbe:
             httpGet: { path: /healthz, port: rest, scheme: HTTPS }
             periodSeconds: 2
@@ -53,7 +53,7 @@ spec:
             httpGet: { path: /healthz, port: rest, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
-          # A node that can't take writes leaves the REST Service, and the disruption budget counts it as down.
+          # A node that can't accept writes leaves the REST Service, and the disruption budget counts it as down.
           readinessProbe:
             httpGet: { path: /readyz, port: rest, scheme: HTTPS }
             periodSeconds: 2
