@@ -1,5 +1,5 @@
 // This file writes and restores backups. What a backup holds is decided in
-// internal/intent/record.go, and what a restore takes from it in internal/intent/restore.go.
+// internal/state/record.go, and what a restore takes from it in internal/state/restore.go.
 
 package raftstore
 

@@ -1,5 +1,5 @@
 // This file writes and reads the format that Raft snapshots and backups have on disk.
-// What they hold is decided in internal/intent/record.go.
+// What they hold is decided in internal/state/record.go.
 
 package archive
 

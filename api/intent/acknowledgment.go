@@ -1,0 +1,74 @@
+package intent
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Acknowledgment is the last version of one type of configuration that a
+// cluster's edge acknowledged (ACK), and the revision that the version was
+// generated from. That of type [BundleType] is the report of an installer, and
+// that of type [RelayType] the report of a relay.
+type Acknowledgment struct {
+	Cluster  Path      `json:"cluster"`
+	Type     string    `json:"type"`
+	Version  string    `json:"version"`
+	Revision Revision  `json:"revision"`
+	At       time.Time `json:"at"`
+
+	Failed   int            `json:"failed,omitempty"`   // the number of objects that an installer could not apply
+	Failures []FailedObject `json:"failures,omitempty"` // the first of them, at most MaxFailures
+
+	Relay *RelayReport `json:"relay,omitempty"`
+}
+
+// BundleType is the type of the acknowledgment for a whole bundle.
+const BundleType = "bundle"
+
+// FailedObject is an object of a bundle that could not be applied.
+type FailedObject struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+	Message   string `json:"message,omitempty"`
+}
+
+// RelayType is the type of the acknowledgment with the report of a relay.
+const RelayType = "relay"
+
+// MaxFailures limits the objects that the store keeps of one report.
+const MaxFailures = 20
+
+// maxFailureText limits each text of a failed object. Names of Kubernetes fit.
+const maxFailureText = 300
+
+// Truncate shortens a report to what the store keeps of it.
+func (a *Acknowledgment) Truncate() {
+	a.Failures = slices.Clone(a.Failures[:min(len(a.Failures), MaxFailures)])
+	for i := range a.Failures {
+		a.Failures[i].truncate()
+	}
+	if a.Relay == nil {
+		return
+	}
+	r := *a.Relay
+	r.Unused = slices.Clone(r.Unused[:min(len(r.Unused), MaxFailures)])
+	for i := range r.Unused {
+		r.Unused[i].truncate()
+	}
+	r.Istiods = slices.Clone(r.Istiods[:min(len(r.Istiods), MaxFailures)])
+	for i := range r.Istiods {
+		truncateTexts(&r.Istiods[i].Name, &r.Istiods[i].Version)
+	}
+	truncateTexts(&r.Version, &r.HeldBack, &r.AckError, &r.ReadError)
+	a.Relay = &r
+}
+
+func (f *FailedObject) truncate() { truncateTexts(&f.Kind, &f.Namespace, &f.Name, &f.Message) }
+
+func truncateTexts(texts ...*string) {
+	for _, text := range texts {
+		*text = strings.ToValidUTF8((*text)[:min(len(*text), maxFailureText)], "")
+	}
+}

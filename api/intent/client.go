@@ -1,0 +1,75 @@
+package intent
+
+import (
+	"net/netip"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// ClientSpec is an app that calls an inbound service.
+type ClientSpec struct {
+	App            string    `json:"app"`
+	AppLabel       string    `json:"appLabel"`
+	ServiceName    string    `json:"serviceName,omitempty"`
+	Namespaces     []string  `json:"namespaces" max:"64"` // required, but may be empty
+	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
+	ServiceAccount string    `json:"serviceAccount,omitempty"`
+	Group          *GroupRef `json:"group,omitempty"` // of the app, if it is another group than the inbound's
+}
+
+// GroupRef names a deployment intent group.
+type GroupRef struct {
+	Project      string `json:"project"`
+	CompositeApp string `json:"compositeApp"`
+	Version      string `json:"version"`
+	Group        string `json:"group"`
+}
+
+// Path returns the path of the group.
+func (r GroupRef) Path() Path {
+	return Path("/v2/projects/" + r.Project + "/composite-apps/" + r.CompositeApp + "/" + r.Version +
+		"/deployment-intent-groups/" + r.Group)
+}
+
+func (c *ClientSpec) normalize() {}
+
+func (c *ClientSpec) validate(v *field.Violations) {
+	v.In("app").Check(field.CheckName(c.App))
+	v.In("appLabel").Check(field.CheckAppLabel(c.AppLabel))
+	if c.ServiceName != "" {
+		v.In("serviceName").Check(field.CheckDNSLabel(c.ServiceName))
+	}
+	v.In("namespaces").Check(field.CheckRequired(c.Namespaces, "[] for none"))
+	for i, ns := range c.Namespaces {
+		v.In("namespaces").At(i).Check(field.CheckDNSLabel(ns))
+	}
+	v.In("cidrs").Check(field.CheckRequired(c.CIDRs, "[] for none"))
+	for i, s := range c.CIDRs {
+		at := v.In("cidrs").At(i)
+		prefix, err := netip.ParsePrefix(s)
+		switch {
+		case err != nil:
+			at.Add("%q is not a CIDR such as 10.1.0.0/16", field.Clip(s))
+		case prefix.Masked() != prefix:
+			at.Add("%s has host bits set: write %s", s, prefix.Masked())
+		}
+	}
+	if c.ServiceAccount != "" {
+		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))
+	}
+	if g := c.Group; g != nil {
+		at := v.In("group")
+		at.In("project").Check(field.CheckName(g.Project))
+		at.In("compositeApp").Check(field.CheckName(g.CompositeApp))
+		at.In("version").Check(field.CheckName(g.Version))
+		at.In("group").Check(field.CheckName(g.Group))
+	}
+}
+
+// ClientGroup returns the group to which a client's app belongs.
+func ClientGroup(client *Object) Path {
+	if g := client.Spec.(*ClientSpec).Group; g != nil {
+		return g.Path()
+	}
+	return client.Path.Group()
+}

@@ -1,0 +1,219 @@
+package intent
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Delivery tells through which channels a cluster receives its objects.
+type Delivery string
+
+// The channels.
+const (
+	DeliverXDS    Delivery = "xds"
+	DeliverBundle Delivery = "bundle"
+	DeliverBoth   Delivery = "both"
+)
+
+// ClusterSpec is a member cluster, as its operator describes it.
+type ClusterSpec struct {
+	Network       string        `json:"network,omitempty"`
+	Region        string        `json:"region,omitempty"`
+	Zone          string        `json:"zone,omitempty"`
+	TrustDomain   string        `json:"trustDomain,omitempty"`   // default cluster.local
+	ClusterDomain string        `json:"clusterDomain,omitempty"` // default cluster.local
+	Istio         *IstioInstall `json:"istio,omitempty"`
+	Gateways      []Gateway     `json:"gateways,omitempty"`
+	Authorities   []string      `json:"authorities,omitempty"` // host names at which this cluster's istiod connects to Meshwright
+	DNS           *DNSZone      `json:"dns,omitempty"`
+	IPFamilies    []IPFamily    `json:"ipFamilies,omitempty"` // of its pods; default: those of its gateways' addresses
+	Delivery      Delivery      `json:"delivery,omitempty"`   // default both
+	DataPlane     DataPlane     `json:"dataPlane,omitempty"`  // default sidecar
+}
+
+// IPFamily is a version of the Internet Protocol, as Kubernetes names it.
+type IPFamily string
+
+// The families.
+const (
+	IPv4 IPFamily = "IPv4"
+	IPv6 IPFamily = "IPv6"
+)
+
+// IstioInstall describes the Istio installation of a cluster.
+type IstioInstall struct {
+	Version       string `json:"version,omitempty"`
+	Revision      string `json:"revision,omitempty"`
+	RootNamespace string `json:"rootNamespace,omitempty"` // default istio-system
+	// PathNormalization is meshConfig.pathNormalization.normalization, "" for
+	// Istio's default.
+	PathNormalization string `json:"pathNormalization,omitempty"`
+}
+
+// MinorRelease returns the minor release of Istio: 29 for version 1.29.6. It is false if
+// the version is not stated.
+func (i *IstioInstall) MinorRelease() (minor int, isStated bool) {
+	if i == nil || i.Version == "" {
+		return 0, false
+	}
+	var major int
+	if _, err := fmt.Sscanf(i.Version, "%d.%d", &major, &minor); err != nil || major > 1 {
+		return math.MaxInt, true // newer than every release that we know
+	}
+	return minor, true
+}
+
+// MergesSlashes reports whether proxies take //path for /path. They don't by
+// default.
+func (i *IstioInstall) MergesSlashes() bool {
+	return i != nil && (i.PathNormalization == "MERGE_SLASHES" || i.PathNormalization == "DECODE_AND_MERGE_SLASHES")
+}
+
+// Gateway returns the cluster's first gateway with a role, or nil.
+func (c *ClusterSpec) Gateway(role GatewayRole) *Gateway {
+	for i := range c.Gateways {
+		if c.Gateways[i].Role == role {
+			return &c.Gateways[i]
+		}
+	}
+	return nil
+}
+
+func (c *ClusterSpec) normalize() {
+	for i, a := range c.Authorities {
+		c.Authorities[i] = field.NormalizeAuthority(a)
+	}
+	if c.TrustDomain == "" {
+		c.TrustDomain = "cluster.local"
+	}
+	if c.ClusterDomain == "" {
+		c.ClusterDomain = "cluster.local"
+	}
+	if c.Delivery == "" {
+		c.Delivery = DeliverBoth
+	}
+	if c.DNS != nil && strings.EqualFold(c.DNS.Provider, ProviderRFC2136) {
+		c.DNS.Provider = ProviderRFC2136
+	}
+	for i := range c.Gateways {
+		c.Gateways[i].normalize()
+	}
+}
+
+func (c *ClusterSpec) validate(v *field.Violations) {
+	for _, d := range []struct{ field, value string }{{"trustDomain", c.TrustDomain}, {"clusterDomain", c.ClusterDomain}} {
+		v.In(d.field).Check(field.CheckHost(d.value))
+	}
+	for _, t := range []struct{ field, value string }{{"network", c.Network}, {"region", c.Region}, {"zone", c.Zone}} {
+		v.In(t.field).Check(field.CheckLabelValue(t.value))
+	}
+	switch c.Delivery {
+	case DeliverXDS, DeliverBundle, DeliverBoth:
+	default:
+		v.In("delivery").Add("%q is not one of xds, bundle, both", c.Delivery)
+	}
+	for i, f := range c.IPFamilies {
+		v.In("ipFamilies").At(i).OneOf(string(f), string(IPv4), string(IPv6))
+		if slices.Contains(c.IPFamilies[:i], f) {
+			v.In("ipFamilies").At(i).Add("%s is already in the list", f)
+		}
+	}
+	if c.Istio != nil {
+		c.Istio.validate(v.In("istio"))
+	}
+	c.DataPlane.validate(v)
+	c.validateGateways(v.In("gateways"))
+	seen := map[string]int{}
+	for i, a := range c.Authorities {
+		at := v.In("authorities").At(i)
+		at.Check(field.CheckHostOrIP(a))
+		if first, ok := seen[a]; ok {
+			at.Add("%q is already at index %d", a, first)
+		}
+		seen[a] = i
+	}
+	if c.DNS != nil {
+		at := v.In("dns")
+		at.In("provider").Check(field.CheckLabelValue(c.DNS.Provider))
+		if c.DNS.Zone != "" {
+			at.In("zone").Check(field.CheckHost(c.DNS.Zone))
+		}
+	}
+}
+
+var versionRE = regexp.MustCompile(`^[0-9]+\.[0-9]+(\.[0-9]+)?([-.+][0-9A-Za-z.-]+)?$`)
+
+func (i *IstioInstall) validate(v *field.Violations) {
+	if i.Version != "" && !versionRE.MatchString(i.Version) {
+		v.In("version").Add("%q is not an Istio version such as 1.29.6", field.Clip(i.Version))
+	}
+	if i.Revision != "" {
+		v.In("revision").Check(field.CheckDNSLabel(i.Revision))
+	}
+	if i.RootNamespace != "" {
+		v.In("rootNamespace").Check(field.CheckDNSLabel(i.RootNamespace))
+	}
+	if i.PathNormalization != "" {
+		v.In("pathNormalization").OneOf(i.PathNormalization, "DEFAULT", "NONE", "BASE", "MERGE_SLASHES", "DECODE_AND_MERGE_SLASHES")
+	}
+}
+
+func (c *ClusterSpec) validateGateways(v *field.Violations) {
+	names := map[string]int{}
+	roles := map[GatewayRole]int{}
+	for i := range c.Gateways {
+		g, at := &c.Gateways[i], v.At(i)
+		g.validate(at)
+		if first, ok := names[g.Name]; ok {
+			at.In("name").Add("%q is the name of gateway %d already", g.Name, first)
+		} else {
+			names[g.Name] = i
+		}
+		if first, ok := roles[g.Role]; ok && (g.Role == EastWest || g.Role == AmbientEastWest) {
+			at.In("role").Add("gateway %d is the cluster's %s gateway already: give that one all addresses", first, g.Role)
+		} else {
+			roles[g.Role] = i
+		}
+	}
+}
+
+// GatewaysOf returns the cluster's gateways with a role, in the order of the
+// record.
+func (c *ClusterSpec) GatewaysOf(role GatewayRole) []*Gateway {
+	var out []*Gateway
+	for i := range c.Gateways {
+		if c.Gateways[i].Role == role {
+			out = append(out, &c.Gateways[i])
+		}
+	}
+	return out
+}
+
+// ClusterPath returns the path of a cluster.
+func ClusterPath(provider, cluster string) Path {
+	return Path("/v2/cluster-providers/" + provider + "/clusters/" + cluster)
+}
+
+// ClusterName returns the name of the cluster at p as users write it,
+// provider/cluster, or "" if p is not the path of a cluster.
+func (p Path) ClusterName() string {
+	if p.Kind() != KindCluster {
+		return ""
+	}
+	return p.Segment(2) + "/" + p.Segment(4)
+}
+
+// ParseClusterName returns the path of a cluster that is written
+// provider/cluster, or "" if s has another form.
+func ParseClusterName(s string) Path {
+	provider, cluster, ok := strings.Cut(s, "/")
+	if !ok || field.CheckName(provider) != "" || field.CheckName(cluster) != "" {
+		return ""
+	}
+	return ClusterPath(provider, cluster)
+}

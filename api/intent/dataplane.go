@@ -1,0 +1,27 @@
+package intent
+
+import (
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// DataPlane says which proxies handle the calls of an app's pods.
+type DataPlane string
+
+// The data planes.
+const (
+	Sidecar DataPlane = "sidecar"
+	Ambient DataPlane = "ambient" // ztunnel, and a waypoint where an intent needs one
+	Mixed   DataPlane = "mixed"   // each pod has either, as during a migration
+)
+
+// HasSidecars reports whether some pods may have a sidecar.
+func (d DataPlane) HasSidecars() bool { return d != Ambient }
+
+// HasZtunnel reports whether ztunnel may handle the calls of some pods.
+func (d DataPlane) HasZtunnel() bool { return d == Ambient || d == Mixed }
+
+func (d DataPlane) validate(v *field.Violations) {
+	if d != "" {
+		v.In("dataPlane").OneOf(string(d), string(Sidecar), string(Ambient), string(Mixed))
+	}
+}

@@ -1,0 +1,102 @@
+package intent
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// GatewayRole is the purpose of a cluster's gateway.
+type GatewayRole string
+
+// The roles.
+const (
+	EastWest GatewayRole = "eastwest"
+	Ingress  GatewayRole = "ingress"
+	Egress   GatewayRole = "egress"
+
+	AmbientEastWest GatewayRole = "eastwest-ambient" // of class istio-east-west: it takes HBONE
+)
+
+// Gateway is one of the gateway workloads of a cluster.
+type Gateway struct {
+	Name      string            `json:"name"`
+	Role      GatewayRole       `json:"role"`
+	Namespace string            `json:"namespace,omitempty"` // default istio-system
+	Selector  map[string]string `json:"selector,omitempty"`  // default istio: <name>
+	Addresses []string          `json:"addresses,omitempty"` // IPs, or one host name
+	Ports     *GatewayPorts     `json:"ports,omitempty"`
+}
+
+// GatewayPorts are the ports at which a gateway's addresses are reached from
+// outside the cluster.
+type GatewayPorts struct {
+	TLS   int `json:"tls,omitempty"`   // default 15443, or 15008 for HBONE
+	HTTP  int `json:"http,omitempty"`  // default 80
+	HTTPS int `json:"https,omitempty"` // default 443
+}
+
+func (g *Gateway) normalize() {
+	if g.Namespace == "" {
+		g.Namespace = "istio-system"
+	}
+	if len(g.Selector) == 0 && g.Name != "" {
+		g.Selector = map[string]string{"istio": g.Name}
+	}
+	for i, a := range g.Addresses {
+		if addr, err := netip.ParseAddr(a); err == nil {
+			g.Addresses[i] = addr.Unmap().String()
+		}
+	}
+	if g.Ports == nil {
+		g.Ports = &GatewayPorts{}
+	}
+	if g.Role == AmbientEastWest && g.Ports.TLS == 0 {
+		g.Ports.TLS = 15008
+	}
+	for _, p := range []struct {
+		port     *int
+		standard int
+	}{{&g.Ports.TLS, 15443}, {&g.Ports.HTTP, 80}, {&g.Ports.HTTPS, 443}} {
+		if *p.port == 0 {
+			*p.port = p.standard
+		}
+	}
+}
+
+func (g *Gateway) validate(v *field.Violations) {
+	v.In("name").Check(field.CheckName(g.Name))
+	switch g.Role {
+	case EastWest, AmbientEastWest, Ingress, Egress:
+	default:
+		v.In("role").Add("%q is not one of eastwest, eastwest-ambient, ingress, egress", g.Role)
+	}
+	v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
+	v.In("selector").CheckLabels(g.Selector)
+	hosts := 0
+	for i, a := range g.Addresses {
+		v.In("addresses").At(i).Check(field.CheckHostOrIP(a))
+		addr, err := netip.ParseAddr(a)
+		if err != nil {
+			hosts++
+		} else if addr.IsUnspecified() || addr.IsMulticast() {
+			v.In("addresses").At(i).Add("%s is not an address that can be called: give the gateway's own address", a)
+		}
+		if first := slices.Index(g.Addresses, a); first < i {
+			v.In("addresses").At(i).Add("%q is already at index %d", field.Clip(a), first)
+		}
+	}
+	if hosts > 0 && len(g.Addresses) > 1 {
+		v.In("addresses").Add("give either IP addresses or exactly one host name")
+	}
+	if g.Ports == nil {
+		return
+	}
+	for _, p := range []struct {
+		field string
+		port  int
+	}{{"tls", g.Ports.TLS}, {"http", g.Ports.HTTP}, {"https", g.Ports.HTTPS}} {
+		v.In("ports").In(p.field).Check(field.CheckPort(p.port))
+	}
+}

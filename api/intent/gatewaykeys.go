@@ -1,0 +1,115 @@
+package intent
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// WithKeyValues returns a copy of the record that includes EMCO's flat
+// key-value pairs for the Istio gateways. The error names all unknown keys,
+// because EMCO's other pairs mean nothing to Meshwright.
+func (c *ClusterSpec) WithKeyValues(pairs map[string]string) (*ClusterSpec, error) {
+	next := *c
+	next.Authorities = slices.Clone(c.Authorities)
+	next.Gateways = slices.Clone(c.Gateways)
+	for i := range next.Gateways {
+		next.Gateways[i].Addresses = slices.Clone(next.Gateways[i].Addresses)
+		if ports := next.Gateways[i].Ports; ports != nil {
+			next.Gateways[i].Ports = &GatewayPorts{TLS: ports.TLS, HTTP: ports.HTTP, HTTPS: ports.HTTPS}
+		}
+	}
+	var vs field.Violations
+	for _, key := range slices.Sorted(maps.Keys(pairs)) {
+		known, ok := CanonicalGatewayKey(key)
+		set := gatewayKeys[known]
+		if !ok {
+			vs.In(key).Add("is not a key that Meshwright supports: it supports %s", strings.Join(slices.Sorted(maps.Keys(gatewayKeys)), ", "))
+			continue
+		}
+		set(gatewayFinder{&next}, pairs[key], vs.In(key))
+	}
+	if err := ErrorOf(Invalid, &vs, "the key-value pairs are invalid"); err != nil {
+		return nil, err
+	}
+	next.normalize()
+	return &next, nil
+}
+
+// CanonicalGatewayKey returns the canonical spelling of one of EMCO's keys for
+// a gateway, and false for any other key. It ignores case, because EMCO's own
+// files have the keys in lower case.
+func CanonicalGatewayKey(key string) (string, bool) {
+	for known := range gatewayKeys {
+		if strings.EqualFold(known, key) {
+			return known, true
+		}
+	}
+	return "", false
+}
+
+// gatewayKeys tells what each of EMCO's keys sets. EMCO also used the ingress
+// gateway as the east-west gateway. Keys are applied in alphabetical order, so
+// Port, at which other clusters reach the gateway, takes precedence over
+// InternalPort.
+var gatewayKeys = map[string]func(gs gatewayFinder, value string, v *field.Violations){
+	"istioIngressGatewayAddress": func(gs gatewayFinder, value string, v *field.Violations) {
+		v.Check(field.CheckHostOrIP(value))
+		for _, g := range gs.both() {
+			g.Addresses = []string{value}
+		}
+	},
+	"istioIngressGatewayPort": func(gs gatewayFinder, value string, v *field.Violations) {
+		gs.eastWest().setPort(func(p *GatewayPorts) *int { return &p.TLS }, value, v)
+	},
+	"istioIngressGatewayInternalPort": func(gs gatewayFinder, value string, v *field.Violations) {
+		gs.eastWest().setPort(func(p *GatewayPorts) *int { return &p.TLS }, value, v)
+	},
+	"istioIngressGatewayHttpPort": func(gs gatewayFinder, value string, v *field.Violations) {
+		gs.ingress().setPort(func(p *GatewayPorts) *int { return &p.HTTP }, value, v)
+	},
+	"istioIngressGatewayHttpsPort": func(gs gatewayFinder, value string, v *field.Violations) {
+		gs.ingress().setPort(func(p *GatewayPorts) *int { return &p.HTTPS }, value, v)
+	},
+}
+
+// gatewayFinder returns the gateways that EMCO's keys describe, and adds them
+// to the record if they are missing.
+type gatewayFinder struct{ spec *ClusterSpec }
+
+func (f gatewayFinder) eastWest() *Gateway { return f.named("eastwestgateway", EastWest) }
+
+func (f gatewayFinder) ingress() *Gateway { return f.named("ingressgateway", Ingress) }
+
+func (f gatewayFinder) both() []*Gateway {
+	f.eastWest() // create both before taking a pointer, because append may move them
+	f.ingress()
+	return []*Gateway{f.eastWest(), f.ingress()}
+}
+
+func (f gatewayFinder) named(name string, role GatewayRole) *Gateway {
+	if g := f.spec.Gateway(role); g != nil {
+		return g
+	}
+	// EMCO knows only the ingress gateway. Its workload has both roles until the
+	// record says otherwise.
+	selector := map[string]string{"istio": "ingressgateway"}
+	f.spec.Gateways = append(f.spec.Gateways, Gateway{Name: name, Role: role, Selector: selector})
+	return f.spec.Gateway(role)
+}
+
+func (g *Gateway) setPort(port func(*GatewayPorts) *int, value string, v *field.Violations) {
+	number, err := strconv.Atoi(value)
+	if err != nil {
+		v.Add("%q is not a port number", field.Clip(value))
+		return
+	}
+	v.Check(field.CheckPort(number))
+	if g.Ports == nil {
+		g.Ports = &GatewayPorts{}
+	}
+	*port(g.Ports) = number
+}

@@ -1,0 +1,97 @@
+package intent
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// GroupSpec is a deployment intent group: a namespace, and the clusters on
+// which its apps run.
+type GroupSpec struct {
+	Namespace       string            `json:"namespace"`
+	LogicalCloud    string            `json:"logicalCloud,omitempty"`
+	Placements      []Placement       `json:"placements,omitempty" max:"1000"`
+	ServiceAccounts map[string]string `json:"serviceAccounts,omitempty" max:"1000"` // by app
+	DataPlane       DataPlane         `json:"dataPlane,omitempty"`                  // default: that of each cluster
+
+	// SidecarScope generates a Sidecar for the namespace, so that its proxies
+	// receive only the configuration of services that clients there may call.
+	SidecarScope bool `json:"sidecarScope,omitempty"`
+	// GatewayAPI generates objects of the Kubernetes Gateway API instead of
+	// Istio's Gateway and VirtualService where they can express the same.
+	GatewayAPI bool `json:"gatewayApi,omitempty"`
+}
+
+// Placement names the clusters on which one app runs: the listed ones and those
+// that match the selector.
+type Placement struct {
+	App       string    `json:"app"`
+	DataPlane DataPlane `json:"dataPlane,omitempty"` // default: that of the group
+
+	// PlacementIntent is the name that the placement has in EMCO's form, as
+	// GENERIC-PLACEMENT-INTENT/APP-INTENT.
+	PlacementIntent string `json:"placementIntent,omitempty"` // default placements/APP
+
+	Clusters []ClusterRef `json:"clusters,omitempty" max:"10000"`
+	Selector *Selector    `json:"selector,omitempty"`
+}
+
+// IntentName returns the name that the placement has in EMCO's form.
+func (p *Placement) IntentName() string {
+	if p.PlacementIntent != "" {
+		return p.PlacementIntent
+	}
+	return "placements/" + p.App
+}
+
+// SplitIntentName returns the two parts of the name that the placement has in EMCO's form.
+func (p *Placement) SplitIntentName() (placementIntent, appIntent string) {
+	placementIntent, appIntent, _ = strings.Cut(p.IntentName(), "/")
+	return placementIntent, appIntent
+}
+
+// Choice returns the clusters of the placement.
+func (p *Placement) Choice() ClusterChoice {
+	return ClusterChoice{Clusters: p.Clusters, Selector: p.Selector}
+}
+
+func (g *GroupSpec) normalize() {}
+
+func (g *GroupSpec) validate(v *field.Violations) {
+	if g.Namespace != "" || g.LogicalCloud == "" { // else it is that of the logical cloud
+		v.In("namespace").Check(field.CheckDNSLabel(g.Namespace))
+	}
+	g.DataPlane.validate(v)
+	apps, names := map[string]int{}, map[string]int{}
+	for i := range g.Placements {
+		p, at := &g.Placements[i], v.In("placements").At(i)
+		at.In("app").Check(field.CheckName(p.App))
+		if first, ok := apps[p.App]; ok {
+			at.In("app").Add("%q is placed at index %d already: name its clusters there", p.App, first)
+		} else {
+			apps[p.App] = i
+		}
+		if above, name := p.SplitIntentName(); p.PlacementIntent != "" && (field.CheckName(above) != "" || field.CheckName(name) != "") {
+			at.In("placementIntent").Add("%q must be written GENERIC-PLACEMENT-INTENT/APP-INTENT", field.Clip(p.PlacementIntent))
+		}
+		if first, ok := names[p.IntentName()]; ok && p.App != g.Placements[first].App {
+			at.In("placementIntent").Add("%q is the name of the placement at index %d already", p.IntentName(), first)
+		} else {
+			names[p.IntentName()] = i
+		}
+		validateClusterRefs(at.In("clusters"), p.Clusters)
+		p.DataPlane.validate(at)
+		p.Selector.validate(at.In("selector"))
+		if len(p.Clusters) == 0 && p.Selector == nil {
+			at.Add("has no cluster: give clusters, a selector, or both")
+		}
+	}
+	for _, app := range slices.Sorted(maps.Keys(g.ServiceAccounts)) {
+		at := v.In("serviceAccounts").In(app)
+		at.Check(field.CheckName(app))
+		at.Check(field.CheckDNSName(g.ServiceAccounts[app]))
+	}
+}

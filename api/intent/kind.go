@@ -1,0 +1,99 @@
+package intent
+
+import (
+	"slices"
+	"strings"
+)
+
+// Kind is the type of an object in the REST tree.
+type Kind string
+
+// The kinds. [Kind.Template] returns the path of each.
+const (
+	KindCluster       Kind = "Cluster"
+	KindLogicalCloud  Kind = "LogicalCloud"
+	KindGroup         Kind = "DeploymentIntentGroup"
+	KindTrafficGroup  Kind = "TrafficGroupIntent"
+	KindInbound       Kind = "InboundIntent"
+	KindClient        Kind = "Client"
+	KindAccessPoint   Kind = "AccessPoint"
+	KindRoutingRule   Kind = "RoutingRule"
+	KindOutbound      Kind = "OutboundIntent"
+	KindIstioResource Kind = "IstioResource"
+	KindRoleBinding   Kind = "RoleBinding"
+
+	KindGenerator       Kind = "Generator"
+	KindGeneratorResult Kind = "GeneratorResult" // written by Meshwright only
+
+	KindRelayAuthority Kind = "RelayAuthority" // there is at most one
+	KindRelay          Kind = "Relay"          // written by Meshwright only
+
+	KindRollout Kind = "Rollout" // written by Meshwright only
+)
+
+// Kinds lists the kinds that users write, parents before children. The relay authority has
+// a path of its own.
+var Kinds = []Kind{
+	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindInbound, KindClient,
+	KindAccessPoint, KindRoutingRule, KindOutbound, KindIstioResource, KindRoleBinding, KindGenerator,
+}
+
+// AllKinds are all kinds, in the order of the records of a Set.
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindRelayAuthority, KindRelay, KindRollout)
+
+// kindDetails has how messages call an object of a kind, and an empty spec.
+var kindDetails = map[Kind]struct {
+	noun    string
+	newSpec func() Spec
+}{
+	KindCluster:         {"cluster", func() Spec { return &ClusterSpec{} }},
+	KindLogicalCloud:    {"logical cloud", func() Spec { return &LogicalCloudSpec{} }},
+	KindGroup:           {"deployment intent group", func() Spec { return &GroupSpec{} }},
+	KindTrafficGroup:    {"traffic group intent", func() Spec { return &TrafficGroupSpec{} }},
+	KindInbound:         {"inbound intent", func() Spec { return &InboundSpec{} }},
+	KindClient:          {"client", func() Spec { return &ClientSpec{} }},
+	KindAccessPoint:     {"access point", func() Spec { return &AccessPointSpec{} }},
+	KindRoutingRule:     {"routing rule", func() Spec { return &RoutingRuleSpec{} }},
+	KindOutbound:        {"outbound intent", func() Spec { return &OutboundSpec{} }},
+	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},
+	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
+	KindGenerator:       {"generator", func() Spec { return &GeneratorSpec{} }},
+	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
+	KindRelayAuthority:  {"relay authority", func() Spec { return &RelayAuthoritySpec{} }},
+	KindRelay:           {"relay record", func() Spec { return &RelaySpec{} }},
+	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
+}
+
+// Noun returns how messages call an object of kind k, such as "inbound intent".
+func (k Kind) Noun() string { return kindDetails[k].noun }
+
+// NewSpec returns an empty spec for a kind, to decode into, or nil for an
+// unknown kind.
+func NewSpec(k Kind) Spec {
+	if details, ok := kindDetails[k]; ok {
+		return details.newSpec()
+	}
+	return nil
+}
+
+// Template returns the path of a kind's objects with names in braces, such as
+// /v2/cluster-providers/{provider}/clusters/{cluster}.
+func (k Kind) Template() string {
+	for _, t := range pathTemplates {
+		if t.kind == k {
+			return "/" + strings.Join(t.segments, "/")
+		}
+	}
+	return ""
+}
+
+// Parent returns the kind of the objects above those of kind k, or "" at the
+// top of the tree.
+func (k Kind) Parent() Kind {
+	for _, t := range pathTemplates {
+		if t.kind == k {
+			return t.parent
+		}
+	}
+	return ""
+}

@@ -1,0 +1,91 @@
+package intent
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// GeneratedPrefix begins the names of all generated objects. Intents can't use
+// names with it for other objects.
+const GeneratedPrefix = "mw-"
+
+// KubernetesObject is a Kubernetes object. Its spec is validated by Istio's rules.
+type KubernetesObject struct {
+	APIVersion string             `json:"apiVersion"`
+	Kind       string             `json:"kind"`
+	Metadata   KubernetesMetadata `json:"metadata"`
+	Spec       json.RawMessage    `json:"spec,omitempty"`
+}
+
+// KubernetesMetadata has the fields of a Kubernetes object's metadata that its author
+// may set.
+type KubernetesMetadata struct {
+	Name        string            `json:"name"`
+	Namespace   string            `json:"namespace,omitempty"` // default: the group's
+	Labels      map[string]string `json:"labels,omitempty"`
+	Annotations map[string]string `json:"annotations,omitempty" max:"262144"`
+}
+
+// Group returns the API group without the version.
+func (o *KubernetesObject) Group() string {
+	group, _, found := strings.Cut(o.APIVersion, "/")
+	if !found {
+		return ""
+	}
+	return group
+}
+
+// normalize rewrites the spec as compact JSON with sorted members, so that equal specs
+// have equal bytes.
+func (o *KubernetesObject) normalize() {
+	if string(o.Spec) == "null" {
+		o.Spec = nil
+	}
+	d := json.NewDecoder(bytes.NewReader(o.Spec))
+	d.UseNumber() // numbers keep their digits
+	var spec any
+	if d.Decode(&spec) != nil || d.More() {
+		return
+	}
+	if data, err := json.Marshal(spec); err == nil {
+		o.Spec = data
+	}
+}
+
+var (
+	apiVersionRE = regexp.MustCompile(`^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?v[0-9]+((alpha|beta)[0-9]+)?$`)
+	kindRE       = regexp.MustCompile(`^[A-Z][A-Za-z0-9]{0,62}$`)
+)
+
+func (o *KubernetesObject) validate(v *field.Violations) {
+	if !apiVersionRE.MatchString(o.APIVersion) {
+		v.In("apiVersion").Add("%q is not an API version such as networking.istio.io/v1", field.Clip(o.APIVersion))
+	}
+	if !kindRE.MatchString(o.Kind) {
+		v.In("kind").Add("%q is not a kind such as VirtualService", field.Clip(o.Kind))
+	}
+	var members map[string]json.RawMessage
+	if len(o.Spec) > 0 && json.Unmarshal(o.Spec, &members) != nil {
+		v.In("spec").Add("must be a JSON object")
+	}
+	at := v.In("metadata")
+	at.In("name").Check(field.CheckDNSName(o.Metadata.Name))
+	if o.Metadata.Namespace != "" {
+		at.In("namespace").Check(field.CheckDNSLabel(o.Metadata.Namespace))
+	}
+	at.In("labels").CheckLabels(o.Metadata.Labels)
+	for _, k := range slices.Sorted(maps.Keys(o.Metadata.Annotations)) {
+		at.In("annotations").In(k).Check(field.CheckLabelKey(k))
+	}
+}
+
+// Key returns what identifies the object in a namespace.
+func (o *KubernetesObject) Key(namespace string) string {
+	return strings.Join([]string{o.Group(), o.Kind, namespace, o.Metadata.Name}, "/")
+}

@@ -1,0 +1,75 @@
+package intent
+
+import (
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Spec is the part of an object that depends on its kind: one of *ClusterSpec,
+// *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *InboundSpec, *ClientSpec, *AccessPointSpec,
+// *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *RoleBindingSpec, *GeneratorSpec,
+// *GeneratorResultSpec, *RelayAuthoritySpec, *RelaySpec and *RolloutSpec.
+type Spec interface {
+	// normalize replaces alternative spellings and fills in defaults.
+	normalize()
+	// validate adds all violations that the spec has by itself.
+	validate(v *field.Violations)
+}
+
+// Object is one object of the REST tree. Objects in a [Set] are shared between
+// goroutines and must not be changed.
+type Object struct {
+	Path     Path     `json:"-"`
+	Metadata Metadata `json:"metadata"`
+	Spec     Spec     `json:"spec"`
+
+	// LastGateways are the last reachable gateways of each role for which a
+	// cluster's record has none now. The generated configuration keeps using them,
+	// so that an incomplete record does not interrupt calls.
+	LastGateways []Gateway `json:"-"`
+}
+
+// Kind returns the kind of the object.
+func (o *Object) Kind() Kind { return o.Path.Kind() }
+
+// Revision returns the revision that last changed the object.
+func (o *Object) Revision() Revision {
+	n, _ := strconv.ParseUint(o.Metadata.ResourceVersion, 10, 64) // written by Apply
+	return Revision(n)
+}
+
+// Normalize replaces alternative spellings in a decoded object with the one
+// that is stored, and fills in defaults. Call it once, before Validate.
+func (o *Object) Normalize() { o.Spec.normalize() }
+
+// Validate checks the object by itself and returns an [Error] of kind [Invalid]
+// with all violations, or nil. Call [Object.Normalize] first.
+func (o *Object) Validate() error {
+	var v field.Violations
+	field.CheckSizes(v.In("spec"), o.Spec)
+	if err := ErrorOf(Invalid, &v, "the "+o.Kind().Noun()+" is too large"); err != nil {
+		err.(*Error).Path = o.Path
+		return err
+	}
+	m := v.In("metadata")
+	if msg := field.CheckName(o.Metadata.Name); msg != "" {
+		m.In("name").Add("%s", msg)
+	} else if o.Metadata.Name != o.Path.Name() {
+		m.In("name").Add("%q is not the name in the path, %q", o.Metadata.Name, o.Path.Name())
+	}
+	for _, f := range []struct{ field, value string }{
+		{"description", o.Metadata.Description}, {"userData1", o.Metadata.UserData1}, {"userData2", o.Metadata.UserData2},
+	} {
+		if len(f.value) > 4096 {
+			m.In(f.field).Add("must be at most 4096 bytes, has %d", len(f.value))
+		}
+	}
+	m.In("labels").CheckLabels(o.Metadata.Labels)
+	o.Spec.validate(v.In("spec"))
+	err := ErrorOf(Invalid, &v, "the "+o.Kind().Noun()+" is invalid")
+	if err != nil {
+		err.(*Error).Path = o.Path
+	}
+	return err
+}

@@ -1,0 +1,62 @@
+package intent
+
+import (
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// ObjectState is what a store knows of an object besides what users write, as far as the
+// objects of clusters depend on it. Exports have it. A write that creates the object can
+// give it, so that another store generates the same objects. Any other write ignores it.
+type ObjectState struct {
+	// CreatedAt is when the object was created: istiod prefers the older of two
+	// conflicting objects.
+	CreatedAt time.Time `json:"createdAt,omitzero"`
+
+	// VirtualAddresses are those of an inbound's global name. The store gives it others if
+	// they are in use. They may be outside the ranges of its settings, which hold for new
+	// addresses.
+	VirtualAddresses *VIP `json:"virtualAddresses,omitempty"`
+
+	// Restrictions are those that deleted objects have left, by the collections below the
+	// object that these were in. See restrictions.go.
+	Restrictions []Path `json:"restrictions,omitempty"`
+
+	// LastGateways are those of [Object.LastGateways].
+	LastGateways []Gateway `json:"lastGateways,omitempty"`
+}
+
+// Validate returns an [Error] with all that is wrong with the state of an object at a path,
+// or nil.
+func (s *ObjectState) Validate(p Path) error {
+	var v field.Violations
+	if vip := s.VirtualAddresses; vip != nil && (p.Kind() != KindInbound || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast()) {
+		v.In("virtualAddresses").Add("must be the IPv4 and the IPv6 address of an inbound intent")
+	}
+	for i, name := range s.Restrictions {
+		app, isPlacement := strings.CutPrefix(string(name), "placements/")
+		isLegal := false
+		switch p.Kind() {
+		case KindInbound:
+			isLegal = name == "clients" || name == "access-points"
+		case KindClient:
+			isLegal = name == "access-points"
+		case KindGroup:
+			isLegal = isPlacement && field.CheckName(app) == ""
+		}
+		if !isLegal {
+			v.In("restrictions").At(i).Add("%q is not a restriction that a %s can have", field.Clip(string(name)), p.Kind().Noun())
+		}
+	}
+	if len(s.LastGateways) > 0 && p.Kind() != KindCluster {
+		v.In("lastGateways").Add("only a cluster has gateways")
+	}
+	if err := ErrorOf(Invalid, &v, "the state of the object is invalid"); err != nil || len(s.LastGateways) == 0 {
+		return err
+	}
+	record := Object{Path: p, Metadata: Metadata{Name: p.Name()}, Spec: &ClusterSpec{Gateways: s.LastGateways}}
+	record.Normalize()
+	return record.Validate()
+}

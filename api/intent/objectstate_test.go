@@ -1,0 +1,28 @@
+package intent
+
+import (
+	"errors"
+	"net/netip"
+	"testing"
+)
+
+// TestInvalidState checks that states are refused that no object of the kind can have.
+func TestInvalidState(t *testing.T) {
+	cluster, inbound := ClusterPath("acme", "a"), inboundAt
+	for name, c := range map[string]struct {
+		path  Path
+		state ObjectState
+	}{
+		"addresses of a cluster": {cluster, ObjectState{VirtualAddresses: &VIP{netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("::1")}}},
+		"one address":            {inbound, ObjectState{VirtualAddresses: &VIP{V4: netip.MustParseAddr("10.0.0.1")}}},
+		"restriction":            {inbound, ObjectState{Restrictions: []Path{"placements/x"}}},
+		"placement":              {inbound.Group(), ObjectState{Restrictions: []Path{"placements/x/y"}}},
+		"gateways":               {inbound, ObjectState{LastGateways: []Gateway{{Name: "a", Role: EastWest}}}},
+		"a gateway":              {cluster, ObjectState{LastGateways: []Gateway{{Name: "a", Role: "north"}}}},
+	} {
+		var refusal *Error
+		if err := c.state.Validate(c.path); !errors.As(err, &refusal) || refusal.Kind != Invalid || len(refusal.Violations) != 1 {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package intent
+
+import (
+	"encoding/json"
+
+	"github.com/fxamacker/cbor/v2"
+)
+
+// MaxOps limits the operations of one transaction.
+const MaxOps = 1000
+
+// Method is what an operation does to the object at its path.
+type Method string
+
+// The methods.
+const (
+	Create Method = "POST"   // must not exist
+	Put    Method = "PUT"    // create or replace
+	Delete Method = "DELETE" // must exist
+)
+
+// Op is one change of one object.
+type Op struct {
+	Method      Method   `json:"method"`
+	Path        Path     `json:"path"`
+	Object      *Object  `json:"object,omitempty"`      // not for Delete
+	IfMatch     []string `json:"ifMatch,omitempty"`     // any of these resourceVersions, or "*"
+	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // must not exist
+	Cascade     bool     `json:"cascade,omitempty"`     // delete everything below the object, too
+
+	State *ObjectState `json:"state,omitempty"` // of an object that the operation creates, from an export
+}
+
+// UnmarshalJSON decodes the object according to the path.
+func (op *Op) UnmarshalJSON(data []byte) error {
+	return decodeOp[json.RawMessage](op, data, unmarshalStrict)
+}
+
+// UnmarshalCBOR is like UnmarshalJSON, but reads formats 2 and later.
+func (op *Op) UnmarshalCBOR(data []byte) error {
+	return decodeOp[cbor.RawMessage](op, data, CBORDecoding.Unmarshal)
+}
+
+func decodeOp[Raw ~[]byte](op *Op, data []byte, decode func([]byte, any) error) error {
+	type plain Op
+	aux := struct {
+		*plain
+		Object Raw `json:"object"`
+	}{plain: (*plain)(op)}
+	if err := decode(data, &aux); err != nil {
+		return err
+	}
+	if isAbsent(aux.Object) {
+		return nil
+	}
+	o, err := DecodeObjectWith(op.Path, aux.Object, decode)
+	op.Object = o
+	return err
+}
+
+// Effect is what one operation did to its object.
+type Effect string
+
+// The effects.
+const (
+	Created   Effect = "created"
+	Replaced  Effect = "replaced"
+	Unchanged Effect = "unchanged" // a PUT that changed nothing
+	Deleted   Effect = "deleted"
+)

@@ -1,0 +1,235 @@
+package intent
+
+import (
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Path is the canonical REST path of an object, for example
+// /v2/cluster-providers/acme/clusters/shop-1. It identifies the object
+// everywhere: in the store, in events, in annotations and in errors.
+type Path string
+
+// A pathTemplate describes the path of one kind: literal segments, and names in
+// braces.
+type pathTemplate struct {
+	kind     Kind
+	parent   Kind // empty at the top of the tree
+	segments []string
+}
+
+const groupTemplate = "v2/projects/{project}/composite-apps/{compositeApp}/{version}/deployment-intent-groups/{group}"
+
+var pathTemplates = []pathTemplate{
+	{KindCluster, "", segments("v2/cluster-providers/{provider}/clusters/{cluster}")},
+	{KindLogicalCloud, "", segments("v2/projects/{project}/logical-clouds/{logicalCloud}")},
+	{KindGroup, "", segments(groupTemplate)},
+	{KindTrafficGroup, KindGroup, segments(groupTemplate + "/traffic-group-intents/{tg}")},
+	{KindInbound, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}")},
+	{KindClient, KindInbound, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}")},
+	{KindAccessPoint, KindClient, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/clients/{client}/access-points/{ap}")},
+	{KindRoutingRule, KindInbound, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/routing-rules/{rule}")},
+	{KindOutbound, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/outbound-intents/{outbound}")},
+	{KindIstioResource, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/istio-resources/{name}")},
+	{KindRoleBinding, "", segments("v2/role-bindings/{binding}")},
+	{KindGenerator, "", segments("v2/dtc-controllers/{generator}")},
+	{KindGeneratorResult, KindGenerator, segments("v2/dtc-controllers/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
+	{KindRelayAuthority, "", segments("v2/relay-authority")},
+	{KindRelay, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/relay")},
+	{KindRollout, "", segments("v2/rollouts/{rollout}")},
+}
+
+func segments(path string) []string { return strings.Split(path, "/") }
+
+// segmentAliases maps the spellings of path segments that EMCO's clients use to
+// the canonical ones.
+var segmentAliases = map[string]string{
+	"traffic-group-intent": "traffic-group-intents",
+	"security":             "access-points",
+}
+
+// ParsePath parses the REST path of an object, replaces aliases of segments,
+// and checks each name. Its errors have the kind [Malformed].
+func ParsePath(s string) (Path, Kind, error) {
+	trimmed := strings.Trim(s, "/")
+	parts := strings.Split(trimmed, "/")
+	for _, t := range pathTemplates {
+		if len(t.segments) != len(parts) {
+			continue
+		}
+		if bad, ok := t.match(parts); ok {
+			if bad != nil {
+				return "", "", bad
+			}
+			return Path("/" + strings.Join(parts, "/")), t.kind, nil
+		}
+	}
+	return "", "", Errorf(Malformed, "%q is not the path of an object: see the OpenAPI document for the resource tree", field.Clip(s))
+}
+
+// match reports whether the segments follow the template, and replaces aliases in
+// them. An illegal name is returned as an error.
+func (t pathTemplate) match(parts []string) (*Error, bool) {
+	var bad *Error
+	for i, want := range t.segments {
+		if strings.HasPrefix(want, "{") {
+			if msg := field.CheckName(parts[i]); msg != "" && bad == nil {
+				bad = Errorf(Malformed, "path segment %s: %s", want, msg)
+			}
+			continue
+		}
+		if canonical, ok := segmentAliases[parts[i]]; ok {
+			parts[i] = canonical
+		}
+		if parts[i] != want {
+			return nil, false
+		}
+	}
+	return bad, true
+}
+
+// Kind returns the kind of the object at a canonical path, or "" if the path
+// did not come from [ParsePath].
+func (p Path) Kind() Kind {
+	n := strings.Count(string(p), "/")
+	switch n {
+	case 2:
+		return KindRelayAuthority
+	case 3:
+		if strings.HasPrefix(string(p), "/v2/dtc-controllers/") {
+			return KindGenerator
+		}
+		if strings.HasPrefix(string(p), "/v2/rollouts/") {
+			return KindRollout
+		}
+		return KindRoleBinding
+	case 5:
+		if strings.HasPrefix(string(p), "/v2/projects/") {
+			return KindLogicalCloud
+		}
+		return KindCluster
+	case 6:
+		return KindRelay
+	case 7:
+		return KindGeneratorResult
+	case 8:
+		return KindGroup
+	case 10:
+		return KindTrafficGroup
+	case 12, 14:
+		switch collection := p.Collection(); {
+		case strings.HasSuffix(collection, "/inbound-intents"):
+			return KindInbound
+		case strings.HasSuffix(collection, "/outbound-intents"):
+			return KindOutbound
+		case strings.HasSuffix(collection, "/istio-resources"):
+			return KindIstioResource
+		case strings.HasSuffix(collection, "/clients"):
+			return KindClient
+		case strings.HasSuffix(collection, "/routing-rules"):
+			return KindRoutingRule
+		}
+	case 16:
+		return KindAccessPoint
+	}
+	return ""
+}
+
+// IsWithin reports whether p is root or below it. Every path is within "".
+func (p Path) IsWithin(root Path) bool {
+	return p == root || root == "" || strings.HasPrefix(string(p), string(root)+"/")
+}
+
+// Name returns the last segment.
+func (p Path) Name() string { return string(p[strings.LastIndexByte(string(p), '/')+1:]) }
+
+// Collection returns the path of the collection that contains p, without a
+// trailing slash.
+func (p Path) Collection() string {
+	i := strings.LastIndexByte(string(p), '/')
+	if i < 0 {
+		return ""
+	}
+	return string(p[:i])
+}
+
+// Parent returns the path of the object above p, or "" at the top of the tree.
+func (p Path) Parent() Path {
+	switch kind := p.Kind(); {
+	case kind.Parent() == "":
+		return ""
+	case kind == KindGeneratorResult:
+		return p.firstSegments(3)
+	case kind == KindRelay:
+		return p.withoutLast(1)
+	}
+	return p.withoutLast(2)
+}
+
+// withoutLast returns p without its last n segments.
+func (p Path) withoutLast(n int) Path {
+	s := string(p)
+	for ; n > 0; n-- {
+		i := strings.LastIndexByte(s, '/')
+		if i < 0 {
+			return ""
+		}
+		s = s[:i]
+	}
+	return Path(s)
+}
+
+// firstSegments returns the first n segments of p, or "" if it has fewer.
+func (p Path) firstSegments(n int) Path {
+	s := string(p)
+	for i := 0; i < len(s); i++ {
+		if s[i] != '/' {
+			continue
+		}
+		if n == 0 {
+			return Path(s[:i])
+		}
+		n--
+	}
+	if n == 0 {
+		return p
+	}
+	return ""
+}
+
+// Project returns the path of the project that p is in, or "".
+func (p Path) Project() Path {
+	if !strings.HasPrefix(string(p), "/v2/projects/") {
+		return ""
+	}
+	return p.firstSegments(3)
+}
+
+// Group returns the deployment intent group that p is, or that p is below, or
+// "".
+func (p Path) Group() Path {
+	if !strings.HasPrefix(string(p), "/v2/projects/") {
+		return ""
+	}
+	return p.firstSegments(8)
+}
+
+// Inbound returns the inbound intent that p is, or that p is below, or "".
+func (p Path) Inbound() Path {
+	in := p.firstSegments(12)
+	if in.Kind() != KindInbound {
+		return ""
+	}
+	return in
+}
+
+// Segment returns the i-th segment, counted from 0.
+func (p Path) Segment(i int) string {
+	_, rest, _ := strings.Cut(string(p), "/")
+	for ; i > 0; i-- {
+		_, rest, _ = strings.Cut(rest, "/")
+	}
+	segment, _, _ := strings.Cut(rest, "/")
+	return segment
+}

@@ -1,0 +1,31 @@
+package intent
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Protocol is the protocol of a port, in upper case.
+type Protocol string
+
+// protocols are the protocols that a service port may have. The value tells
+// whether Istio's proxies read HTTP in it.
+var protocols = map[string]bool{
+	"HTTP": true, "HTTP2": true, "GRPC": true, "GRPC-WEB": true,
+	"HTTPS": false, "TLS": false, "TCP": false, "MONGO": false, "MYSQL": false, "REDIS": false, "UDP": false,
+}
+
+// IsHTTP reports whether proxies read HTTP in the protocol. Only then can rules
+// have methods, paths and headers.
+func (p Protocol) IsHTTP() bool { return protocols[string(p)] }
+
+func checkProtocol(p Protocol) string {
+	if _, ok := protocols[string(p)]; !ok {
+		return fmt.Sprintf("%q is not one of %s", field.Clip(string(p)), strings.Join(slices.Sorted(maps.Keys(protocols)), ", "))
+	}
+	return ""
+}

@@ -1,0 +1,12 @@
+package intent
+
+import (
+	"strconv"
+)
+
+// Revision counts the transactions that changed a store. An empty store is at
+// revision 0.
+type Revision uint64
+
+// String returns the revision as resourceVersion and ETag show it.
+func (r Revision) String() string { return strconv.FormatUint(uint64(r), 10) }

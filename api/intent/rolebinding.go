@@ -1,0 +1,81 @@
+package intent
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// AllProjects is the project of a role binding for all projects, including
+// future ones.
+const AllProjects = "*"
+
+// RoleBindingSpec gives a role to users and groups.
+type RoleBindingSpec struct {
+	Role     Role      `json:"role"`
+	Project  string    `json:"project,omitempty"` // of a viewer or editor
+	Cluster  string    `json:"cluster,omitempty"` // of an installer or edge: provider/cluster
+	Subjects []Subject `json:"subjects"`
+}
+
+// Subject is a user, or all members of a group, with the name that their
+// credentials give them.
+type Subject struct {
+	User  string `json:"user,omitempty"`
+	Group string `json:"group,omitempty"`
+}
+
+func (r *RoleBindingSpec) normalize() { r.Role = Role(strings.ToLower(string(r.Role))) }
+
+func (r *RoleBindingSpec) validate(v *field.Violations) {
+	v.In("role").OneOf(string(r.Role), string(Viewer), string(Editor), string(Installer), string(Edge), string(Admin))
+	ofProject, ofCluster := r.Role == Viewer || r.Role == Editor, r.Role == Installer || r.Role == Edge
+	switch {
+	case !ofProject && r.Project != "":
+		v.In("project").Add("the role %s is not for a project: leave it out", field.Clip(string(r.Role)))
+	case ofProject && r.Project == "":
+		v.In("project").Add("must name the project that the role is for, or %s for all", AllProjects)
+	case ofProject && r.Project != AllProjects:
+		v.In("project").Check(field.CheckName(r.Project))
+	}
+	switch {
+	case !ofCluster && r.Cluster != "":
+		v.In("cluster").Add("the role %s is not for a cluster: leave it out", field.Clip(string(r.Role)))
+	case ofCluster:
+		v.In("cluster").Check(field.CheckClusterName(r.Cluster))
+	}
+	if len(r.Subjects) == 0 {
+		v.In("subjects").Add("must name at least one user or group")
+	}
+	seen := map[Subject]int{}
+	for i, s := range r.Subjects {
+		s.validate(v.In("subjects").At(i))
+		if first, ok := seen[s]; ok {
+			v.In("subjects").At(i).Add("is already at index %d", first)
+		} else {
+			seen[s] = i
+		}
+	}
+}
+
+func (s Subject) validate(v *field.Violations) {
+	if (s.User == "") == (s.Group == "") {
+		v.Add("must name either a user or a group")
+	}
+	v.In("user").Check(CheckSubject(s.User))
+	v.In("group").Check(CheckSubject(s.Group))
+}
+
+// CheckSubject returns what is wrong with the name of a user or group, or "" if
+// a credential can have it.
+func CheckSubject(name string) string {
+	switch {
+	case len(name) > field.MaxText:
+		return fmt.Sprintf("must be at most %d bytes, has %d", field.MaxText, len(name))
+	case strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsGraphic(r) }), strings.TrimSpace(name) != name:
+		return fmt.Sprintf("%q must hold printable characters only, and no space around them", field.Clip(name))
+	}
+	return ""
+}

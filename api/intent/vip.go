@@ -1,0 +1,11 @@
+package intent
+
+import (
+	"net/netip"
+)
+
+// VIP is the pair of virtual IP addresses of a global host.
+type VIP struct {
+	V4 netip.Addr `json:"v4"`
+	V6 netip.Addr `json:"v6"`
+}

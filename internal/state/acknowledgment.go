@@ -1,0 +1,81 @@
+package state
+
+import (
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// maxAcknowledgmentText limits the length of an acknowledgment's type and
+// version.
+const maxAcknowledgmentText = 200
+
+func acknowledgmentKey(cluster intent.Path, typ string) string { return string(cluster) + "\x00" + typ }
+
+// Acknowledged returns what a cluster's edge acknowledged, by type. It is empty
+// if the cluster is unknown or its edge never acknowledged anything.
+func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment {
+	out := map[string]intent.Acknowledgment{}
+	prefix := acknowledgmentKey(cluster, "")
+	open(s.acknowledged).Ascend(prefix, func(key string, c intent.Acknowledgment) bool {
+		if !strings.HasPrefix(key, prefix) {
+			return false
+		}
+		out[c.Type] = c
+		return true
+	})
+	return out
+}
+
+// RelayReport returns the acknowledgment of type [intent.RelayType], which is zero if there is none.
+//
+//go:noinline
+func (s *Set) RelayReport(cluster intent.Path) intent.Acknowledgment {
+	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.RelayType))
+	return a
+}
+
+// acknowledge returns s with new acknowledgments, at the same revision, or s
+// itself if none is new. It skips clusters that do not exist: one may have been
+// deleted while the command was on its way.
+func (s *Set) acknowledge(c Command) (*Set, Result, error) {
+	tx, changed := begin(s, c.At), false
+	tx.next.revision = s.revision
+	for i, n := range c.Acknowledgments {
+		if n.Type == "" || len(n.Type) > maxAcknowledgmentText || len(n.Version) > maxAcknowledgmentText {
+			return s, Result{Revision: s.revision}, intent.Errorf(intent.Malformed,
+				"acknowledgment %d: its type must be of 1 to %d bytes, its version of at most %d", i, maxAcknowledgmentText, maxAcknowledgmentText)
+		}
+		n.Truncate()
+		n.At = normalizeTime(n.At)
+		key := acknowledgmentKey(n.Cluster, n.Type)
+		known, ok := open(tx.next.acknowledged).Get(key)
+		if n.Cluster.Kind() != intent.KindCluster || s.Get(n.Cluster) == nil || ok && !supersedes(n, known) {
+			continue
+		}
+		tx.acknowledged().Set(key, n)
+		changed = true
+	}
+	if !changed {
+		return s, Result{Revision: s.revision}, nil
+	}
+	return tx.next, Result{Revision: s.revision}, nil
+}
+
+// supersedes reports whether n is newer than the known acknowledgment. An edge
+// that reconnects to another node may be reported by both, in either order.
+// The revision decides which is newer; the nodes' clocks decide only within
+// one revision, and for relays, who may say what they like about revisions.
+func supersedes(a intent.Acknowledgment, known intent.Acknowledgment) bool {
+	if a.Revision != known.Revision && a.Relay == nil {
+		return a.Revision > known.Revision
+	}
+	return a.At.After(known.At)
+}
+
+// forgetAcknowledgments removes the acknowledgments of a deleted cluster.
+func (tx *txn) forgetAcknowledgments(cluster intent.Path) {
+	for typ := range tx.next.Acknowledged(cluster) {
+		tx.acknowledged().Delete(acknowledgmentKey(cluster, typ))
+	}
+}

@@ -1,0 +1,384 @@
+package state
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// TestApply runs the scenarios in testdata/apply. A line is a command:
+//
+//	PUT|POST PATH [if=VERSION]… [if-none] [id=KEY] BODY   BODY is YAML: a spec, or metadata and spec
+//	DELETE PATH [if=VERSION]… [cascade] [id=KEY]
+//	TXN [id=KEY]                                          operations, one a line, up to END
+//	CONFIGURE [id=KEY] SETTINGS
+//	ACKNOWLEDGE PATH TYPE VERSION REVISION
+//	AT TIME            the proposer's clock; it goes on by a second with each command
+//	BY NAME            the author of all commands that follow
+//	REQUIRE ROLE[,ROLE] [project=P] [cluster=C]   the roles that all writes that follow need; without arguments: none
+//	ACQUIRE LEASE HOLDER DURATION [TOKEN] [id=KEY]
+//	RELEASE LEASE [TOKEN]
+//	RELY LEASE TOKEN   the lease that all writes that follow depend on; without arguments: none
+//	RESTORE            encodes the set and decodes it again
+//	BACKUP [STORE]     makes a backup, as if of the store with this id
+//	PART N             restores one part of the last backup; PARTS restores all of them
+//	PERMIT CLUSTER     permits its relays deletions
+//	LIST, VIPS, RELAY CLUSTER, OWNERS CLUSTER (of what generators gave it), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
+//
+// The indented lines below a command are its result.
+func TestApply(t *testing.T) {
+	eachFile(t, "testdata/apply/*.txt", func(t *testing.T, file string) {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &scenario{t: t, set: NewSet(), at: time.Date(2026, 1, 1, 10, 0, 0, 0, time.UTC)}
+		var out strings.Builder
+		for line := range strings.Lines(string(data)) {
+			if strings.HasPrefix(line, "\t") {
+				continue // the expected result
+			}
+			out.WriteString(line)
+			out.WriteString(s.line(strings.TrimSpace(line)))
+		}
+		golden(t, file, out.String())
+	})
+}
+
+type scenario struct {
+	t   *testing.T
+	set *Set
+	at  time.Time
+	by  string
+
+	authorization *Authorization // of all writes
+
+	on  *intent.Lease // that writes rely on
+	txn *Command      // being read
+
+	backups int
+	parts   []Command // of the last backup
+}
+
+// line runs one line and returns its result.
+func (s *scenario) line(line string) string {
+	s.t.Helper()
+	word, rest, _ := strings.Cut(line, " ")
+	switch word {
+	case "", "#":
+		return ""
+	case "AT":
+		at, err := time.Parse("15:04:05", rest)
+		s.must(err)
+		s.at = time.Date(2026, 1, 1, at.Hour(), at.Minute(), at.Second(), 0, time.UTC).In(time.FixedZone("", 3600)) // as if proposed elsewhere
+		return ""
+	case "BY":
+		s.by = rest
+		return ""
+	case "REQUIRE":
+		s.authorization = requirement(strings.Fields(rest))
+		return ""
+	case "ACQUIRE", "RELEASE":
+		return s.apply(s.lease(word, strings.Fields(rest)))
+	case "RELY":
+		s.on = nil
+		if rest != "" {
+			s.on = s.lease("RELEASE", strings.Fields(rest)).Lease
+		}
+		return ""
+	case "TXN":
+		s.txn = &Command{Kind: Transact, ID: strings.TrimPrefix(rest, "id=")}
+		return ""
+	case "END":
+		c := *s.txn
+		s.txn = nil
+		return s.apply(c)
+	case "PUT", "POST", "DELETE":
+		op, id := s.op(word, rest)
+		if s.txn != nil {
+			s.txn.Ops = append(s.txn.Ops, op)
+			return ""
+		}
+		return s.apply(Command{Kind: Transact, ID: id, Ops: []intent.Op{op}})
+	case "PERMIT":
+		relay := s.set.Relay(lengthen(rest))
+		relay.DeletionsPermittedUntil = intent.ThisRevision
+		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.PutRelay(lengthen(rest), relay)}})
+	case "CONFIGURE":
+		c := Command{Kind: Configure, Settings: &intent.Settings{}}
+		if id, body, ok := strings.Cut(rest, " {"); ok {
+			c.ID, rest = strings.TrimPrefix(id, "id="), "{"+body
+		}
+		*c.Settings = s.set.Settings()
+		s.must(yaml.Unmarshal([]byte(rest), c.Settings))
+		return s.apply(c)
+	case "ACKNOWLEDGE":
+		f := strings.Fields(rest)
+		rev, err := strconv.ParseUint(f[3], 10, 64)
+		s.must(err)
+		return s.apply(Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: lengthen(f[0]), Type: f[1], Version: f[2], Revision: intent.Revision(rev), At: s.at}}})
+	case "RESTORE":
+		s.set = restore(s.t, s.set)
+		return ""
+	case "BACKUP":
+		backup := *s.set.WithoutPendingRestore()
+		backup.storeID = rest
+		s.backups++
+		s.parts = partsOf(s.t, &backup, fmt.Sprint("restore-", s.backups), 2)
+		return ""
+	case "PART":
+		n, err := strconv.Atoi(rest)
+		s.must(err)
+		return s.apply(s.parts[n])
+	case "PARTS":
+		said := ""
+		for _, c := range s.parts {
+			said = s.apply(c)
+		}
+		return said
+	}
+	return s.ask(word, rest)
+}
+
+// requirement parses the arguments of REQUIRE. It returns nil if there are none.
+func requirement(fields []string) *Authorization {
+	if len(fields) == 0 {
+		return nil
+	}
+	var q intent.RoleRequirement
+	for role := range strings.SplitSeq(fields[0], ",") {
+		q.Roles = append(q.Roles, intent.Role(role))
+	}
+	for _, f := range fields[1:] {
+		if project, ok := strings.CutPrefix(f, "project="); ok {
+			q.Project = project
+		}
+		if cluster, ok := strings.CutPrefix(f, "cluster="); ok {
+			q.Cluster = cluster
+		}
+	}
+	return &Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{q}}
+}
+
+// lease parses a command about a lease.
+func (s *scenario) lease(word string, fields []string) Command {
+	s.t.Helper()
+	c := Command{Kind: Release, Lease: &intent.Lease{Name: fields[0]}}
+	fields = fields[1:]
+	if word == "ACQUIRE" {
+		c.Kind, c.Lease.Holder, c.Lease.Duration = Acquire, fields[0], fields[1]
+		fields = fields[2:]
+	}
+	for _, f := range fields {
+		if id, ok := strings.CutPrefix(f, "id="); ok {
+			c.ID = id
+			continue
+		}
+		token, err := strconv.ParseUint(f, 10, 64)
+		s.must(err)
+		c.Lease.Token = intent.Revision(token)
+	}
+	return c
+}
+
+// op parses an operation. Its object must be valid.
+func (s *scenario) op(method, rest string) (intent.Op, string) {
+	s.t.Helper()
+	short, rest, _ := strings.Cut(rest, " ")
+	op, id := intent.Op{Method: intent.Method(method), Path: lengthen(short)}, ""
+	for rest != "" && rest[0] != '{' {
+		var word string
+		word, rest, _ = strings.Cut(rest, " ")
+		switch {
+		case word == "cascade":
+			op.Cascade = true
+		case word == "if-none":
+			op.IfNoneMatch = true
+		case strings.HasPrefix(word, "if="):
+			op.IfMatch = append(op.IfMatch, word[3:])
+		case strings.HasPrefix(word, "id="):
+			id = word[3:]
+		default:
+			s.t.Fatalf("%s %s: what is %q?", method, short, word)
+		}
+	}
+	if rest == "" {
+		return op, id
+	}
+	body := map[string]any{}
+	s.must(yaml.Unmarshal([]byte(rest), &body))
+	if body["metadata"] == nil && body["spec"] == nil {
+		body = map[string]any{"spec": body}
+	}
+	if body["metadata"] == nil {
+		body["metadata"] = map[string]any{}
+	}
+	body["metadata"].(map[string]any)["name"] = op.Path.Name()
+	data, err := json.Marshal(body)
+	s.must(err)
+	op.Object, err = intent.DecodeObject(op.Path, data)
+	s.must(err)
+	op.Object.Normalize()
+	s.must(op.Object.Validate())
+	return op, id
+}
+
+func (s *scenario) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// apply encodes a command, decodes it and applies it to the set. It checks the
+// invariants of the new set, and that the old one has not changed.
+func (s *scenario) apply(c Command) string {
+	s.t.Helper()
+	c.At, c.By, c.Authorization = s.at, s.by, s.authorization
+	if c.Kind == Transact {
+		c.Lease = s.on
+	}
+	s.at = s.at.Add(time.Second)
+	entry, err := c.Encode(NewestFormat)
+	s.must(err)
+	c, err = DecodeCommand(entry, NewestFormat)
+	s.must(err)
+	before := dump(s.t, s.set)
+	next, r, err := s.set.Apply(c)
+	if after := dump(s.t, s.set); before != after {
+		s.t.Fatalf("the base set was changed:\n%s\nis now\n%s", before, after)
+	}
+	checkInvariants(s.t, next)
+	if err != nil && next != s.set {
+		s.t.Fatal("a refused command returned another set")
+	}
+	s.set = next
+	return shorten(outcome(r, err))
+}
+
+func outcome(r Result, err error) string {
+	var b strings.Builder
+	if e, ok := err.(*intent.Error); ok {
+		kind := map[intent.ErrorKind]string{intent.Malformed: "malformed", intent.NotFound: "not found", intent.Conflict: "conflict", intent.Precondition: "precondition", intent.Invalid: "invalid", intent.Forbidden: "forbidden"}[e.Kind]
+		fmt.Fprintf(&b, "\t%s, op %d %s: %s\n", kind, e.Op, e.Path, e.Detail)
+		for _, v := range e.Violations {
+			fmt.Fprintf(&b, "\t\t%s: %s\n", v.Field, v.Message)
+		}
+		return b.String()
+	}
+	if err != nil {
+		return "\t" + err.Error() + "\n"
+	}
+	fmt.Fprintf(&b, "\tr%s", r.Revision)
+	for _, e := range r.Effects {
+		fmt.Fprintf(&b, " %s", e)
+	}
+	if r.Repeated {
+		b.WriteString(" (repeated)")
+	}
+	if r.Lease != nil {
+		fmt.Fprintf(&b, " %s", leaseText(*r.Lease))
+	}
+	b.WriteString("\n")
+	for _, c := range r.Changes {
+		switch {
+		case c.Old == nil:
+			fmt.Fprintf(&b, "\t+ %s\n", c.Path)
+		case c.New == nil:
+			fmt.Fprintf(&b, "\t- %s\n", c.Path)
+		default:
+			fmt.Fprintf(&b, "\t~ %s\n", c.Path)
+		}
+	}
+	return b.String()
+}
+
+// ask runs a line that changes nothing.
+func (s *scenario) ask(word, rest string) string {
+	s.t.Helper()
+	var b strings.Builder
+	switch word {
+	case "LIST":
+		for _, k := range intent.Kinds {
+			for o := range s.set.List(k, "") {
+				m := o.Metadata
+				fmt.Fprintf(&b, "\t%s r%s gen %d, %s to %s", o.Path, m.ResourceVersion, m.Generation, m.CreatedAt.Format(time.TimeOnly), m.UpdatedAt.Format(time.TimeOnly))
+				if k == intent.KindInbound {
+					fmt.Fprintf(&b, " %s %s", s.set.Host(o), s.set.VIP(s.set.Host(o)).V4)
+				}
+				for _, g := range o.LastGateways {
+					fmt.Fprintf(&b, " last %s %v", g.Name, g.Addresses)
+				}
+				b.WriteString("\n")
+			}
+		}
+	case "VIPS":
+		open(s.set.vips).Scan(func(host string, vip intent.VIP) bool {
+			fmt.Fprintf(&b, "\t%s %s %s\n", host, vip.V4, vip.V6)
+			return true
+		})
+	case "RELAY":
+		relay, err := json.Marshal(s.set.Relay(lengthen(rest)))
+		s.must(err)
+		fmt.Fprintf(&b, "\t%s\n", relay)
+	case "ACKNOWLEDGED":
+		confirmed := s.set.Acknowledged(lengthen(rest))
+		for _, typ := range sortedKeys(confirmed) {
+			c := confirmed[typ]
+			fmt.Fprintf(&b, "\t%s %s r%s at %s\n", typ, c.Version, c.Revision, c.At.Format(time.TimeOnly))
+		}
+	case "OWNERS":
+		for result := range s.set.GeneratorResults(lengthen(rest)) {
+			for _, o := range result.Spec.(*intent.GeneratorResultSpec).Objects {
+				fmt.Fprintf(&b, "\t%s: %s of %s\n", result.Path.Parent().Name(), o.Resource.Kind, cmp.Or(s.set.OwnerOf(result, &o.Resource), "its own"))
+			}
+		}
+	case "LEASES":
+		for l := range s.set.Leases() {
+			fmt.Fprintf(&b, "\t%s\n", leaseText(l))
+		}
+	case "EDITS":
+		for e := range s.set.History() {
+			fmt.Fprintf(&b, "\tr%s.%d %s %s %s %s\n", e.Revision, e.Nth, e.At.Format(time.TimeOnly), e.By, e.Effect, e.Path)
+		}
+	case "HISTORY":
+		for e, after := range s.set.HistoryOf(lengthen(rest)) {
+			fmt.Fprintf(&b, "\tr%s %s from %s to %s\n", e.Revision, e.Effect, versionOf(e.Before), versionOf(after))
+		}
+	case "VERSION":
+		path, version, _ := strings.Cut(rest, " ")
+		fmt.Fprintf(&b, "\t%s\n", versionOf(s.set.Version(lengthen(path), version)))
+	case "CALLERS":
+		inbound := s.set.Get(lengthen(rest))
+		fmt.Fprintf(&b, "\tonly declared clients: %t\n", s.set.RestrictsCallers(inbound))
+		for client := range s.set.List(intent.KindClient, inbound.Path) {
+			fmt.Fprintf(&b, "\t%s: only what its ALLOW access points name: %t\n", client.Path.Name(), s.set.RestrictsClient(client))
+		}
+	case "CLUSTER-OF":
+		fmt.Fprintf(&b, "\t%s\n", s.set.ClusterByAuthority(rest))
+	default:
+		s.t.Fatalf("what is %q?", word)
+	}
+	return shorten(b.String())
+}
+
+func leaseText(l intent.Lease) string {
+	return fmt.Sprintf("%s: %s with token %s from %s to %s", l.Name, l.Holder, l.Token, l.GrantedAt.Format(time.TimeOnly), l.ExpiresAt.Format(time.TimeOnly))
+}
+
+// versionOf returns the field by which the scenarios recognize a version of a cluster.
+func versionOf(o *intent.Object) string {
+	if o == nil {
+		return "nothing"
+	}
+	return "r" + o.Metadata.ResourceVersion + " " + o.Spec.(*intent.ClusterSpec).Network
+}

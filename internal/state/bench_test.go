@@ -1,0 +1,189 @@
+package state
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// fleet returns a set of about n intents: groups of a hundred services, each
+// with a client and an access point, on ten clusters.
+func fleet(b *testing.B, n int) *Set {
+	b.Helper()
+	s, at := NewSet(), time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	var ops []intent.Op
+	flush := func() {
+		entry, err := Command{Kind: Transact, At: at, Ops: ops}.Encode(NewestFormat)
+		if err != nil {
+			b.Fatal(err)
+		}
+		next, _, err := s.Apply(decodeCommand(b, entry)) // through the log, as objects come to be in memory
+		if err != nil {
+			b.Fatal(err)
+		}
+		s, ops = next, nil
+	}
+	add := func(p intent.Path, spec intent.Spec, labels map[string]string) {
+		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}
+		o.Normalize()
+		if ops = append(ops, intent.Op{Method: intent.Put, Path: p, Object: o}); len(ops) == intent.MaxOps {
+			flush()
+		}
+	}
+	for i := range 10 {
+		add(intent.ClusterPath("acme", fmt.Sprint("edge-", i)), &intent.ClusterSpec{
+			Authorities: []string{fmt.Sprintf("edge-%d.example", i)},
+			Gateways:    []intent.Gateway{{Name: "ew", Role: intent.EastWest, Addresses: []string{fmt.Sprint("192.0.2.", i)}}},
+		}, map[string]string{"env": "prod", "edge": fmt.Sprint(i)})
+	}
+	for i := range n / 3 {
+		group := intent.Path(fmt.Sprintf("%sgroup-%d", testGroup, i/100))
+		tg := group + "/traffic-group-intents/t"
+		if i%100 == 0 {
+			add(group, benchGroup(i/100), nil)
+			add(tg, &intent.TrafficGroupSpec{}, nil)
+		}
+		in := intent.Path(fmt.Sprintf("%s/inbound-intents/service-%d", tg, i))
+		add(in, benchInbound(i), nil)
+		add(in+"/clients/front", benchClient(), nil)
+		add(in+"/clients/front/access-points/read", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/api/*"}, Access: []string{"GET"}}, nil)
+	}
+	if len(ops) > 0 {
+		flush()
+	}
+	return s
+}
+
+func benchGroup(i int) *intent.GroupSpec {
+	return &intent.GroupSpec{Namespace: fmt.Sprint("ns-", i), Placements: []intent.Placement{
+		{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: fmt.Sprint("edge-", i%10)}}},
+		{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "prod"}}},
+	}}
+}
+
+func benchInbound(i int) *intent.InboundSpec {
+	return &intent.InboundSpec{App: "cart", AppLabel: "app=cart", ServiceName: fmt.Sprint("service-", i), Port: 8080, Protocol: "HTTP"}
+}
+
+func benchClient() *intent.ClientSpec {
+	return &intent.ClientSpec{App: "front", AppLabel: "app=front", ServiceName: "front", Namespaces: []string{"front"}, CIDRs: []string{}, ServiceAccount: "front"}
+}
+
+var benchSizes = []int{10, 1_000, 100_000}
+
+// BenchmarkApply applies one command to sets of several sizes.
+func BenchmarkApply(b *testing.B) {
+	for _, n := range benchSizes {
+		s := fleet(b, n)
+		in := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
+		group := intent.Path(testGroup + "group-0")
+		for _, bench := range []struct {
+			name string
+			spec intent.Spec
+			path intent.Path
+		}{
+			{"inbound", benchInbound(1), in},
+			{"client", benchClient(), in + "/clients/other"},
+			{"group", benchGroup(0), group},
+			{"cluster", &intent.ClusterSpec{}, intent.ClusterPath("acme", "edge-0")},
+		} {
+			b.Run(fmt.Sprintf("%s/intents=%d", bench.name, n), func(b *testing.B) {
+				b.ReportAllocs()
+				set, i := s, 0
+				for b.Loop() {
+					o := &intent.Object{Path: bench.path, Metadata: intent.Metadata{Name: bench.path.Name(), Description: fmt.Sprint(i)}, Spec: bench.spec}
+					next, _, err := set.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: bench.path, Object: o}}})
+					if err != nil {
+						b.Fatal(err)
+					}
+					set, i = next, i+1 // each changes something: the description
+				}
+			})
+		}
+	}
+}
+
+// BenchmarkApplyIdentified applies a command with an idempotency key to a set
+// that remembers the maximum of keys.
+func BenchmarkApplyIdentified(b *testing.B) {
+	set, i := fleet(b, 1000), 0
+	p := intent.Path(testGroup + "group-0/traffic-group-intents/t/inbound-intents/service-1")
+	apply := func() {
+		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Description: fmt.Sprint(i)}, Spec: benchInbound(1)}
+		next, _, err := set.Apply(Command{Kind: Transact, ID: fmt.Sprint("key-", i), Digest: "d", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
+		if err != nil {
+			b.Fatal(err)
+		}
+		set, i = next, i+1
+	}
+	for range MaxIdempotencyKeys {
+		apply()
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		apply()
+	}
+}
+
+// BenchmarkFromRecords decodes a set and reports how much memory it needs.
+func BenchmarkFromRecords(b *testing.B) {
+	for _, n := range benchSizes {
+		b.Run(fmt.Sprintf("intents=%d", n), func(b *testing.B) {
+			records := slices.Collect(fleet(b, n).Records())
+			yield := func(yield func(Record, error) bool) {
+				for _, r := range records {
+					if !yield(r, nil) {
+						return
+					}
+				}
+			}
+			var set *Set
+			before := heap()
+			for b.Loop() {
+				set = nil // so that one Set is held at a time
+				var err error
+				if set, err = FromRecords(yield); err != nil {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64(heap()-before)/float64(n), "B/intent")
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/intent")
+			runtime.KeepAlive(set)
+			runtime.KeepAlive(records)
+		})
+	}
+}
+
+// BenchmarkHistory searches the entries of one object in a full history.
+func BenchmarkHistory(b *testing.B) {
+	s := fleet(b, 2*maxHistoryEntries)
+	b.ReportAllocs()
+	for b.Loop() {
+		for e := range s.HistoryOf(intent.ClusterPath("acme", "edge-1")) {
+			b.Fatal(e)
+		}
+	}
+}
+
+// BenchmarkList reads one collection of a hundred.
+func BenchmarkList(b *testing.B) {
+	s := fleet(b, 100_000)
+	b.ReportAllocs()
+	for b.Loop() {
+		if n := len(slices.Collect(s.List(intent.KindInbound, testGroup+"group-7"))); n != 100 {
+			b.Fatal(n)
+		}
+	}
+}
+
+func heap() uint64 {
+	runtime.GC()
+	runtime.GC()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return m.HeapAlloc
+}

@@ -1,0 +1,61 @@
+package state
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// ClientClusters returns the clusters on which a client's app runs, in path
+// order.
+func (s *Set) ClientClusters(client *intent.Object) []intent.Path {
+	return s.ClustersOfApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+}
+
+// ClientNamespaces returns the namespaces from which a client calls, in order:
+// those of its spec, or else the one of its app's group.
+func (s *Set) ClientNamespaces(client *intent.Object) []string {
+	if named := client.Spec.(*intent.ClientSpec).Namespaces; len(named) > 0 {
+		return slices.Compact(slices.Sorted(slices.Values(named)))
+	}
+	if ns := s.Namespace(intent.ClientGroup(client)); ns != "" {
+		return []string{ns}
+	}
+	return nil
+}
+
+// ClientsInNamespace returns the clients, of any group, that call from a
+// namespace on a cluster, in path order.
+func (s *Set) ClientsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
+	found := map[intent.Path]bool{}
+	add := func(client *intent.Object) {
+		if slices.Contains(s.ClientNamespaces(client), namespace) && slices.Contains(s.ClientClusters(client), cluster) {
+			found[client.Path] = true
+		}
+	}
+	for _, group := range s.GroupsInNamespace(namespace, cluster) {
+		for client := range s.List(intent.KindClient, group.Path) {
+			add(client)
+		}
+		for p := range s.CrossGroupClients(group.Path) {
+			add(s.Get(p))
+		}
+	}
+	for group := range s.SelectingCluster(cluster) {
+		for p := range s.lookup(byClientNamespace, namespace+string(group.Path)) {
+			add(s.Get(p))
+		}
+	}
+	var out []*intent.Object
+	for _, p := range sortedKeys(found) {
+		out = append(out, s.Get(intent.Path(p)))
+	}
+	return out
+}
+
+// CrossGroupClients yields the clients that are declared below another group's
+// service and whose app belongs to the given group.
+func (s *Set) CrossGroupClients(group intent.Path) iter.Seq[intent.Path] {
+	return s.lookup(byClientGroup, string(group))
+}

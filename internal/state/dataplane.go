@@ -1,0 +1,35 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// DataPlane returns the data plane of a group's app on a cluster: that of its placement, or else of
+// the group, or else of the cluster.
+func (s *Set) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
+	plane := cmp.Or(cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
+	if g := s.Get(group); g != nil {
+		spec := g.Spec.(*intent.GroupSpec)
+		if i := slices.IndexFunc(spec.Placements, func(p intent.Placement) bool { return p.App == app }); i >= 0 {
+			return cmp.Or(spec.Placements[i].DataPlane, spec.DataPlane, plane)
+		}
+	}
+	return plane
+}
+
+// MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.
+func (s *Set) MayUseAmbient() bool { return s.has(byDataPlane, "") }
+
+// hasAmbientFields reports whether an object names a data plane, or a gateway of ambient mode.
+func hasAmbientFields(o *intent.Object) bool {
+	switch spec := o.Spec.(type) {
+	case *intent.ClusterSpec:
+		return spec != nil && (spec.DataPlane != "" || spec.Gateway(intent.AmbientEastWest) != nil)
+	case *intent.GroupSpec:
+		return spec != nil && (spec.DataPlane != "" || slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool { return p.DataPlane != "" }))
+	}
+	return false
+}

@@ -1,0 +1,53 @@
+package state
+
+import (
+	"iter"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// StateOf returns the state of an object.
+func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
+	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, LastGateways: o.LastGateways}
+	if o.Kind() == intent.KindInbound {
+		vip := s.VIP(s.Host(o))
+		state.VirtualAddresses = &vip
+	}
+	for _, by := range s.restrictionsOf(o.Path) {
+		state.Restrictions = append(state.Restrictions, by[len(o.Path)+1:])
+	}
+	return &state
+}
+
+// Exported yields the objects that another store needs to generate the same: clusters and
+// logical clouds, then each group with all that is below it, then the rest. Parents come before their children.
+func (s *Set) Exported() iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for _, k := range []intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindRelayAuthority} {
+			for top := range s.List(k, "") {
+				if !yield(top) {
+					return
+				}
+				for o := range s.Children(top.Path) {
+					if !yield(o) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// restoreState gives a new object the state that another store had.
+func (tx *txn) restoreState(o *intent.Object, state *intent.ObjectState) {
+	if !state.CreatedAt.IsZero() {
+		o.Metadata.CreatedAt = normalizeTime(state.CreatedAt)
+	}
+	o.LastGateways = state.LastGateways
+	for _, name := range state.Restrictions {
+		tx.addRestriction(o.Path + "/" + name)
+	}
+	if state.VirtualAddresses != nil && o.Kind() == intent.KindInbound {
+		tx.wantedVIPs[o.Path] = *state.VirtualAddresses
+	}
+}

@@ -1,0 +1,59 @@
+package state
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// TestObjectsWithStateInAnotherStore writes the objects of a random store with their states to
+// an empty one. Each must then have the same state there.
+func TestObjectsWithStateInAnotherStore(t *testing.T) {
+	restrictions := 0
+	rapid.Check(t, func(rt *rapid.T) {
+		from := NewSet()
+		grow(rt, &from)
+		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
+			from, _, _ = from.Apply(randomCommand(rt))
+		}
+		settings := from.Settings()
+		to, _, err := NewSet().Apply(Command{Kind: Configure, Settings: &settings})
+		if err != nil {
+			rt.Fatal(err)
+		}
+		var ops []intent.Op
+		states := func(s *Set) map[intent.Path]*intent.ObjectState {
+			out := map[intent.Path]*intent.ObjectState{}
+			for _, k := range intent.Kinds {
+				for o := range s.List(k, "") {
+					out[o.Path] = s.StateOf(o)
+				}
+			}
+			return out
+		}
+		for _, k := range intent.Kinds {
+			for o := range from.List(k, "") {
+				state := from.StateOf(o)
+				if err := state.Validate(o.Path); err != nil {
+					rt.Fatalf("the state of %s: %v", o.Path, err)
+				}
+				restrictions += len(state.Restrictions)
+				ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: state})
+			}
+		}
+		if to, _, err = to.Apply(Command{Kind: Transact, Ops: ops}); err != nil {
+			rt.Fatal(err)
+		}
+		if diff := cmp.Diff(states(from), states(to), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
+			rt.Fatalf("(-from +to):\n%s", diff)
+		}
+	})
+	if restrictions == 0 {
+		t.Error("no store had a restriction of deleted objects")
+	}
+}

@@ -1,0 +1,127 @@
+package state
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// GeneratorResults yields what all generators gave a cluster, in the order of their names.
+func (s *Set) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for g := range s.List(intent.KindGenerator, "") {
+			if r := s.Get(intent.GeneratorResultPath(g.Path, cluster)); r != nil && !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// precedes reports whether objects that two generators give belong to the first one.
+func (s *Set) precedes(a, b intent.Path) bool {
+	first, second := s.Get(a).Spec.(*intent.GeneratorSpec).Priority, s.Get(b).Spec.(*intent.GeneratorSpec).Priority
+	return first < second || first == second && a < b
+}
+
+// OwnerOf returns the intent or generator to which an object of a generator's result
+// belongs on the result's cluster, or "" if the generator may have it. The rules are those
+// for Istio resources, except that a generator never stands in the way of an intent.
+func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.Path {
+	namespace, cluster := o.Metadata.Namespace, result.Path.ResultCluster()
+	for other := range s.lookup(byIstioResource, o.Key(namespace)) {
+		if s.Get(other).Spec.(*intent.IstioResourceSpec).Clusters.Includes(s.Get(cluster)) {
+			return other
+		}
+	}
+	for _, host := range entryHosts(o) {
+		for other := range s.lookup(byHost, host) {
+			return other
+		}
+		for other := range s.lookup(byOutboundHost, host) {
+			if slices.Contains(s.OutboundClusters(s.Get(other)), cluster) {
+				return other
+			}
+		}
+	}
+	for _, inbound := range s.inboundsRoutedBy(o, namespace) {
+		if s.hasRoutesIn(s.Get(inbound), namespace, cluster) {
+			return inbound
+		}
+	}
+	if isNamespaceSidecar(o) {
+		if group := s.SidecarScopeGroup(namespace, cluster); group != nil {
+			return group.Path
+		}
+	}
+	for other := range s.GeneratorResults(cluster) {
+		if _, given := open(s.index).Get(indexKey(byGenerated, o.Key(namespace), other.Path)); given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
+			return other.Path.Parent()
+		}
+	}
+	return ""
+}
+
+// hasRoutesIn reports whether the routing rules of an inbound lead calls from a namespace
+// on a cluster.
+func (s *Set) hasRoutesIn(inbound *intent.Object, namespace string, cluster intent.Path) bool {
+	if !s.isRouted(inbound) {
+		return false
+	}
+	namespaces, clusters := s.callers(inbound)
+	return namespaces[namespace] && slices.Contains(clusters, cluster)
+}
+
+// addGeneratedKeys adds the keys of everything in a generator's result that may belong to
+// an intent or to another generator.
+func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(indexClass, string)) {
+	for i := range r.Objects {
+		o := &r.Objects[i].Resource
+		namespace := o.Metadata.Namespace
+		add(byGenerated, o.Key(namespace))
+		for _, host := range append(entryHosts(o), routedHosts(o, namespace)...) {
+			if !strings.ContainsRune(host, 0) { // NUL separates the parts of a key
+				add(byGenerated, host)
+			}
+		}
+		if isNamespaceSidecar(o) {
+			add(byGenerated, sidecarKey(namespace))
+		}
+	}
+}
+
+func sidecarKey(namespace string) string { return "sidecar/" + namespace }
+
+// ResultsClaiming yields the results of generators with something that may belong to an
+// intent or to another generator's result.
+func (s *Set) ResultsClaiming(o *intent.Object) iter.Seq[intent.Path] {
+	var keys []string
+	switch spec := o.Spec.(type) {
+	case *intent.IstioResourceSpec:
+		keys = []string{s.istioResourceKey(o)}
+	case *intent.InboundSpec:
+		host := s.Host(o)
+		keys = []string{host, routedHost(host, ""), spec.ServiceName + "." + s.Namespace(o.Path) + ".svc"}
+	case *intent.OutboundSpec:
+		keys = []string{spec.ExternalServiceName}
+	case *intent.GroupSpec:
+		keys = []string{sidecarKey(spec.Namespace)}
+	}
+	return func(yield func(intent.Path) bool) {
+		for _, key := range keys {
+			for p := range s.lookup(byGenerated, key) {
+				if !yield(p) {
+					return
+				}
+			}
+		}
+		if o.Kind() == intent.KindGeneratorResult {
+			for other := range s.GeneratorResults(o.Path.ResultCluster()) {
+				if other.Path != o.Path && !yield(other.Path) {
+					return
+				}
+			}
+		}
+	}
+}

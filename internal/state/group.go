@@ -1,0 +1,82 @@
+package state
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Namespace returns the namespace of the group that p is, or that p is below.
+// It returns "" when there is none.
+func (s *Set) Namespace(p intent.Path) string {
+	if g := s.Get(p.Group()); g != nil {
+		return g.Spec.(*intent.GroupSpec).Namespace
+	}
+	return ""
+}
+
+// GroupsInNamespace returns the groups with a namespace whose apps run on a
+// cluster, in path order.
+func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
+	c := s.Get(cluster)
+	if c == nil {
+		return nil
+	}
+	var paths []intent.Path
+	for p := range s.lookup(byNamespace, namespace+string(cluster)) {
+		paths = append(paths, p)
+	}
+	for p := range s.lookup(byNamespace, namespace) {
+		if choosesByLabel(s.Get(p), c) {
+			paths = append(paths, p)
+		}
+	}
+	slices.Sort(paths)
+	var out []*intent.Object
+	for _, p := range slices.Compact(paths) {
+		out = append(out, s.Get(p))
+	}
+	return out
+}
+
+// HasSidecarScope reports whether any group with a namespace has sidecarScope.
+func (s *Set) HasSidecarScope(namespace string) bool { return s.has(bySidecarScope, namespace) }
+
+// SidecarScopeGroup returns the group for which the Sidecar of a namespace on a
+// cluster is generated: the first group there with sidecarScope, or nil.
+func (s *Set) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.Object {
+	if !s.HasSidecarScope(namespace) {
+		return nil
+	}
+	for _, g := range s.GroupsInNamespace(namespace, cluster) {
+		if g.Spec.(*intent.GroupSpec).SidecarScope {
+			return g
+		}
+	}
+	return nil
+}
+
+// checkGroup requires that a group's clusters exist, and that it keeps the
+// service accounts of clients.
+func (tx *txn) checkGroup(c Change, spec *intent.GroupSpec) error {
+	var v field.Violations
+	for i, p := range spec.Placements {
+		tx.checkClusters(v.In("spec").In("placements").At(i).In("clusters"), p.Clusters)
+	}
+	if err := conflictError(&v, "a placement names a cluster that does not exist: register it first"); err != nil {
+		return err
+	}
+	tx.checkLogicalCloud(c.New, &v)
+	if err := conflictError(&v, "it contradicts the logical cloud"); err != nil {
+		return err
+	}
+	return tx.checkLostAccounts(c)
+}
+
+// samePlacement reports whether two versions of a group have the same
+// namespace, placements and sidecar scope.
+func samePlacement(a, b *intent.GroupSpec) bool {
+	return a.Namespace == b.Namespace && a.SidecarScope == b.SidecarScope && reflect.DeepEqual(a.Placements, b.Placements)
+}

@@ -1,0 +1,220 @@
+package state
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// TestAsOfProperties applies random commands, restores among them, and keeps the set of
+// each revision. Then it goes back from the last set to each revision that the history
+// claims to have, at once and step by step.
+func TestAsOfProperties(t *testing.T) {
+	compared, lost := 0, 0
+	rapid.Check(t, func(rt *rapid.T) {
+		s := NewSet()
+		grow(rt, &s)
+		sets := map[intent.Revision]*Set{s.Revision(): s}
+		for i := range rapid.IntRange(10, 50).Draw(rt, "commands") {
+			commands := []Command{randomCommand(rt)}
+			if commands[0].Kind == Configure && rapid.IntRange(0, 9).Draw(rt, "configure") != 7 { // rapid prefers small numbers
+				continue // settings break the history
+			}
+			if rapid.IntRange(0, 49).Draw(rt, "restore") == 31 {
+				revisions := slices.Sorted(maps.Keys(sets))
+				commands = partsOf(rt, sets[rapid.SampledFrom(revisions).Draw(rt, "backup")].WithoutPendingRestore(), fmt.Sprint("restore-", i), 2)
+			}
+			for _, c := range commands {
+				if next, _, err := s.Apply(c); err == nil {
+					s = next
+				}
+			}
+			if rapid.IntRange(0, 9).Draw(rt, "restart") == 0 {
+				s = restore(rt, s)
+			}
+			sets[s.Revision()] = s
+		}
+		since, _ := s.ExactSince("")
+		step := s
+		for _, r := range slices.Backward(slices.Sorted(maps.Keys(sets))) {
+			if r < since {
+				lost++
+				continue
+			}
+			compared++
+			want := generated(rt, sets[r])
+			back, changes := s.AsOf(r)
+			if diff := cmp.Diff(want, generated(rt, back)); diff != "" {
+				rt.Fatalf("from revision %d back to %d (-was +is):\n%s", s.Revision(), r, diff)
+			}
+			for _, c := range changes {
+				if c.Old != s.Get(c.Path) || c.New != back.Get(c.Path) || c.Old == c.New {
+					rt.Fatalf("the change of %s differs from the sets", c.Path)
+				}
+			}
+			step, _ = step.AsOf(r)
+			if diff := cmp.Diff(want, generated(rt, step)); diff != "" {
+				rt.Fatalf("step by step to revision %d (-was +is):\n%s", r, diff)
+			}
+		}
+	})
+	t.Logf("%d earlier sets compared, %d lost", compared, lost)
+	if compared < lost/2 || lost == 0 {
+		t.Errorf("%d earlier sets compared, %d lost: too few of a kind to test much", compared, lost)
+	}
+}
+
+// generated returns as text what the objects of clusters depend on: the objects, their
+// index, restrictions, and the addresses of hosts.
+func generated(t testingT, s *Set) string {
+	t.Helper()
+	var b strings.Builder
+	for r := range s.WithoutPendingRestore().Records() {
+		if r.Object == nil && r.Restriction == "" {
+			continue
+		}
+		data, err := json.Marshal(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		fmt.Fprintf(&b, "%s\n", data)
+	}
+	open(s.index).Scan(func(key string, p intent.Path) bool {
+		if !strings.HasPrefix(key, string(byVIP)+"\x00") {
+			fmt.Fprintf(&b, "%q %s\n", key, p)
+		}
+		return true
+	})
+	for in := range s.List(intent.KindInbound, "") {
+		fmt.Fprintln(&b, s.Host(in), s.VIP(s.Host(in)))
+	}
+	return b.String()
+}
+
+// TestExactSince checks from which revision on the history has all that the objects of a
+// cluster depend on.
+func TestExactSince(t *testing.T) {
+	a, b := intent.ClusterPath("acme", "a"), intent.ClusterPath("acme", "b")
+	generator := intent.Path("/v2/dtc-controllers/g")
+	put := func(p intent.Path, spec intent.Spec) Command {
+		return Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}}}}
+	}
+	result := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{{}}}
+	s := InitialSet()
+	for _, step := range []struct {
+		name    string
+		command Command
+		a, b    string // since when, ! if the cluster was registered there; "" if it does not exist
+	}{
+		{"a first format", put(a, &intent.ClusterSpec{}), "1", "1"},
+		{"an upgrade", Command{Kind: Upgrade, Format: NewestFormat}, "1", "1"},
+		{"another cluster", put(b, &intent.ClusterSpec{}), "2", "2!"}, // the history can't tell whether its first entry is the rest of a command's
+		{"a generator", put(generator, &intent.GeneratorSpec{Host: "g", Port: 1}), "2", "2!"},
+		{"its result", put(intent.GeneratorResultPath(generator, a), result), "4", "2!"},
+		{"its result elsewhere", put(intent.GeneratorResultPath(generator, b), result), "4", "5"},
+		{"no result any more", Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.GeneratorResultPath(generator, a)}}}, "6", "5"},
+		{"a deletion", Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: b}}}, "6", ""},
+		{"a new cluster of that name", put(b, &intent.ClusterSpec{}), "6", "8!"},
+		{"other host names", Command{Kind: Configure, Settings: &intent.Settings{HostSuffix: "mesh", VIPv4: s.Settings().VIPv4, VIPv6: s.Settings().VIPv6}}, "9", "9"},
+	} {
+		next, _, err := s.Apply(step.command)
+		if err != nil {
+			t.Fatalf("%s: %v", step.name, err)
+		}
+		s = restore(t, next)
+		for cluster, want := range map[intent.Path]string{a: step.a, b: step.b} {
+			since, isBeginning := s.ExactSince(cluster)
+			got := since.String()
+			if isBeginning {
+				got += "!"
+			}
+			if want != "" && got != want {
+				t.Errorf("%s: the history of %s is exact since %s, want %s", step.name, cluster.Name(), got, want)
+			}
+		}
+	}
+}
+
+// revisionsOf lists the entries that a history keeps, newest first.
+func revisionsOf(h history) []intent.Revision {
+	var out []intent.Revision
+	for e := range (&Set{history: h}).History() {
+		out = append(out, e.Revision)
+	}
+	return out
+}
+
+// TestHistoryIsLimited adds entries until the oldest ones are dropped. A set that
+// is encoded and decoded on the way must keep the same entries.
+func TestHistoryIsLimited(t *testing.T) {
+	var j, restarted history
+	const last = maxHistoryEntries * 7 / 4
+	for i := range last {
+		e := HistoryEntry{Revision: intent.Revision(i + 1)}
+		j, restarted = j.add(e), restarted.add(e)
+		if i == maxHistoryEntries/3 || i == maxHistoryEntries {
+			entries := (&Set{history: restarted}).oldestFirst()
+			restarted = history{}
+			for _, e := range entries {
+				restarted = restarted.add(*e)
+			}
+		}
+	}
+	kept := revisionsOf(j)
+	if diff := cmp.Diff(kept, revisionsOf(restarted)); diff != "" {
+		t.Errorf("a restart changes which entries are kept (-without +with):\n%s", diff)
+	}
+	if len(kept) < maxHistoryEntries/2 || len(kept) > maxHistoryEntries {
+		t.Errorf("%d entries are kept, of %d", len(kept), maxHistoryEntries)
+	}
+	if kept[0] != last || !slices.IsSortedFunc(kept, func(a, b intent.Revision) int { return int(b) - int(a) }) || int(kept[0]-kept[len(kept)-1]) != len(kept)-1 {
+		t.Errorf("the %d entries from %d to %d are not the newest, newest first", len(kept), kept[0], kept[len(kept)-1])
+	}
+}
+
+// TestHistoryIsLimitedInBytes changes one large object many times.
+func TestHistoryIsLimitedInBytes(t *testing.T) {
+	const size = 1 << 20
+	s, p := NewSet(), intent.ClusterPath("acme", "a")
+	for i := range 3 * maxHistoryBytes / size {
+		next, _, err := s.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{
+			Authorities: []string{fmt.Sprint(i, strings.Repeat("x", size))},
+		}}}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s = next
+	}
+	if kept := len(revisionsOf(s.history)); kept < maxHistoryBytes/size/2 || kept > maxHistoryBytes/size+2 {
+		t.Errorf("%d entries of %d bytes are kept, of %d bytes together", kept, size, maxHistoryBytes)
+	}
+}
+
+// TestHistoryWaitsForFormat checks that a store has no history until all
+// members can read one.
+func TestHistoryWaitsForFormat(t *testing.T) {
+	s := InitialSet()
+	put := func(name string) Command {
+		op := with("C/acme/"+name, &intent.ClusterSpec{}, nil)
+		op.Method = intent.Put
+		return Command{Kind: Transact, Ops: []intent.Op{op}}
+	}
+	for i, c := range []Command{put("a"), {Kind: Upgrade, Format: 2}, put("b")} {
+		next, _, err := s.Apply(c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s = next
+		if got, want := len(s.oldestFirst()), i/2; got != want {
+			t.Errorf("%d entries after command %d, want %d", got, i, want)
+		}
+	}
+}

@@ -1,0 +1,168 @@
+package state
+
+import (
+	"bytes"
+	"encoding/json"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// entryHosts returns the hosts of a ServiceEntry, and nothing for other kinds.
+func entryHosts(o *intent.KubernetesObject) []string {
+	if o.Kind != "ServiceEntry" {
+		return nil
+	}
+	return specHosts(o)
+}
+
+// specHosts returns the hosts in the resource's spec, in lower case. A spec that
+// can't be decoded has none; Istio's validation refuses it.
+func specHosts(o *intent.KubernetesObject) []string {
+	var spec struct {
+		Hosts []string `json:"hosts"`
+	}
+	if json.Unmarshal(o.Spec, &spec) != nil {
+		return nil
+	}
+	for i, h := range spec.Hosts {
+		spec.Hosts[i] = strings.ToLower(h)
+	}
+	return spec.Hosts
+}
+
+// routedInbounds returns the inbounds whose calls an Istio resource may route.
+func (tx *txn) routedInbounds(o *intent.Object) []intent.Path {
+	return tx.next.inboundsRoutedBy(&o.Spec.(*intent.IstioResourceSpec).Resource, tx.next.ResourceNamespace(o))
+}
+
+// inboundsRoutedBy returns the inbounds whose calls a VirtualService in a namespace may
+// route, and nothing for other kinds.
+func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
+	var out []intent.Path
+	for _, host := range routedHosts(o, namespace) {
+		out = slices.AppendSeq(out, s.lookup(byHost, host))
+		if name, rest, _ := strings.Cut(strings.TrimSuffix(host, ".svc"), "."); strings.HasSuffix(host, ".svc") {
+			out = slices.AppendSeq(out, s.lookup(byService, rest+"/"+name))
+			// A global name may also be a Kubernetes name with any cluster's domain.
+			for _, h := range specHosts(o) {
+				out = slices.AppendSeq(out, s.lookup(byHost, h))
+			}
+		}
+	}
+	return out
+}
+
+// routedHosts returns the hosts whose calls inside the mesh a VirtualService
+// routes. It returns nothing for other kinds, and for a VirtualService that
+// applies only to gateways.
+func routedHosts(o *intent.KubernetesObject, namespace string) []string {
+	var spec struct {
+		Gateways []string `json:"gateways"`
+	}
+	if o.Kind != "VirtualService" || json.Unmarshal(o.Spec, &spec) != nil || len(spec.Gateways) > 0 && !slices.Contains(spec.Gateways, "mesh") {
+		return nil
+	}
+	hosts := specHosts(o)
+	for i, h := range hosts {
+		hosts[i] = routedHost(h, namespace)
+	}
+	return hosts
+}
+
+// routedHost returns a host of a VirtualService in a form that is independent
+// of the cluster's domain: name.namespace.svc for a Kubernetes name, even a
+// short one.
+func routedHost(host, namespace string) string {
+	parts := strings.Split(host, ".")
+	switch {
+	case len(parts) == 1 && namespace != "":
+		return host + "." + namespace + ".svc"
+	case len(parts) >= 3 && parts[2] == "svc":
+		return strings.Join(parts[:3], ".")
+	}
+	return host
+}
+
+// anyHost stands for hosts that can't be listed.
+const anyHost = "*"
+
+// hostFields are the fields of ServiceEntries, DestinationRules and VirtualServices that lead to hosts.
+type hostFields struct {
+	Host                           string
+	Hosts                          []string
+	HTTP, TCP, TLS, Route, Mirrors []hostFields
+	Destination, Mirror            *hostFields
+}
+
+func (f *hostFields) all() []string {
+	if f == nil {
+		return nil
+	}
+	out := slices.Concat([]string{f.Host}, f.Hosts, f.Destination.all(), f.Mirror.all())
+	for _, part := range slices.Concat(f.HTTP, f.TCP, f.TLS, f.Route, f.Mirrors) {
+		out = append(out, part.all()...)
+	}
+	return out
+}
+
+// namedHosts lists the hosts that an intent is for or routes to, in the form of routedHost.
+func (s *Set) namedHosts(o *intent.Object) []string {
+	var hosts []string
+	namespace := s.Namespace(o.Path)
+	switch spec := o.Spec.(type) {
+	case *intent.InboundSpec:
+		hosts = []string{s.Host(o), s.ExternalHost(o), spec.ServiceName}
+	case *intent.OutboundSpec:
+		hosts = []string{spec.ExternalServiceName}
+	case *intent.IstioResourceSpec:
+		var fields hostFields
+		switch r := &spec.Resource; {
+		case r.Kind == "Gateway":
+			return []string{anyHost} // routes refer to it by name
+		case !slices.Contains([]string{"ServiceEntry", "DestinationRule", "VirtualService"}, r.Kind):
+			return nil
+		case json.Unmarshal(r.Spec, &fields) != nil || bytes.Contains(r.Spec, []byte(intent.GeneratedPrefix)):
+			return []string{anyHost}
+		}
+		hosts, namespace = fields.all(), s.ResourceNamespace(o)
+	}
+	hosts = slices.DeleteFunc(hosts, func(host string) bool { return host == "" })
+	for i, host := range hosts {
+		if strings.ContainsAny(host, "*\x00") {
+			return []string{anyHost}
+		}
+		hosts[i] = routedHost(strings.ToLower(host), namespace)
+	}
+	slices.Sort(hosts)
+	return slices.Compact(hosts)
+}
+
+// RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host which an intent names,
+// some more than once. It is false if there are more than most, or if hosts don't tell what it concerns.
+func (s *Set) RelatedByHost(o *intent.Object, most int) (related []intent.Path, ok bool) {
+	hosts := s.namedHosts(o)
+	if len(hosts) == 0 || hosts[0] == anyHost {
+		return nil, false
+	}
+	lookups := []iter.Seq[intent.Path]{s.lookup(byNamedHost, anyHost), s.lookupPrefix(byOutboundHost, "*"), s.lookupPrefix(byExternal, "*")}
+	for _, host := range hosts {
+		lookups = append(lookups, s.lookup(byNamedHost, host))
+		for _, class := range []indexClass{byHost, byExternal, byOutboundHost} {
+			lookups = append(lookups, s.lookupPrefix(class, host)) // routedHost cuts off the domain of a cluster
+		}
+		if words := strings.Split(host, "."); len(words) > 1 {
+			lookups = append(lookups, s.lookup(byService, words[1]+"/"+words[0]))
+		}
+	}
+	for _, paths := range lookups {
+		for p := range paths {
+			if related = append(related, p); len(related) > most {
+				return nil, false
+			}
+		}
+	}
+	return related, true
+}

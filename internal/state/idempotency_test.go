@@ -1,0 +1,42 @@
+package state
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// TestIdempotencyKeysAreLimited uses more idempotency keys than the store remembers,
+// and restarts it in between.
+func TestIdempotencyKeysAreLimited(t *testing.T) {
+	s := NewSet()
+	p := intent.ClusterPath("acme", "a")
+	put := func(i int) Result {
+		t.Helper()
+		next, r, err := s.Apply(Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{
+			Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{Network: fmt.Sprint("n", i)}},
+		}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s = next
+		return r
+	}
+	for i := range MaxIdempotencyKeys + 5 {
+		put(i)
+		if i == MaxIdempotencyKeys/2 || i == MaxIdempotencyKeys {
+			s = restore(t, s)
+		}
+	}
+	checkInvariants(t, s)
+	if r := put(5); !r.Repeated || r.Revision != 6 {
+		t.Errorf("the oldest remembered key: %+v", r)
+	}
+	if r := put(4); r.Repeated || r.Revision != MaxIdempotencyKeys+6 {
+		t.Errorf("a key that was dropped: %+v", r)
+	}
+	if r := put(5); r.Repeated {
+		t.Errorf("a key that was dropped after the restart: %+v", r)
+	}
+}

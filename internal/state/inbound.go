@@ -1,0 +1,172 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Host returns the global name of an inbound: the one that its spec gives, or
+// the default, which consists of its service, its group's namespace and the
+// store's suffix.
+func (s *Set) Host(inbound *intent.Object) string {
+	spec := inbound.Spec.(*intent.InboundSpec)
+	if spec.GlobalName != "" {
+		return spec.GlobalName
+	}
+	return spec.ServiceName + "." + s.Namespace(inbound.Path) + "." + s.settings.HostSuffix
+}
+
+// ServerClusters returns the clusters that serve an inbound, in path order.
+func (s *Set) ServerClusters(inbound *intent.Object) []intent.Path {
+	return s.ClustersOfApp(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App)
+}
+
+// InboundsWithSameService yields the other inbounds with the same Kubernetes
+// service name and namespace, in path order.
+func (s *Set) InboundsWithSameService(inbound *intent.Object) iter.Seq[*intent.Object] {
+	return s.otherInbounds(inbound, byService, inbound.Spec.(*intent.InboundSpec).ServiceName)
+}
+
+// InboundsWithSamePods yields the other inbounds that select the same pods, by
+// namespace and label, in path order.
+func (s *Set) InboundsWithSamePods(inbound *intent.Object) iter.Seq[*intent.Object] {
+	return s.otherInbounds(inbound, byPodLabel, inbound.Spec.(*intent.InboundSpec).AppLabel)
+}
+
+// otherInbounds yields the other inbounds that share an indexed value in an
+// inbound's namespace.
+func (s *Set) otherInbounds(inbound *intent.Object, class indexClass, value string) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for p := range s.lookup(class, s.Namespace(inbound.Path)+"/"+value) {
+			if p != inbound.Path && !yield(s.Get(p)) {
+				return
+			}
+		}
+	}
+}
+
+// defaultAuthorization fills in the authorization of an inbound. Below format 3
+// the default is the old one, because members of an older release know no
+// other.
+func (tx *txn) defaultAuthorization(o *intent.Object) {
+	in, ok := o.Spec.(*intent.InboundSpec)
+	if !ok || in.Authorization != "" {
+		return
+	}
+	filled := *in
+	filled.Authorization = intent.AuthorizeClients
+	if tx.next.format < 3 {
+		filled.Authorization = intent.AuthorizeAccessPoints
+	}
+	o.Spec = &filled
+}
+
+// IsSameService reports whether two inbounds describe the same service.
+func (s *Set) IsSameService(a, b *intent.Object) bool {
+	if a.Path == b.Path || s.format < 4 { // members of older releases know one inbound for each service
+		return a.Path == b.Path
+	}
+	return intent.IsSameService(a, b)
+}
+
+// InboundsOfService returns the inbounds that describe the same service as the given
+// one, and that one itself, in path order.
+func (s *Set) InboundsOfService(inbound *intent.Object) []*intent.Object {
+	out := []*intent.Object{inbound}
+	for other := range s.InboundsWithSameService(inbound) {
+		if s.IsSameService(inbound, other) {
+			out = append(out, other)
+		}
+	}
+	if len(out) > 1 {
+		slices.SortFunc(out, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
+	}
+	return out
+}
+
+// checkService refuses an inbound that contradicts another one of the same service.
+func (tx *txn) checkService(in *intent.Object, v *field.Violations) {
+	for _, other := range tx.next.InboundsOfService(in) {
+		if other.Path != in.Path {
+			intent.CheckAgreement(in, other, tx.next.Host, v)
+		}
+	}
+}
+
+// checkInbound requires that the inbound's global host belongs to its service alone, that
+// no other inbound contradicts what it says about the service, and that no other group or
+// app has a Kubernetes service of that name on any of its clusters.
+func (tx *txn) checkInbound(in *intent.Object) error {
+	spec := in.Spec.(*intent.InboundSpec)
+	host := tx.next.Host(in)
+	var v field.Violations
+	name := "globalName"
+	if spec.GlobalName == "" {
+		name = "serviceName"
+	}
+	at := v.In("spec").In(name)
+	if msg := field.CheckHost(host); msg != "" {
+		at.Add("the global name would be %s", msg)
+	}
+	for other := range tx.next.lookup(byHost, host) {
+		if !tx.next.IsSameService(in, tx.next.Get(other)) {
+			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, other)
+		}
+	}
+	for other := range tx.next.lookup(byEntryHost, host) {
+		at.Add("host %q is claimed by the ServiceEntry in %s", host, other)
+	}
+	for other := range tx.next.lookup(byOutboundHost, host) {
+		at.Add("host %q is declared as an external service by %s", host, other)
+	}
+	service := tx.next.Namespace(in.Path) + "/" + spec.ServiceName
+	for other := range tx.next.lookup(byOutboundService, service) {
+		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, other)
+	}
+	for other := range tx.next.InboundsWithSameService(in) {
+		if tx.next.IsSameService(in, other) {
+			continue
+		}
+		if shared := firstCommon(tx.next.ServerClusters(in), tx.next.ServerClusters(other)); shared != "" {
+			v.In("spec").In("serviceName").Add("service %s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app", service, shared.ClusterName(), other.Path)
+		}
+	}
+	tx.checkService(in, v.In("spec"))
+	tx.checkKubernetesName(in, v.In("spec"))
+	tx.checkIssuerKeys(in, v.In("spec"))
+	tx.checkExternal(in, v.In("spec"))
+	if err := conflictError(&v, "it conflicts with another intent"); err != nil {
+		return err
+	}
+	return tx.checkRoutingRules(in)
+}
+
+// checkKubernetesName refuses a global name that is the Kubernetes name of
+// another service. The clients' namespaces get a ServiceEntry for the global
+// name, which takes precedence over the Kubernetes service, so calls to that
+// service would arrive here.
+func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
+	spec, namespace := in.Spec.(*intent.InboundSpec), tx.next.Namespace(in.Path)
+	words := strings.SplitN(tx.next.Host(in), ".", 4)
+	full := len(words) > 2 && words[2] == "svc"
+	if len(words) == 2 || full {
+		named := words[1] + "/" + words[0]
+		if own := named == namespace+"/"+spec.ServiceName; full && !own {
+			v.In("globalName").Add("%q is the Kubernetes name of service %s: choose another globalName", spec.GlobalName, named)
+		} else if !own {
+			for other := range tx.next.lookup(byService, named) {
+				v.In("globalName").Add("%q is a Kubernetes name of the service of %s: choose another globalName", spec.GlobalName, other)
+			}
+		}
+	}
+	for other := range tx.next.lookup(byHost, spec.ServiceName+"."+namespace) {
+		if !tx.next.IsSameService(in, tx.next.Get(other)) {
+			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, other)
+		}
+	}
+}

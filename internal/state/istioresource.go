@@ -1,0 +1,102 @@
+package state
+
+import (
+	"encoding/json"
+	"iter"
+	"net/netip"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// ResourceNamespace returns the namespace of an Istio resource: its own, or
+// else its group's.
+func (s *Set) ResourceNamespace(o *intent.Object) string {
+	if ns := o.Spec.(*intent.IstioResourceSpec).Resource.Metadata.Namespace; ns != "" {
+		return ns
+	}
+	return s.Namespace(o.Path)
+}
+
+// ResourcesIn yields the Istio resources of an API group and kind in a
+// namespace, for any cluster.
+func (s *Set) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.lookupPrefix(byIstioResource, apiGroup+"/"+kind+"/"+namespace+"/"))
+}
+
+// checkResource requires that an Istio resource is unique on each of its
+// clusters, and that it takes neither the global host of an inbound nor the
+// place of a generated Sidecar.
+func (tx *txn) checkResource(o *intent.Object) error {
+	spec := o.Spec.(*intent.IstioResourceSpec)
+	var v field.Violations
+	for other := range tx.next.lookup(byIstioResource, tx.next.istioResourceKey(o)) {
+		if other == o.Path {
+			continue
+		}
+		theirs := tx.next.Get(other).Spec.(*intent.IstioResourceSpec)
+		if shared := firstCommon(tx.next.SelectClusters(spec.Clusters), tx.next.SelectClusters(theirs.Clusters)); shared != "" {
+			v.In("spec").In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
+				spec.Resource.Kind, tx.next.ResourceNamespace(o), spec.Resource.Metadata.Name, shared.ClusterName(), other)
+		}
+	}
+	tx.checkSidecarScope(o, &v)
+	tx.checkAddresses(entryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
+	for i, h := range entryHosts(&spec.Resource) {
+		for other := range tx.next.lookup(byHost, h) {
+			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
+		}
+		for other := range tx.next.lookup(byOutboundHost, h) {
+			if firstCommon(tx.next.SelectClusters(spec.Clusters), tx.next.OutboundClusters(tx.next.Get(other))) != "" {
+				v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
+			}
+		}
+	}
+	return conflictError(&v, "it conflicts with another intent")
+}
+
+// checkAddresses refuses the virtual addresses of global names in a ServiceEntry or
+// an outbound. Proxies would send calls of those names there.
+func (tx *txn) checkAddresses(addresses []string, v *field.Violations) {
+	for i, text := range addresses {
+		for _, kept := range []netip.Prefix{tx.next.settings.VIPv4, tx.next.settings.VIPv6} {
+			if prefix, ok := prefixOf(text); ok && prefix.Overlaps(kept) {
+				v.At(i).Add("%s is in %s, which is kept for the addresses of global names", text, kept)
+			}
+		}
+	}
+}
+
+// entryAddresses returns the addresses of a ServiceEntry, and nothing for other
+// kinds.
+func entryAddresses(o *intent.KubernetesObject) []string {
+	var spec struct {
+		Addresses []string `json:"addresses"`
+	}
+	if o.Kind != "ServiceEntry" || json.Unmarshal(o.Spec, &spec) != nil {
+		return nil
+	}
+	return spec.Addresses
+}
+
+// prefixOf parses an address or a range of addresses. An IPv4 address in IPv6
+// notation becomes IPv4.
+func prefixOf(text string) (netip.Prefix, bool) {
+	if addr, err := netip.ParseAddr(text); err == nil {
+		addr = addr.Unmap()
+		return netip.PrefixFrom(addr, addr.BitLen()), true
+	}
+	prefix, err := netip.ParsePrefix(text)
+	if err != nil {
+		return prefix, false
+	}
+	if addr := prefix.Addr(); addr.Is4In6() && prefix.Bits() >= 96 {
+		return netip.PrefixFrom(addr.Unmap(), prefix.Bits()-96), true
+	}
+	return prefix, true
+}
+
+// istioResourceKey returns what identifies an Istio resource within a cluster.
+func (s *Set) istioResourceKey(o *intent.Object) string {
+	return o.Spec.(*intent.IstioResourceSpec).Resource.Key(s.ResourceNamespace(o))
+}

@@ -1,0 +1,36 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// TestLeasesAreLimited acquires the maximum of leases. The next one has to wait
+// until one expires.
+func TestLeasesAreLimited(t *testing.T) {
+	s := NewSet()
+	acquire := func(i int, at int64) error {
+		next, _, err := s.Apply(Command{Kind: Acquire, At: time.Unix(at, 0), Lease: &intent.Lease{Name: fmt.Sprint("l", i), Holder: "ann", Duration: fmt.Sprint(10+i, "s")}})
+		s = next
+		return err
+	}
+	for i := range maxLeases {
+		if err := acquire(i, 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var refusal *intent.Error
+	if err := acquire(maxLeases, 9); !errors.As(err, &refusal) || refusal.Kind != intent.Conflict {
+		t.Errorf("one lease more than the maximum: %v", err)
+	}
+	if err := acquire(maxLeases, 12); err != nil {
+		t.Errorf("after three leases have expired: %v", err)
+	}
+	if n := open(s.leases).Len(); n != maxLeases-2 {
+		t.Errorf("%d leases, want %d", n, maxLeases-2)
+	}
+}

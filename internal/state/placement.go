@@ -1,0 +1,133 @@
+package state
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// ClustersOfApp returns the clusters on which a group's app runs, in path
+// order.
+func (s *Set) ClustersOfApp(group intent.Path, app string) []intent.Path {
+	return s.SelectClusters(s.Placement(group, app))
+}
+
+// IsAppOnCluster reports whether a group's app is placed on a cluster. It does
+// not look at the other clusters, of which there may be thousands.
+func (s *Set) IsAppOnCluster(group intent.Path, app string, cluster *intent.Object) bool {
+	return s.Placement(group, app).Includes(cluster)
+}
+
+// Placement returns the clusters that a group chooses for an app. It is empty
+// if the app has no placement.
+func (s *Set) Placement(group intent.Path, app string) intent.ClusterChoice {
+	if g := s.Get(group); g != nil {
+		for _, p := range g.Spec.(*intent.GroupSpec).Placements {
+			if p.App == app {
+				return p.Choice()
+			}
+		}
+	}
+	return intent.ClusterChoice{}
+}
+
+// SelectClusters returns the existing clusters that a choice names or selects,
+// in path order.
+func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
+	var out []intent.Path
+	for _, r := range choice.Clusters {
+		if r.ClusterLabel != "" {
+			out = append(out, s.LabeledClusters(r.ClusterProvider, r.ClusterLabel)...)
+		} else if p := r.Path(); s.Get(p) != nil {
+			out = append(out, p)
+		}
+	}
+	out = append(out, s.clustersByLabel(choice.Selector)...)
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// clustersByLabel returns the clusters that match a selector. It looks up the
+// clusters with one of the labels, then filters them by the others.
+func (s *Set) clustersByLabel(sel *intent.Selector) []intent.Path {
+	if sel == nil || len(sel.MatchLabels) == 0 {
+		return nil
+	}
+	first := sortedKeys(sel.MatchLabels)[0]
+	var out []intent.Path
+	for p := range s.lookup(byLabel, first+"="+sel.MatchLabels[first]) {
+		if len(sel.MatchLabels) == 1 || sel.Matches(s.Get(p).Metadata.Labels) {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// LabeledClusters returns the clusters of a provider that have a label without a value,
+// in path order.
+func (s *Set) LabeledClusters(provider, label string) []intent.Path {
+	return slices.DeleteFunc(slices.Collect(s.lookup(byLabel, label+"=")), func(p intent.Path) bool { return p.Segment(2) != provider })
+}
+
+// SelectingByLabel yields the groups and Istio resources that may choose a cluster with
+// any of the given sets of labels because of them.
+func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for p := range s.lookup(bySelecting, "") {
+			o := s.Get(p)
+			if slices.ContainsFunc(labels, func(l map[string]string) bool { return selectsLabels(o, l) }) && !yield(o) {
+				return
+			}
+		}
+	}
+}
+
+// SelectingCluster yields the groups and Istio resources that choose a cluster,
+// by name or by label.
+func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		for p := range s.lookup(byCluster, string(cluster)) {
+			if !yield(s.Get(p)) {
+				return
+			}
+		}
+		c := s.Get(cluster)
+		if c == nil {
+			return
+		}
+		for o := range s.SelectingByLabel(c.Metadata.Labels) {
+			if choosesByLabel(o, c) && !yield(o) {
+				return
+			}
+		}
+	}
+}
+
+// selectsLabels reports whether the object chooses a cluster with these labels because of them,
+// if the cluster has the right provider.
+func selectsLabels(o *intent.Object, labels map[string]string) bool {
+	return slices.ContainsFunc(clusterChoices(o), func(c intent.ClusterChoice) bool { return c.MatchesLabels(labels, "") })
+}
+
+// choosesByLabel reports whether the object chooses a cluster because of its labels.
+func choosesByLabel(o *intent.Object, cluster *intent.Object) bool {
+	return slices.ContainsFunc(clusterChoices(o), func(c intent.ClusterChoice) bool {
+		return c.MatchesLabels(cluster.Metadata.Labels, cluster.Path.Segment(2))
+	})
+}
+
+// clusterChoices returns all choices of clusters in the object.
+func clusterChoices(o *intent.Object) []intent.ClusterChoice {
+	switch spec := o.Spec.(type) {
+	case *intent.GroupSpec:
+		out := make([]intent.ClusterChoice, len(spec.Placements))
+		for i, p := range spec.Placements {
+			out[i] = p.Choice()
+		}
+		return out
+	case *intent.IstioResourceSpec:
+		return []intent.ClusterChoice{spec.Clusters}
+	}
+	return nil
+}

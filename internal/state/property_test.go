@@ -1,0 +1,231 @@
+package state
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+var smallRange = netip.MustParsePrefix("10.9.0.0/30")
+
+// TestApplyProperties applies random commands to two sets, one of which is
+// sometimes encoded and decoded again. The two must stay equal and keep their
+// invariants, and no set may change after it was made. Sometimes the commands
+// restore an earlier set, part by part.
+func TestApplyProperties(t *testing.T) {
+	var applied, refused, restored int
+	rapid.Check(t, func(rt *rapid.T) {
+		one, two := NewSet(), NewSet()
+		grow(rt, &one)
+		grow(rt, &two)
+		backup, parts := one, []Command{}
+		for i := range rapid.IntRange(1, 25).Draw(rt, "commands") {
+			c := randomCommand(rt)
+			switch rapid.IntRange(0, 9).Draw(rt, "backup") {
+			case 0:
+				backup = one
+			case 1:
+				parts = partsOf(rt, backup.WithoutPendingRestore(), fmt.Sprint("restore-", i), 4)
+			case 2, 3, 4, 5:
+				if len(parts) > 0 {
+					c, parts = parts[0], parts[1:]
+				}
+			}
+			entry, err := c.Encode(NewestFormat)
+			if err != nil {
+				rt.Fatal(err)
+			}
+			if rapid.IntRange(0, 4).Draw(rt, "restart") == 0 {
+				two = restore(rt, two)
+			}
+			before := dump(rt, one)
+			next, r, err := one.Apply(decodeCommand(rt, entry))
+			if diff := cmp.Diff(before, dump(rt, one)); diff != "" {
+				rt.Fatalf("the base changed (-before +after):\n%s", diff)
+			}
+			checkResult(rt, one, next, c, r, err)
+			checkInvariants(rt, next)
+			other, otherResult, otherErr := two.Apply(decodeCommand(rt, entry))
+			if got, want := outcome(otherResult, otherErr), outcome(r, err); got != want {
+				rt.Fatalf("the results differ:\n%s\nand\n%s", want, got)
+			}
+			one, two = next, other
+			if diff := cmp.Diff(dump(rt, one), dump(rt, two)); diff != "" {
+				rt.Fatalf("two nodes differ (-one +two):\n%s", diff)
+			}
+			if err == nil && c.Part != nil && c.Part.Last {
+				restored++
+			}
+			if err == nil {
+				applied++
+			} else {
+				refused++
+			}
+		}
+	})
+	t.Logf("%d commands applied, %d refused, %d restores", applied, refused, restored)
+	if applied < refused/4 || restored == 0 {
+		t.Errorf("of the random commands, %d were applied and %d refused, %d restores: too few of a kind to test much", applied, refused, restored)
+	}
+}
+
+// checkResult checks that the result of Apply says what the command changed.
+func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
+	switch {
+	case err != nil:
+		if next != base || r.Revision != base.Revision() || len(r.Changes) > 0 {
+			t.Fatalf("a refused command has the result %+v", r)
+		}
+		return
+	case r.Repeated:
+		if next != base || len(r.Changes) > 0 || len(r.Effects) != len(c.Ops) {
+			t.Fatalf("a repeated command has the result %+v", r)
+		}
+		return
+	}
+	mutates := len(r.Changes) > 0 || next.Settings() != base.Settings()
+	if c.Kind == Acquire {
+		was, held := base.Lease(c.Lease.Name)
+		mutates = c.Lease.Token == 0
+		if mutates && held && next.at.Before(was.ExpiresAt) {
+			t.Fatalf("a lease is granted to %+v while %+v is valid", r.Lease, was)
+		}
+	} else if c.Lease != nil && c.Lease.Token != 0 {
+		if was, _ := base.Lease(c.Lease.Name); was.Token != c.Lease.Token {
+			t.Fatalf("a command with the lease %+v is applied, and the lease is %+v", c.Lease, was)
+		}
+	}
+	want := base.Revision()
+	if mutates {
+		want++
+	}
+	if c.Part != nil && c.Part.Last && len(r.Changes) > 0 {
+		want = next.Revision() // grows by RevisionGap when the backup is from another store
+	}
+	if next.Revision() != want || r.Revision != want || next.at.Before(base.at) {
+		t.Fatalf("revision %d after %d, %d changes; time %s after %s", next.Revision(), base.Revision(), len(r.Changes), next.at, base.at)
+	}
+	seen := map[intent.Path]bool{}
+	for _, ch := range r.Changes {
+		if seen[ch.Path] || base.Get(ch.Path) != ch.Old || next.Get(ch.Path) != ch.New || ch.Old == ch.New {
+			t.Fatalf("the change of %s differs from the sets", ch.Path)
+		}
+		seen[ch.Path] = true
+	}
+	for _, k := range intent.Kinds {
+		for o := range next.List(k, "") {
+			if base.Get(o.Path) != o && !seen[o.Path] {
+				t.Fatalf("%s changed, but is not in the result", o.Path)
+			}
+		}
+	}
+	entries := next.oldestFirst()
+	for i, e := range entries[len(entries)-len(r.Changes):] {
+		if ch := r.Changes[i]; e.Path != ch.Path || e.Before != ch.Old || e.By != c.By || e.Revision != next.Revision() {
+			t.Fatalf("the history has %+v for the change %+v", e, ch)
+		}
+	}
+	if len(entries) != len(base.oldestFirst())+len(r.Changes) {
+		t.Fatalf("%d changes made %d entries of %d", len(r.Changes), len(entries), len(base.oldestFirst()))
+	}
+	if len(r.Effects) != len(c.Ops) || len(r.Objects) != len(c.Ops) {
+		t.Fatalf("%d operations, %d effects, %d objects", len(c.Ops), len(r.Effects), len(r.Objects))
+	}
+}
+
+func decodeCommand(t testingT, entry []byte) Command {
+	t.Helper()
+	c, err := DecodeCommand(entry, NewestFormat)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// grow adds the clusters and groups that the random commands refer to.
+func grow(t testingT, s **Set) {
+	t.Helper()
+	var ops []intent.Op
+	add := func(p intent.Path, spec intent.Spec, labels map[string]string) {
+		ops = append(ops, intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}})
+	}
+	for _, c := range someClusters {
+		add(intent.ClusterPath("acme", c), &intent.ClusterSpec{}, map[string]string{"env": "x"})
+	}
+	for _, g := range someGroups {
+		add(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil)
+		add(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil)
+	}
+	next, _, err := (*s).Apply(Command{Kind: Transact, Ops: ops})
+	if err != nil {
+		t.Fatal(err)
+	}
+	*s = next
+}
+
+// TestConcurrentApply builds on a chain of sets as the log does, while previews
+// build on each of them and readers read them all. It is for the race detector.
+func TestConcurrentApply(t *testing.T) {
+	s := NewSet()
+	grow(t, &s)
+	inbound := func(name string) Command {
+		p := lengthen("G/web/T/t/I/" + name)
+		return Command{Kind: Transact, ID: name, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{
+			Path: p, Metadata: intent.Metadata{Name: name},
+			Spec: &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"},
+		}}}}
+	}
+	var wg sync.WaitGroup
+	sets := []*Set{s}
+	for i := range 50 {
+		next, _, err := s.Apply(inbound(fmt.Sprint("in-", i)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		sets = append(sets, next) // shares its inbounds with the one after it
+		next, _, err = next.Apply(Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: intent.ClusterPath("acme", "a"), Type: fmt.Sprint(i), Version: "v"}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s = next
+		sets = append(sets, s)
+		for _, old := range sets[max(0, len(sets)-4):] {
+			count := old.Len(intent.KindInbound)
+			for preview := range 2 {
+				wg.Go(func() {
+					for name := range []string{"p", "q"} {
+						next, _, err := old.Apply(inbound(fmt.Sprintf("preview-%d-%d", preview, name)))
+						if err != nil || next.Len(intent.KindInbound) != count+1 {
+							t.Errorf("preview: %d inbounds, %v", next.Len(intent.KindInbound), err)
+						}
+					}
+				})
+			}
+			wg.Go(func() {
+				if earlier, _ := old.AsOf(1); earlier.Len(intent.KindInbound) != 0 || old.Len(intent.KindInbound) != count {
+					t.Errorf("%d inbounds at first, %d of %d after that", earlier.Len(intent.KindInbound), old.Len(intent.KindInbound), count)
+				}
+			})
+			wg.Go(func() {
+				if n := len(slices.Collect(old.List(intent.KindInbound, ""))); n != count {
+					t.Errorf("%d inbounds, then %d", count, n)
+				}
+				for o := range old.List(intent.KindInbound, "") {
+					if !old.VIP(old.Host(o)).V4.IsValid() {
+						t.Errorf("%s has no address", o.Path)
+					}
+				}
+				old.Acknowledged(intent.ClusterPath("acme", "a"))
+			})
+		}
+	}
+	wg.Wait()
+	checkInvariants(t, s)
+}

@@ -1,0 +1,235 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+)
+
+// The names that random commands use. They are few, so that commands often concern the
+// same objects.
+var (
+	someClusters = []string{"a", "b"}
+	someGroups   = []string{"web", "app", "web-1"}
+	someNames    = []string{"x", "y"}
+)
+
+// randomPath draws the path of an object with these names.
+func randomPath(t *rapid.T) intent.Path {
+	pick := func(names []string) string { return rapid.SampledFrom(names).Draw(t, "name") }
+	kind := rapid.SampledFrom([]intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindGroup, intent.KindTrafficGroup, intent.KindInbound, intent.KindInbound, intent.KindClient, intent.KindAccessPoint, intent.KindRoutingRule, intent.KindIstioResource, intent.KindRoleBinding}).Draw(t, "kind")
+	tg := "G/" + pick(someGroups) + "/T/t"
+	switch kind {
+	case intent.KindCluster:
+		return intent.ClusterPath("acme", pick(someClusters))
+	case intent.KindLogicalCloud:
+		return "/v2/projects/p/logical-clouds/" + intent.Path(pick(someNames))
+	case intent.KindRoleBinding:
+		return "/v2/role-bindings/" + intent.Path(pick(someNames))
+	case intent.KindGroup:
+		return lengthen("G/" + pick(someGroups))
+	case intent.KindTrafficGroup:
+		return lengthen(tg)
+	case intent.KindInbound:
+		return lengthen(tg + "/I/" + pick(someNames))
+	case intent.KindClient:
+		return lengthen(tg + "/I/" + pick(someNames) + "/K/" + pick(someNames))
+	case intent.KindRoutingRule:
+		return lengthen(tg + "/I/" + pick(someNames) + "/R/" + pick(someNames))
+	case intent.KindAccessPoint:
+		return lengthen(tg + "/I/" + pick(someNames) + "/K/" + pick(someNames) + "/A/ap")
+	}
+	return lengthen(tg + "/X/" + pick(someNames))
+}
+
+// randomSpec draws a legal spec for a path.
+func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
+	choice := func() intent.ClusterChoice {
+		var c intent.ClusterChoice
+		for _, name := range someClusters {
+			if rapid.Bool().Draw(t, "named") {
+				c.Clusters = append(c.Clusters, intent.ClusterRef{ClusterProvider: "acme", Cluster: name})
+			}
+		}
+		if rapid.IntRange(0, 3).Draw(t, "labeled") == 0 {
+			c.Clusters = append(c.Clusters, intent.ClusterRef{ClusterProvider: rapid.SampledFrom([]string{"acme", "other"}).Draw(t, "provider"), ClusterLabel: "core"})
+		}
+		if len(c.Clusters) == 0 || rapid.Bool().Draw(t, "selected") {
+			c.Selector = &intent.Selector{MatchLabels: map[string]string{"env": rapid.SampledFrom(someNames).Draw(t, "env")}}
+		}
+		return c
+	}
+	name := func(label string) string { return rapid.SampledFrom(someNames).Draw(t, label) }
+	switch p.Kind() {
+	case intent.KindCluster:
+		c := &intent.ClusterSpec{Network: name("network"), Authorities: []string{name("authority") + ".example"}}
+		if rapid.Bool().Draw(t, "gateway") {
+			c.Gateways = []intent.Gateway{{Name: "ew", Role: intent.EastWest, Addresses: []string{"192.0.2.1"}}}
+		}
+		if rapid.Bool().Draw(t, "ingress") {
+			ports := &intent.GatewayPorts{HTTP: rapid.SampledFrom([]int{80, 8080}).Draw(t, "http port")}
+			c.Gateways = append(c.Gateways, intent.Gateway{Name: "in", Role: intent.Ingress, Ports: ports})
+		}
+		return c
+	case intent.KindLogicalCloud:
+		return &intent.LogicalCloudSpec{Namespace: name("namespace")}
+	case intent.KindGroup:
+		g := &intent.GroupSpec{Namespace: name("namespace")}
+		if rapid.IntRange(0, 2).Draw(t, "cloud") == 0 {
+			g.LogicalCloud, g.Namespace = name("logical cloud"), rapid.SampledFrom([]string{"", "x"}).Draw(t, "own namespace")
+		}
+		for _, app := range someNames {
+			c := choice()
+			g.Placements = append(g.Placements, intent.Placement{App: app, Clusters: c.Clusters, Selector: c.Selector})
+		}
+		return g
+	case intent.KindInbound:
+		in := &intent.InboundSpec{App: name("app"), AppLabel: "app=x", ServiceName: name("service"), Port: 80, Protocol: "HTTP"}
+		if rapid.IntRange(0, 3).Draw(t, "protocol") == 0 {
+			in.Protocol = "TCP"
+		}
+		if rapid.Bool().Draw(t, "global") {
+			in.GlobalName = name("host") + ".example"
+		}
+		if rapid.Bool().Draw(t, "tokens") {
+			in.JWT = []intent.JWTRule{{Issuer: name("issuer"), JWKSURI: "https://i.example/keys"}}
+		}
+		if rapid.Bool().Draw(t, "external") {
+			in.ExternalSupport = true
+			in.Protocol = rapid.SampledFrom([]intent.Protocol{"HTTP", "TLS", "TCP"}).Draw(t, "protocol")
+			in.ExternalName = rapid.SampledFrom([]string{"", "x.example", "y.example"}).Draw(t, "external name")
+		}
+		return in
+	case intent.KindClient:
+		c := &intent.ClientSpec{App: name("app"), AppLabel: "app=x", Namespaces: []string{}, CIDRs: []string{}}
+		if rapid.Bool().Draw(t, "guest") {
+			c.Group = &intent.GroupRef{"p", "a", "v1", rapid.SampledFrom(someGroups).Draw(t, "group")}
+		}
+		return c
+	case intent.KindAccessPoint:
+		ap := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{}, Access: []string{"GET"}}
+		if rapid.Bool().Draw(t, "users") {
+			ap.Users = []intent.User{{Issuer: name("issuer")}}
+		}
+		return ap
+	case intent.KindRoutingRule:
+		r := &intent.RoutingRuleSpec{Priority: rapid.IntRange(0, 1).Draw(t, "priority")}
+		switch rapid.IntRange(0, 3).Draw(t, "rule") {
+		case 0:
+			r.Match = []routing.Match{{Clients: []string{name("client")}}}
+		case 1:
+			r.Split = []routing.Split{{Weight: 100, Cluster: "acme/" + rapid.SampledFrom(someClusters).Draw(t, "split")}}
+		case 2:
+			r.Mirror = &routing.Mirror{Inbound: name("mirror")}
+		}
+		return r
+	case intent.KindIstioResource:
+		r := &intent.IstioResourceSpec{Clusters: choice()}
+		r.Resource = intent.KubernetesObject{
+			APIVersion: "networking.istio.io/v1", Kind: rapid.SampledFrom([]string{"ServiceEntry", "VirtualService"}).Draw(t, "raw kind"),
+			Metadata: intent.KubernetesMetadata{Name: name("raw")}, Spec: []byte(`{"hosts":["` + name("host") + `.example"]}`),
+		}
+		return r
+	case intent.KindRoleBinding:
+		return &intent.RoleBindingSpec{Role: intent.Editor, Project: name("project"), Subjects: []intent.Subject{{User: name("user")}, {Group: name("members")}}}
+	}
+	return intent.NewSpec(p.Kind())
+}
+
+func randomOp(t *rapid.T) intent.Op {
+	op := intent.Op{Path: randomPath(t), Method: rapid.SampledFrom([]intent.Method{intent.Put, intent.Put, intent.Put, intent.Create, intent.Delete}).Draw(t, "method")}
+	if rapid.IntRange(0, 9).Draw(t, "conditional") == 0 {
+		op.IfMatch = []string{rapid.SampledFrom([]string{"*", "1", "5"}).Draw(t, "ifMatch")}
+	}
+	if op.Method == intent.Delete {
+		op.Cascade = rapid.Bool().Draw(t, "cascade")
+		return op
+	}
+	op.Object = &intent.Object{Path: op.Path, Metadata: intent.Metadata{Name: op.Path.Name()}, Spec: randomSpec(t, op.Path)}
+	if rapid.Bool().Draw(t, "labeled") {
+		op.Object.Metadata.Labels = map[string]string{"env": rapid.SampledFrom(someNames).Draw(t, "label")}
+	}
+	op.Object.Normalize()
+	if rapid.IntRange(0, 4).Draw(t, "from an export") == 0 {
+		op.State = randomState(t, op.Path)
+	}
+	return op
+}
+
+// randomState draws a legal state of an object.
+func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
+	s := &intent.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
+	switch p.Kind() {
+	case intent.KindCluster:
+		s.LastGateways = []intent.Gateway{{Name: "last", Role: intent.EastWest, Addresses: []string{"192.0.2.9"}}}
+	case intent.KindGroup:
+		s.Restrictions = []intent.Path{"placements/x"}
+	case intent.KindClient:
+		s.Restrictions = []intent.Path{"access-points"}
+	case intent.KindInbound:
+		s.Restrictions = []intent.Path{"clients"}
+		n := uint32(rapid.IntRange(1, 3).Draw(t, "address"))
+		settings := intent.DefaultSettings()
+		s.VirtualAddresses = &intent.VIP{addrAt(settings.VIPv4, n), addrAt(settings.VIPv6, n)}
+	}
+	return s
+}
+
+func randomCommand(t *rapid.T) Command {
+	c := Command{Kind: Transact, At: time.Unix(rapid.Int64Range(0, 100).Draw(t, "at"), 0), By: rapid.SampledFrom([]string{"", "ann"}).Draw(t, "by")}
+	switch rapid.IntRange(0, 19).Draw(t, "command") {
+	case 0:
+		settings := intent.DefaultSettings()
+		settings.HostSuffix = rapid.SampledFrom([]string{"global", "mesh"}).Draw(t, "suffix")
+		if rapid.Bool().Draw(t, "narrow") {
+			settings.VIPv4 = smallRange
+		}
+		c.Kind, c.Settings = Configure, &settings
+		return c
+	case 1:
+		c.Kind = Acknowledge
+		c.Acknowledgments = []intent.Acknowledgment{{Cluster: randomPath(t), Type: "Gateway", Version: "v", Revision: intent.Revision(rapid.IntRange(1, 9).Draw(t, "revision"))}}
+		return c
+	case 2, 3, 4:
+		c.Kind, c.Lease = Acquire, randomLease(t)
+		c.Lease.Holder, c.Lease.Duration = rapid.SampledFrom(someNames).Draw(t, "holder"), "20s"
+		return c
+	case 5:
+		c.Kind, c.Lease = Release, randomLease(t)
+		return c
+	case 6:
+		c.Lease = randomLease(t)
+	}
+	c.Ops = rapid.SliceOfN(rapid.Custom(randomOp), 1, 6).Draw(t, "ops")
+	if rapid.IntRange(0, 2).Draw(t, "identified") == 0 {
+		c.ID = rapid.SampledFrom([]string{"k1", "k2", "k3"}).Draw(t, "id")
+	}
+	return c
+}
+
+// partsOf returns the commands, at most n, that restore a backup.
+func partsOf(t testingT, backup *Set, id string, n int) []Command {
+	t.Helper()
+	var records []Record
+	for r, err := range decoded(backup.Records()) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		records = append(records, r)
+	}
+	var parts []Command
+	for some := range slices.Chunk(records, len(records)/n+1) {
+		parts = append(parts, Command{Kind: Restore, At: time.Unix(50, 0), Part: &RestorePart{Restore: id, Number: len(parts), Records: some}})
+	}
+	last := &parts[len(parts)-1]
+	last.ID, last.Part.Last = id, true
+	return parts
+}
+
+func randomLease(t *rapid.T) *intent.Lease {
+	return &intent.Lease{Name: rapid.SampledFrom(someNames).Draw(t, "lease"), Token: intent.Revision(rapid.IntRange(0, 9).Draw(t, "token"))}
+}

@@ -1,0 +1,298 @@
+package state
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
+// header, the objects with parents before children, virtual addresses,
+// acknowledgments, leases, restrictions, idempotency keys, then the history with
+// the oldest entry first, and its gaps. If a restore is pending, its record follows,
+// and then the records of the backup that have arrived.
+//
+// Older members read records too: what a format adds is listed as features in
+// command.go. The names of the json tags are fixed, since they are on disks. Package
+// raftstore/archive writes the records to files. What a restore takes from a backup is
+// decided in restore.go.
+type Record struct {
+	Header         *Header                `json:"header,omitempty"`
+	Object         *StoredObject          `json:"object,omitempty"`
+	VIP            *StoredVIP             `json:"vip,omitempty"`
+	Acknowledgment *intent.Acknowledgment `json:"confirmation,omitempty"`
+	Command        *AppliedCommand        `json:"command,omitempty"`
+	HistoryEntry   *StoredHistoryEntry    `json:"edit,omitempty"`
+	HistoryGap     *HistoryGap            `json:"historyGap,omitempty"`
+	PendingRestore *PendingRestore        `json:"incoming,omitempty"`
+	Lease          *intent.Lease          `json:"lease,omitempty"`
+	Restriction    intent.Path            `json:"restriction,omitempty"`
+}
+
+// Header has the fields of a Set that belong to no object.
+type Header struct {
+	Format   intent.Format   `json:"format"` // missing in the first format
+	Revision intent.Revision `json:"revision"`
+	At       time.Time       `json:"at"`
+	Settings intent.Settings `json:"settings"`
+	NextVIP  uint32          `json:"nextVip"`
+	StoreID  string          `json:"storeId,omitempty"`
+}
+
+// StoredObject is an object with the fields that the REST API does not show.
+type StoredObject struct {
+	Path         intent.Path      `json:"path"`
+	Body         *intent.Object   `json:"body"`
+	LastGateways []intent.Gateway `json:"lastGateways,omitempty"`
+}
+
+// UnmarshalJSON decodes the body according to the path.
+func (o *StoredObject) UnmarshalJSON(data []byte) error {
+	return decodeStored[json.RawMessage](o, data, decodeStrict)
+}
+
+// UnmarshalCBOR is like UnmarshalJSON, but reads formats 2 and later.
+func (o *StoredObject) UnmarshalCBOR(data []byte) error {
+	return decodeStored[cbor.RawMessage](o, data, intent.CBORDecoding.Unmarshal)
+}
+
+func decodeStored[Raw ~[]byte](o *StoredObject, data []byte, decode func([]byte, any) error) error {
+	type plain StoredObject
+	aux := struct {
+		*plain
+		Body Raw `json:"body"`
+	}{plain: (*plain)(o)}
+	err := decode(data, &aux)
+	if err == nil {
+		o.Body, err = intent.DecodeObjectWith(o.Path, aux.Body, decode)
+	}
+	if err == nil {
+		o.Body.LastGateways = o.LastGateways
+	}
+	return err
+}
+
+// StoredVIP is a global host with its virtual addresses.
+type StoredVIP struct {
+	Host string `json:"host"`
+	intent.VIP
+}
+
+// AppliedCommand is what the store remembers of a command with an idempotency
+// key.
+type AppliedCommand struct {
+	ID       string          `json:"id"`
+	Digest   string          `json:"digest"`
+	Revision intent.Revision `json:"revision"`
+	Effects  string          `json:"effects,omitempty"`
+}
+
+// StoredHistoryEntry is an entry with the fields that the REST API does not show.
+type StoredHistoryEntry struct {
+	HistoryEntry
+	Nth         int           `json:"nth,omitempty"`
+	Before      *StoredObject `json:"before,omitempty"`
+	SideEffects *SideEffects  `json:"sideEffects,omitempty"`
+}
+
+// Records yields the whole Set, for [FromRecords] to read. The order is the
+// same on every node.
+//
+//go:noinline
+func (s *Set) Records() iter.Seq[Record] {
+	return func(yield func(Record) bool) {
+		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, NextVIP: s.nextVIP, StoreID: s.storeID}
+		if !yield(Record{Header: header}) {
+			return
+		}
+		for _, k := range intent.AllKinds {
+			for o := range s.List(k, "") {
+				if !yield(Record{Object: &StoredObject{o.Path, o, o.LastGateways}}) {
+					return
+				}
+			}
+		}
+		more := true
+		open(s.vips).Scan(func(host string, vip intent.VIP) bool {
+			more = yield(Record{VIP: &StoredVIP{host, vip}})
+			return more
+		})
+		if !more {
+			return
+		}
+		open(s.acknowledged).Scan(func(_ string, c intent.Acknowledgment) bool {
+			more = yield(Record{Acknowledgment: &c})
+			return more
+		})
+		if !more {
+			return
+		}
+		for l := range s.Leases() {
+			if !yield(Record{Lease: &l}) {
+				return
+			}
+		}
+		open(s.restrictions).Scan(func(p intent.Path, _ struct{}) bool {
+			more = yield(Record{Restriction: p})
+			return more
+		})
+		if !more {
+			return
+		}
+		open(s.bySeq).Scan(func(_ uint64, id string) bool {
+			m, _ := open(s.byID).Get(id)
+			more = yield(Record{Command: &AppliedCommand{id, m.Digest, m.Revision, m.Effects}})
+			return more
+		})
+		if more && s.yieldHistory(yield) && s.pendingRestore != nil && yield(Record{PendingRestore: s.pendingRestore}) {
+			s.pendingRestore.set.Records()(yield)
+		}
+	}
+}
+
+// yieldHistory yields the history and its gaps, and reports whether yield wants more.
+func (s *Set) yieldHistory(yield func(Record) bool) bool {
+	for _, e := range s.oldestFirst() {
+		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects}
+		if e.Before != nil {
+			stored.Before = &StoredObject{e.Path, e.Before, e.Before.LastGateways}
+		}
+		if !yield(Record{HistoryEntry: &stored}) {
+			return false
+		}
+	}
+	more := true
+	open(s.gaps).Scan(func(cluster intent.Path, r intent.Revision) bool {
+		more = yield(Record{HistoryGap: &HistoryGap{cluster, r}})
+		return more
+	})
+	return more
+}
+
+// WithoutPendingRestore returns s without the parts of an unfinished restore.
+// This is what a backup contains.
+func (s *Set) WithoutPendingRestore() *Set {
+	next := *s
+	next.pendingRestore = nil
+	return &next
+}
+
+// FromRecords builds a Set from the records of [Set.Records].
+func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
+	s := NewSet()
+	into, headed := s, false
+	for r, err := range records {
+		if err != nil {
+			return nil, err
+		}
+		switch {
+		case r.Header != nil:
+			headed = true
+		case !headed:
+			return nil, fmt.Errorf("read stored set: its header is missing")
+		case r.PendingRestore != nil:
+			in := *r.PendingRestore
+			in.set = NewSet()
+			in.set.copying = s.copying
+			s.pendingRestore, into = &in, in.set
+			continue
+		}
+		if err := into.add(r); err != nil {
+			return nil, fmt.Errorf("read stored set: %w", err)
+		}
+	}
+	if !headed {
+		return nil, fmt.Errorf("read stored set: it is empty")
+	}
+	return s, nil
+}
+
+// add adds one record to a Set that is being built.
+func (s *Set) add(r Record) error {
+	switch {
+	case r.Header != nil:
+		s.format = max(r.Header.Format, firstFormat)
+		s.revision, s.at = r.Header.Revision, r.Header.At
+		s.settings, s.nextVIP, s.storeID = r.Header.Settings, r.Header.NextVIP, r.Header.StoreID
+	case r.Object != nil:
+		s.load(r.Object.Body)
+	case r.VIP != nil:
+		open(s.vips).Load(r.VIP.Host, r.VIP.VIP)
+		for _, key := range vipKeys(r.VIP.VIP, r.VIP.Host) {
+			open(s.index).Set(key, intent.Path(r.VIP.Host))
+		}
+	case r.Acknowledgment != nil:
+		open(s.acknowledged).Set(acknowledgmentKey(r.Acknowledgment.Cluster, r.Acknowledgment.Type), *r.Acknowledgment)
+	case r.Command != nil:
+		seq := uint64(open(s.bySeq).Len())
+		open(s.bySeq).Set(seq, r.Command.ID)
+		open(s.byID).Set(r.Command.ID, appliedCommand{seq, r.Command.Digest, r.Command.Revision, r.Command.Effects})
+	case r.Lease != nil:
+		open(s.leases).Set(r.Lease.Name, *r.Lease)
+	case r.Restriction != "":
+		open(s.restrictions).Set(r.Restriction, struct{}{})
+	case r.HistoryEntry != nil:
+		s.loadHistoryEntry(r.HistoryEntry)
+	case r.HistoryGap != nil:
+		open(s.gaps).Set(r.HistoryGap.Cluster, r.HistoryGap.Revision)
+	default:
+		return errors.New("a record of unknown content: a newer release wrote it")
+	}
+	return nil
+}
+
+func (s *Set) load(o *intent.Object) {
+	open(s.tree(o.Kind())).Load(o.Path, o) // Load is fast because records are in path order
+	for _, key := range s.keysOf(o) {
+		open(s.index).Set(key, o.Path)
+	}
+}
+
+// Append appends the encoded record to a block of records.
+func (r Record) Append(block []byte, f intent.Format) ([]byte, error) {
+	data, err := codecOf(f).marshal(r)
+	if err != nil {
+		return block, fmt.Errorf("encode record: %w", err)
+	}
+	block = append(block, data...)
+	if f == firstFormat {
+		block = append(block, '\n')
+	}
+	return block, nil
+}
+
+// DecodeRecords decodes a block of records.
+func DecodeRecords(block []byte, f intent.Format) ([]Record, error) {
+	var records []Record
+	for len(block) > 0 {
+		var r Record
+		var err error
+		if f == firstFormat {
+			line, rest, _ := bytes.Cut(block, []byte{'\n'})
+			err, block = decodeStrict(line, &r), rest
+		} else {
+			block, err = intent.CBORDecoding.UnmarshalFirst(block, &r)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("decode record: %w", err)
+		}
+		records = append(records, r)
+	}
+	return records, nil
+}
+
+func (s *Set) loadHistoryEntry(r *StoredHistoryEntry) {
+	e := r.HistoryEntry
+	e.Nth, e.sideEffects = r.Nth, r.SideEffects
+	if r.Before != nil {
+		e.Before = r.Before.Body
+	}
+	s.history = s.history.add(e)
+}

@@ -1,0 +1,60 @@
+package state
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+func TestFromRecordsRefuses(t *testing.T) {
+	header := Record{Header: &Header{Settings: intent.DefaultSettings()}}
+	for name, test := range map[string]struct {
+		records []Record
+		want    string
+	}{
+		"nothing":   {nil, "read stored set: it is empty"},
+		"no header": {[]Record{{VIP: &StoredVIP{}}}, "read stored set: its header is missing"},
+		"newer":     {[]Record{header, {}}, "read stored set: a record of unknown content: a newer release wrote it"},
+	} {
+		s, err := FromRecords(func(yield func(Record, error) bool) {
+			for _, r := range test.records {
+				if !yield(r, nil) {
+					return
+				}
+			}
+		})
+		if s != nil || err == nil || err.Error() != test.want {
+			t.Errorf("%s: %v, want %s", name, err, test.want)
+		}
+	}
+}
+
+func TestDecodeRecordsRefuses(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"object":{"path":"/x","body":{}}}`:                                 `decode record: "/x" is not the path of an object`,
+		`{"object":{"path":"/v2/cluster-providers/a/clusters/b","body":[]}}`: "decode record: decode Cluster /v2/cluster-providers/a/clusters/b: ",
+		`{"header":{"color":"red"}}`:                                         "decode record: ",
+	} {
+		for f, block := range map[intent.Format][]byte{1: []byte(text), 2: inCBOR(t, text)} {
+			if r, err := DecodeRecords(block, f); err == nil || !strings.HasPrefix(err.Error(), want) {
+				t.Errorf("format %d, %s: %v, %v; want %s", f, text, r, err, want)
+			}
+		}
+	}
+}
+
+// inCBOR encodes a JSON value in CBOR.
+func inCBOR(t *testing.T, text string) []byte {
+	t.Helper()
+	var v any
+	if err := json.Unmarshal([]byte(text), &v); err != nil {
+		t.Fatal(err)
+	}
+	data, err := intent.CBOREncoding.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
+}

@@ -1,0 +1,329 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/intent/waves"
+)
+
+// RolloutPlan makes a rollout out of a transaction.
+type RolloutPlan struct {
+	Strategy waves.Strategy `json:"strategy"`
+	Steps    []waves.Step   `json:"steps"`
+}
+
+// RolloutControl is an action on a rollout.
+type RolloutControl struct {
+	Rollout intent.Path  `json:"rollout"`
+	Action  waves.Action `json:"action"`
+	Reason  string       `json:"reason,omitempty"`
+	IfMatch []string     `json:"ifMatch,omitempty"` // as in an Op
+}
+
+const (
+	maxActiveRollouts = 16 // each write applies the operations of all of them
+	maxRollouts       = 100
+)
+
+// Rollouts returns all rollouts that the store keeps, oldest first.
+func (s *Set) Rollouts() []*intent.Object {
+	return slices.SortedFunc(s.List(intent.KindRollout, ""), compareRollouts)
+}
+
+// ActiveRollouts returns the rollouts that have not ended, oldest first.
+func (s *Set) ActiveRollouts() []*intent.Object {
+	if s.Len(intent.KindRollout) == 0 {
+		return nil
+	}
+	var out []*intent.Object
+	for p := range s.lookup(byActiveRollout, "") {
+		out = append(out, s.Get(p))
+	}
+	slices.SortFunc(out, compareRollouts)
+	return out
+}
+
+// compareRollouts compares the names as numbers.
+func compareRollouts(a, b *intent.Object) int {
+	return cmp.Or(cmp.Compare(len(a.Path), len(b.Path)), cmp.Compare(a.Path, b.Path))
+}
+
+func addRolloutKeys(r *intent.RolloutSpec, add func(indexClass, string)) {
+	if !r.Progress.Phase.IsFinal() {
+		add(byActiveRollout, "")
+	}
+	for _, vip := range r.ReservedVIPs {
+		add(byVIP, vip.V4.String())
+		add(byVIP, vip.V6.String())
+	}
+}
+
+// stagedSets caches the Sets that follow from one Set with the change of a rollout.
+type stagedSets struct {
+	mu        sync.Mutex // guards byRollout
+	byRollout map[intent.Path]*Set
+}
+
+// ForCluster returns the Set from which the objects of a cluster are generated: s with the changes
+// of the rollouts that have reached the cluster. Clusters with the same rollouts get the same Set.
+func (s *Set) ForCluster(cluster intent.Path) *Set {
+	if s.stagedPaths != nil {
+		return s
+	}
+	out := s
+	for _, o := range s.ActiveRollouts() {
+		if o.Spec.(*intent.RolloutSpec).Progress.HasReached(cluster.ClusterName()) {
+			out = out.WithRollout(o)
+		}
+	}
+	return out
+}
+
+// WithRollout returns s with the change of an active rollout, at the same revision and for reading.
+// It returns s if the change does not fit, which [txn.carryRollouts] rules out unless s has the
+// changes of some other rollouts but not of all.
+func (s *Set) WithRollout(o *intent.Object) *Set {
+	s.staged.mu.Lock()
+	defer s.staged.mu.Unlock()
+	if known := s.staged.byRollout[o.Path]; known != nil {
+		return known
+	}
+	out := s
+	if tx, err := stage(s, o.Spec.(*intent.RolloutSpec)); err == nil {
+		out = tx.next
+		out.revision, out.stagedPaths = s.revision, map[intent.Path][]intent.Path{o.Path: tx.changedPaths}
+		maps.Copy(out.stagedPaths, s.stagedPaths)
+	}
+	if s.staged.byRollout == nil {
+		s.staged.byRollout = map[intent.Path]*Set{}
+	}
+	s.staged.byRollout[o.Path] = out
+	return out
+}
+
+// StagedPaths returns the objects that [Set.WithRollout] has changed in this Set, by rollout.
+func (s *Set) StagedPaths() map[intent.Path][]intent.Path { return s.stagedPaths }
+
+// ChangesTo returns how the objects at some paths differ in another Set, in path order.
+func (s *Set) ChangesTo(next *Set, paths []intent.Path) []Change {
+	return (&txn{base: s, next: next, changedPaths: slices.Compact(slices.Sorted(slices.Values(paths)))}).changes()
+}
+
+// stage applies the change of a rollout to a copy of s.
+func stage(s *Set, r *intent.RolloutSpec) (*txn, error) {
+	tx := begin(s, s.at)
+	return tx, tx.applyRollout(r)
+}
+
+func (tx *txn) applyRollout(r *intent.RolloutSpec) error {
+	for host := range r.ReservedVIPs {
+		if !tx.next.has(byHost, host) {
+			tx.vips().Delete(host) // a result of AsOf also has the addresses that hosts got later
+		}
+	}
+	if err := tx.transact(r.Ops, &Result{}); err != nil || !r.Confined {
+		return err
+	}
+	return tx.checkRoleScope(r.By, r.Ops)
+}
+
+// startRollout stores the operations of a transaction as a rollout. They had the given effects in a
+// trial.
+func (tx *txn) startRollout(c Command, effects []intent.Effect) error {
+	active := tx.base.ActiveRollouts()
+	if len(active) >= maxActiveRollouts {
+		return intent.Errorf(intent.Conflict, "%d rollouts are in progress, which is the limit: wait for one to end, or abort it", len(active))
+	}
+	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Confined: tx.base.isConfined(c)}
+	for i, op := range c.Ops {
+		if effects[i] == intent.Unchanged {
+			continue
+		}
+		if !canRollOut(op.Path, effects[i]) {
+			return withOp(intent.Errorf(intent.Invalid, "a rollout can change only groups, their intents, and clusters that stay registered: write this without one"), i, op.Path)
+		}
+		state := *cmp.Or(op.State, &intent.ObjectState{})
+		if state.CreatedAt.IsZero() { // the generated objects have it, so it must be the same each time
+			state.CreatedAt = tx.next.at
+		}
+		op.IfMatch, op.IfNoneMatch, op.State = nil, false, &state
+		r.Ops = append(r.Ops, op)
+	}
+	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
+		return intent.Errorf(intent.Conflict, "there is nothing to roll out: another write has just made the same change")
+	}
+	if err := tx.base.checkIndependent(&r, active); err != nil {
+		return err
+	}
+	r.KnownFailures = tx.base.reportedFailures(r.Progress.Steps)
+	for _, o := range tx.base.Rollouts() {
+		if tx.next.Len(intent.KindRollout) >= maxRollouts && !slices.Contains(active, o) {
+			tx.replace(o.Path, o, nil)
+		}
+	}
+	return tx.moveRollout(intent.RolloutPath(tx.next.revision), r, waves.Event{Action: waves.Start, By: c.By})
+}
+
+// canRollOut reports whether an effect on an object can hold for some clusters only.
+func canRollOut(p intent.Path, e intent.Effect) bool {
+	return p.Group() != "" || p.Kind() == intent.KindCluster && e == intent.Replaced
+}
+
+// checkIndependent refuses a new rollout that overlaps or contradicts an active one.
+func (s *Set) checkIndependent(r *intent.RolloutSpec, active []*intent.Object) error {
+	for _, o := range active {
+		other := o.Spec.(*intent.RolloutSpec)
+		s = s.WithRollout(o)
+		_, err := stage(s, r) // its text could name objects of another project
+		if err != nil || slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return other.Writes(op.Path) }) ||
+			slices.ContainsFunc(other.Ops, func(op intent.Op) bool { return r.Writes(op.Path) }) {
+			return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
+		}
+	}
+	return nil
+}
+
+// reportedFailures returns the objects that the installers and relays of some clusters complain of.
+func (s *Set) reportedFailures(steps []waves.Step) map[string]intent.Failures {
+	var out map[string]intent.Failures
+	for _, step := range steps {
+		for _, name := range step.Clusters {
+			reports := s.Acknowledged(intent.ParseClusterName(name))
+			if failures := slices.Concat(reports[intent.BundleType].Failures, reports[intent.RelayType].Relay.Failures()); len(failures) > 0 {
+				if out == nil {
+					out = map[string]intent.Failures{}
+				}
+				out[name] = intent.Failures{reports[intent.BundleType].Failed + reports[intent.RelayType].Relay.UnusedCount(), failures}
+			}
+		}
+	}
+	return out
+}
+
+// controlRollout applies a ControlRollout command. It returns the author of what that changes:
+// when a rollout succeeds, its operations become a write of whoever started it.
+func (tx *txn) controlRollout(c Command) (author string, err error) {
+	control := cmp.Or(c.Control, &RolloutControl{})
+	o := tx.base.Get(control.Rollout)
+	if o == nil || o.Kind() != intent.KindRollout {
+		return "", intent.Errorf(intent.NotFound, "the rollout %s does not exist", field.Clip(string(control.Rollout)))
+	}
+	if err := checkConditions(intent.Op{IfMatch: control.IfMatch}, o); err != nil {
+		return "", err
+	}
+	r := o.Spec.(*intent.RolloutSpec)
+	if err := tx.moveRollout(o.Path, *r, waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
+		return "", err
+	}
+	if tx.next.Get(o.Path).Spec.(*intent.RolloutSpec).Progress.Phase == waves.Succeeded {
+		return r.By, tx.applyRollout(r)
+	}
+	return c.By, nil
+}
+
+// moveRollout stores a rollout as it is after an event.
+func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) error {
+	e.Revision, e.At = uint64(tx.next.revision), tx.next.at
+	var err error
+	if r.Progress, err = r.Progress.After(e, &r.Strategy); err != nil {
+		return intent.Errorf(intent.Conflict, "rollout %s can't do this: %s", p.Name(), err)
+	}
+	if r.Progress.Phase.IsFinal() {
+		r.Ops, r.ReservedVIPs, r.KnownFailures = slices.Clone(r.Ops), nil, nil
+		for i := range r.Ops {
+			r.Ops[i].Object, r.Ops[i].State = nil, nil
+		}
+	}
+	tx.putRollout(p, r)
+	return nil
+}
+
+func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
+	tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: &r}}, tx.next.Get(p))
+}
+
+// carryRollouts checks the active rollouts against what the command has changed. The command always
+// wins, because it may be the repair of an outage: a rollout that no longer fits is superseded.
+func (tx *txn) carryRollouts(c Command) error {
+	var together *Set // with the changes of all rollouts so far
+	for _, o := range tx.next.ActiveRollouts() {
+		r := *o.Spec.(*intent.RolloutSpec)
+		alone, err := stage(tx.next, &r)
+		all := alone
+		if err == nil && together != nil {
+			all, err = stage(together, &r)
+		}
+		if p := tx.firstWritten(c, r.Writes); p != "" {
+			err = fmt.Errorf("both write the %s %s", p.Kind().Noun(), p)
+		}
+		if err == nil {
+			together = all.next
+			tx.reserveVIPs(o.Path, r, alone)
+			continue
+		}
+		reason := "the write of revision " + tx.next.revision.String() + " contradicts it: " + err.Error()
+		if err := tx.moveRollout(o.Path, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// firstWritten returns the first object of a command that matches, or "". An intent that is written
+// as it is stored counts, too: that is how a change is reverted. Installers do it to clusters all
+// the time.
+func (tx *txn) firstWritten(c Command, matches func(intent.Path) bool) intent.Path {
+	if i := slices.IndexFunc(tx.changedPaths, matches); i >= 0 {
+		return tx.changedPaths[i]
+	}
+	for _, op := range c.Ops {
+		if c.Rollout == nil && op.Path.Kind() != intent.KindCluster && matches(op.Path) {
+			return op.Path
+		}
+	}
+	return ""
+}
+
+// reserveVIPs keeps the addresses that a rollout's hosts got in a trial, so that they get the same
+// ones each time and no other host does.
+func (tx *txn) reserveVIPs(p intent.Path, r intent.RolloutSpec, trial *txn) {
+	if !maps.Equal(r.ReservedVIPs, trial.allocatedVIPs) {
+		r.ReservedVIPs, tx.next.nextVIP = trial.allocatedVIPs, trial.next.nextVIP
+		tx.putRollout(p, r)
+	}
+}
+
+// reservedVIP returns the addresses that a host has on the clusters of a rollout.
+func (s *Set) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
+	for _, o := range s.ActiveRollouts() {
+		if vip, isReserved = o.Spec.(*intent.RolloutSpec).ReservedVIPs[host]; isReserved {
+			break
+		}
+	}
+	return vip, isReserved
+}
+
+// pauseRestoredRollouts pauses the rollouts that a backup brings back. Somebody may have aborted
+// them since, and what clusters have confirmed no longer counts.
+func (tx *txn) pauseRestoredRollouts() {
+	for _, o := range tx.next.ActiveRollouts() {
+		if o == tx.base.Get(o.Path) {
+			continue
+		}
+		r := *o.Spec.(*intent.RolloutSpec)
+		pause := waves.Event{Action: waves.Pause, Revision: uint64(tx.next.revision), At: tx.next.at, Reason: "it was restored from a backup"}
+		r.Progress, _ = r.Progress.After(pause, &r.Strategy) // one that is paused or rolls back stays so
+		r.Progress.Steps = slices.Clone(r.Progress.Steps)
+		for i := range r.Progress.Reached {
+			r.Progress.Steps[i].StartRevision = pause.Revision
+		}
+		tx.seen[o.Path] = true // the restore has noted the change
+		tx.putRollout(o.Path, r)
+	}
+}

@@ -1,0 +1,95 @@
+package state
+
+import (
+	"fmt"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// TestDeleteEverything deletes everything that random commands created, in a
+// random order. No object, address, restriction or index key may be left.
+func TestDeleteEverything(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		s := NewSet()
+		grow(rt, &s)
+		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
+			if next, _, err := s.Apply(randomCommand(rt)); err == nil {
+				s = next
+			}
+		}
+		for left := allPaths(s); len(left) > 0; left = allPaths(s) {
+			before := s
+			for _, p := range rapid.Permutation(left).Draw(rt, "order") {
+				if next, _, err := s.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: p}}}); err == nil {
+					s = next
+				}
+			}
+			if s == before {
+				rt.Fatalf("none of %q can be deleted", left)
+			}
+		}
+		open(s.index).Scan(func(key string, p intent.Path) bool {
+			rt.Errorf("the index still has %q for %s", key, p)
+			return true
+		})
+		if open(s.vips).Len() > 0 || open(s.acknowledged).Len() > 0 || open(s.restrictions).Len() > 0 {
+			rt.Errorf("%d addresses, %d acknowledgments and %d restrictions are left", open(s.vips).Len(), open(s.acknowledged).Len(), open(s.restrictions).Len())
+		}
+	})
+}
+
+func allPaths(s *Set) []intent.Path {
+	var out []intent.Path
+	for _, k := range intent.Kinds {
+		for o := range s.List(k, "") {
+			out = append(out, o.Path)
+		}
+	}
+	return out
+}
+
+const inboundAt = intent.Path("/v2/projects/p/composite-apps/c/v1/deployment-intent-groups/g/traffic-group-intents/t/inbound-intents/i")
+
+// TestChildLimit checks that the number of access points is limited for
+// each client separately.
+func TestChildLimit(t *testing.T) {
+	set, at := NewSet(), inboundAt.Group()
+	put := func(p intent.Path, spec string) error {
+		o, err := intent.DecodeObject(p, []byte(`{"metadata":{"name":"`+p.Name()+`"},"spec":`+spec+`}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		next, _, err := set.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: o}}})
+		set = next
+		return err
+	}
+	for _, err := range []error{
+		put(at, `{"namespace":"shop"}`),
+		put(at+"/traffic-group-intents/t", `{}`),
+		put(inboundAt, `{"app":"a","appLabel":"a=b","serviceName":"i","port":80,"protocol":"HTTP"}`),
+		put(inboundAt+"/clients/a", `{"app":"a"}`),
+		put(inboundAt+"/clients/b", `{"app":"b"}`),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i := range 200 {
+		if err := put(inboundAt+intent.Path(fmt.Sprint("/clients/a/access-points/", i)), `{"action":"ALLOW"}`); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := put(inboundAt+"/clients/a/access-points/7", `{"action":"DENY"}`); err != nil {
+		t.Errorf("an existing access point can't be replaced: %v", err)
+	}
+	if err := put(inboundAt+"/clients/b/access-points/x", `{"action":"ALLOW"}`); err != nil {
+		t.Errorf("another client can't have an access point: %v", err)
+	}
+	want := "200 objects of this kind are below the client already, which is the limit"
+	if err := put(inboundAt+"/clients/a/access-points/x", `{"action":"ALLOW"}`); err == nil || err.(*intent.Error).Detail != want || err.(*intent.Error).Kind != intent.Conflict {
+		t.Errorf("one access point more than the maximum: %v, want %s", err, want)
+	}
+}

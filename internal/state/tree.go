@@ -1,0 +1,44 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tidwall/btree"
+)
+
+// A tree holds a copy-on-write B-tree, which [open] returns.
+//
+// It hides the type of the B-tree from the compiler. Go compiles all methods of a generic
+// type again in each package that can reach the type, and for the nine B-trees of a Set
+// that takes four CPU seconds. So btree.Map must not appear in the fields of Set or the
+// signatures of its methods, not even through [txn], and the methods that call open and are
+// small enough to be inlined are marked go:noinline. An interface would hide the type too,
+// but each iteration through it would allocate.
+type tree[K cmp.Ordered, V any] struct{ btree any }
+
+// newTree returns an empty tree. The degree 0 is the library's default.
+func newTree[K cmp.Ordered, V any](degree int) tree[K, V] {
+	return tree[K, V]{btree.NewMap[K, V](degree)}
+}
+
+// open returns the B-tree. Only a Set that is being built from records may write to it;
+// a command uses [writable].
+func open[K cmp.Ordered, V any](t tree[K, V]) *btree.Map[K, V] { return t.btree.(*btree.Map[K, V]) }
+
+// treeDegree is half of what a node of the large trees holds. A write copies a node of
+// each level, so small nodes make writes cheap, and large ones save memory.
+const treeDegree = 8
+
+// writable returns a copy of a tree that belongs to the txn, and makes it the
+// next Set's. Copying also writes a mark to the original, which other Sets may
+// share, so it takes a lock.
+func writable[K cmp.Ordered, V any](tx *txn, t *tree[K, V]) *btree.Map[K, V] {
+	if !slices.Contains(tx.copied, t.btree) {
+		tx.base.copying.Lock()
+		t.btree = open(*t).Copy()
+		tx.base.copying.Unlock()
+		tx.copied = append(tx.copied, t.btree)
+	}
+	return open(*t)
+}

@@ -1,0 +1,118 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tidwall/btree"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A txn builds the next Set while a command is applied. It copies a tree before
+// it first writes to it, and never changes the base.
+type txn struct {
+	base, next   *Set
+	copied       []any         // trees that belong to next
+	changedPaths []intent.Path // in the order of the first write
+	seen         map[intent.Path]bool
+
+	wantedVIPs          map[intent.Path]intent.VIP // of new inbounds, which had them in another store
+	allocatedVIPs       map[string]intent.VIP      // by host
+	releasedVIPs        []StoredVIP
+	changedRestrictions []intent.Path // those that were added or removed, and maybe both
+}
+
+// begin starts a txn on s. The time of a Set never goes back, whatever time the
+// command has.
+func begin(s *Set, at time.Time) *txn {
+	next := *s
+	next.revision++
+	next.staged = &stagedSets{}
+	next.at = normalizeTime(at)
+	if next.at.Before(s.at) {
+		next.at = s.at
+	}
+	if next.pendingRestore != nil && next.at.Sub(next.pendingRestore.At) > restorePause {
+		next.pendingRestore = nil
+	}
+	return &txn{base: s, next: &next, seen: map[intent.Path]bool{}, wantedVIPs: map[intent.Path]intent.VIP{}}
+}
+
+// normalizeTime returns a time as the Set stores it: in UTC and without a
+// monotonic clock reading, so that it is the same after a restart. A time that
+// JSON can't represent becomes the zero time.
+func normalizeTime(at time.Time) time.Time {
+	at = at.Round(0).UTC()
+	if at.Year() < 1 || at.Year() > 9999 {
+		return time.Time{}
+	}
+	return at
+}
+
+func (tx *txn) tree(k intent.Kind) *btree.Map[intent.Path, *intent.Object] {
+	return writable(tx, &tx.next.objects[slices.Index(intent.AllKinds, k)])
+}
+
+func (tx *txn) index() *btree.Map[string, intent.Path] { return writable(tx, &tx.next.index) }
+
+func (tx *txn) vips() *btree.Map[string, intent.VIP] { return writable(tx, &tx.next.vips) }
+
+func (tx *txn) acknowledged() *btree.Map[string, intent.Acknowledgment] {
+	return writable(tx, &tx.next.acknowledged)
+}
+
+func (tx *txn) leases() *btree.Map[string, intent.Lease] { return writable(tx, &tx.next.leases) }
+
+func (tx *txn) restrictions() *btree.Map[intent.Path, struct{}] {
+	return writable(tx, &tx.next.restrictions)
+}
+
+func (tx *txn) historyGaps() *btree.Map[intent.Path, intent.Revision] {
+	return writable(tx, &tx.next.gaps)
+}
+
+// changes returns the difference between the base and the next Set, in the
+// order of the first write to each object. Objects that were created and
+// deleted again are left out.
+func (tx *txn) changes() []Change {
+	var out []Change
+	for _, p := range tx.changedPaths {
+		c := Change{Path: p, Old: tx.base.Get(p), New: tx.next.Get(p)}
+		if c.Old != c.New {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// replace puts o in the place of old; either may be nil. It also keeps what old
+// restricted.
+func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
+	tx.replaceObject(p, old, o)
+	tx.keepRestrictions(old, o)
+}
+
+// replaceObject is replace without the restrictions. It updates what follows from
+// the object: its index keys, and the acknowledgments of a cluster. When a group's
+// namespace changes, the index keys of the objects in it change too.
+func (tx *txn) replaceObject(p intent.Path, old, o *intent.Object) {
+	var moved []*intent.Object
+	if old != nil && o != nil && p.Kind() == intent.KindGroup && old.Spec.(*intent.GroupSpec).Namespace != o.Spec.(*intent.GroupSpec).Namespace {
+		moved = tx.next.namespacedObjects(p)
+	}
+	was := tx.next.keysOfAll(append(moved, old))
+	if o == nil {
+		tx.tree(p.Kind()).Delete(p)
+		if p.Kind() == intent.KindCluster {
+			tx.forgetAcknowledgments(p)
+		}
+	} else {
+		tx.tree(p.Kind()).Set(p, o)
+	}
+	tx.reindex(was, tx.next.keysOfAll(append(moved, o)))
+	if !tx.seen[p] {
+		tx.seen[p] = true
+		tx.changedPaths = append(tx.changedPaths, p)
+	}
+}

@@ -1,0 +1,142 @@
+package state
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// VIP returns the virtual addresses of a global host, or the zero VIP if it has
+// none.
+//
+//go:noinline
+func (s *Set) VIP(host string) intent.VIP {
+	vip, _ := open(s.vips).Get(host)
+	return vip
+}
+
+// allocateVIPs releases the addresses of hosts that no inbound has any more,
+// then allocates addresses for new hosts. With an error it returns the inbound
+// that got no address.
+func (tx *txn) allocateVIPs(inbounds affectedObjects) (intent.Path, error) {
+	for _, host := range tx.releasedHosts(inbounds) {
+		vip, ok := tx.vips().Delete(host)
+		if !ok {
+			continue
+		}
+		tx.releasedVIPs = append(tx.releasedVIPs, StoredVIP{host, vip})
+		for _, key := range vipKeys(vip, host) {
+			tx.index().Delete(key)
+		}
+	}
+	tx.allocateWantedVIPs()
+	for _, p := range sortedKeys(inbounds) {
+		host := tx.next.Host(tx.next.Get(intent.Path(p)))
+		if _, ok := open(tx.next.vips).Get(host); ok {
+			continue
+		}
+		vip, err := tx.chooseVIP(host)
+		if err != nil {
+			return intent.Path(p), err
+		}
+		tx.setVIP(host, vip)
+	}
+	return "", nil
+}
+
+// releasedHosts returns, in order, the hosts that changed inbounds had and that
+// no inbound has now.
+func (tx *txn) releasedHosts(inbounds affectedObjects) []string {
+	lost := map[string]bool{}
+	check := func(p intent.Path) {
+		if old := tx.base.Get(p); old != nil && p.Kind() == intent.KindInbound {
+			lost[tx.base.Host(old)] = true
+		}
+	}
+	for p := range inbounds {
+		check(p)
+	}
+	for _, p := range tx.changedPaths {
+		check(p)
+	}
+	return slices.DeleteFunc(sortedKeys(lost), func(host string) bool { return tx.next.has(byHost, host) })
+}
+
+// nextFreeVIP returns the next pair of addresses of which neither is in use. It
+// goes through the whole range before it uses a released address again.
+func (tx *txn) nextFreeVIP() (intent.VIP, error) {
+	settings := tx.next.settings
+	bits := min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
+	size := uint32(1) << bits
+	tries := size
+	if open(tx.next.vips).Len() >= int(size) { // all are in use, so don't try each
+		tries = 0
+	}
+	for range tries {
+		offset := tx.next.nextVIP % size
+		tx.next.nextVIP = (offset + 1) % size
+		if offset == 0 || offset == size-1 { // network and broadcast address
+			continue
+		}
+		vip := intent.VIP{V4: addrAt(settings.VIPv4, offset), V6: addrAt(settings.VIPv6, offset)}
+		if !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String()) {
+			return vip, nil
+		}
+	}
+	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound intents, or give the store a larger range", settings.VIPv4)
+}
+
+// addrAt returns the address at an offset into a prefix.
+func addrAt(p netip.Prefix, offset uint32) netip.Addr {
+	raw := p.Masked().Addr().AsSlice()
+	for i := len(raw) - 1; i >= 0 && offset > 0; i-- {
+		offset += uint32(raw[i])
+		raw[i] = byte(offset)
+		offset >>= 8
+	}
+	addr, _ := netip.AddrFromSlice(raw)
+	return addr
+}
+
+// vipKeys returns the index keys of a host's addresses.
+func vipKeys(v intent.VIP, host string) []string {
+	return []string{indexKey(byVIP, v.V4.String(), intent.Path(host)), indexKey(byVIP, v.V6.String(), intent.Path(host))}
+}
+
+// allocateWantedVIPs gives new hosts the addresses that their inbounds had in another store,
+// as far as they are free.
+func (tx *txn) allocateWantedVIPs() {
+	for _, p := range sortedKeys(tx.wantedVIPs) {
+		inbound, vip := tx.next.Get(intent.Path(p)), tx.wantedVIPs[intent.Path(p)]
+		if inbound == nil {
+			continue
+		}
+		host := tx.next.Host(inbound)
+		_, hasSome := open(tx.next.vips).Get(host)
+		isFree := !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String())
+		if _, isReserved := tx.base.reservedVIP(host); !hasSome && !isReserved && isFree {
+			tx.setVIP(host, vip)
+		}
+	}
+}
+
+// setVIP stores the addresses of a host.
+func (tx *txn) setVIP(host string, vip intent.VIP) {
+	if tx.allocatedVIPs == nil {
+		tx.allocatedVIPs = map[string]intent.VIP{}
+	}
+	tx.allocatedVIPs[host] = vip
+	tx.vips().Set(host, vip)
+	for _, key := range vipKeys(vip, host) {
+		tx.index().Set(key, intent.Path(host))
+	}
+}
+
+// chooseVIP returns the addresses for a new host: those that a rollout has reserved, or free ones.
+func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
+	if vip, isReserved := tx.base.reservedVIP(host); isReserved {
+		return vip, nil
+	}
+	return tx.nextFreeVIP()
+}
