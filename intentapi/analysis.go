@@ -2,15 +2,12 @@ package intentapi
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"slices"
 
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
 	"github.com/meshwright/meshwright/snapshot/generate"
-	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
@@ -87,49 +84,4 @@ func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
 	})
 	return &rest.Response{Status: http.StatusOK, Body: out}
-}
-
-// getTraffic returns who may call whom.
-func getTraffic(r *request) (*rest.Response, error) {
-	cluster, err := r.clusterParameter()
-	if err != nil {
-		return nil, err
-	}
-	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), Cluster: cluster, CanSee: r.CanSee}
-	graph, err := traffic.NewGraph(r.Set, q)
-	return trafficResponse(graph, err)
-}
-
-// getOutage returns what the loss of a cluster would mean for the others.
-func getOutage(r *request) (*rest.Response, error) {
-	cluster, err := r.Path()
-	if err != nil {
-		return nil, err
-	}
-	if r.Set.Get(cluster) == nil {
-		return nil, objectNotFound(cluster)
-	}
-	outage, err := traffic.NewOutage(r.Set, cluster, r.CanSee)
-	return trafficResponse(outage, err)
-}
-
-func trafficResponse(body any, err error) (*rest.Response, error) {
-	if errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
-	}
-	return &rest.Response{Status: http.StatusOK, Body: body}, err
-}
-
-// clusterParameter returns the cluster that the query names, or "".
-func (r *request) clusterParameter() (intent.Path, error) {
-	name := r.Gin.Query("cluster")
-	cluster := intent.ParseClusterName(name)
-	switch {
-	case name == "":
-	case cluster == "":
-		return "", rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
-	case r.Set.Get(cluster) == nil:
-		return "", objectNotFound(cluster)
-	}
-	return cluster, nil
 }

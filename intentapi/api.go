@@ -175,18 +175,3 @@ func (a *API) newEngine() *gin.Engine {
 	e.NoMethod(a.serve(route{unknown, rejectMethod}))
 	return e
 }
-
-// request is one request, together with the parts of the API that handlers need.
-type request struct {
-	*rest.Request
-	*API
-	knowsManagers bool // the objects say who manages their fields
-}
-
-// handler answers one request. Its error becomes a problem.
-type handler func(*request) (*rest.Response, error)
-
-// serve returns gin's handler of a route.
-func (a *API) serve(rt route) gin.HandlerFunc {
-	return a.server.Serve(rt.Route, func(r *rest.Request) (*rest.Response, error) { return rt.handler(&request{Request: r, API: a}) })
-}

@@ -97,30 +97,3 @@ func TestWatchFleetEnds(t *testing.T) {
 		}
 	})
 }
-
-func TestCaller(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	for name, want := range map[string]string{
-		"root":              `[{"role":"admin"}]`,
-		"editor":            `[{"role":"editor","project":"shop"}]`,
-		"viewer-everywhere": `[{"role":"viewer","project":"*"}]`,
-		"installer":         `[{"role":"installer","cluster":"acme/edge-1"}]`,
-		"stranger":          `[]`,
-	} {
-		caller := s.withToken(issuer.Token(name)).must(200, "GET", "/v2/caller", "").decoded(t).(map[string]any)
-		diff(t, "name", any(issuer.URL+"#"+name), caller["name"])
-		diff(t, "roles of "+name, parse(t, want), caller["roles"])
-	}
-	diff(t, "without authentication", parse(t, `{"roles":[{"role":"admin"}]}`), start(t).must(200, "GET", "/v2/caller", "").decoded(t))
-}
-
-func TestSearchObjects(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	search := func(caller, query string) any {
-		return s.withToken(issuer.Token(caller)).must(200, "GET", "/v2/objects?"+query, "").decoded(t)
-	}
-	diff(t, "words", parse(t, `[{"path":"`+clientPath+`","kind":"Client"},{"path":"`+accessPath+`","kind":"AccessPoint"}]`), search("viewer", "search=Basket+web"))
-	diff(t, "below a path", parse(t, `[{"path":"`+accessPath+`","kind":"AccessPoint"}]`), search("viewer", "path="+clientPath))
-	diff(t, "limit", parse(t, `[{"path":"`+clustersPath+`/edge-1","kind":"Cluster"}]`), search("viewer", "search=edge&limit=1"))
-	diff(t, "of another project", parse(t, `[]`), search("viewer-elsewhere", "search=basket"))
-}

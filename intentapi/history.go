@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"errors"
 	"fmt"
 	"iter"
 	"math"
@@ -9,11 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/manifest"
 )
 
 // historyEntry is an entry as an object's history shows it.
@@ -97,78 +94,4 @@ func (r *request) listHistory(entries iter.Seq2[*intent.HistoryEntry, *intent.Ob
 	}
 	resp.Body = page
 	return resp, nil
-}
-
-// rollBackObject writes an object as it was at an earlier version, like a PUT of that
-// content. It brings back a deleted object.
-func rollBackObject(r *request) (*rest.Response, error) {
-	p, err := r.Path()
-	if err != nil {
-		return nil, err
-	}
-	body, err := r.ReadForm("Rollback")
-	if err != nil {
-		return nil, err
-	}
-	version := body["resourceVersion"].(string)
-	old, err := r.findVersion(p, version)
-	if err != nil {
-		return nil, err
-	}
-	o, err := r.revalidateObject(old)
-	if err != nil {
-		return nil, describeVersion(err, version)
-	}
-	done, err := r.commitOperation(intent.Op{Method: intent.Put, Path: p, Object: o})
-	if err != nil || !done.isStored() {
-		return done.pendingResponse(), describeVersion(err, version)
-	}
-	return objectResponse(done)
-}
-
-// findVersion returns an object as it was at one of its versions. It asks for everything
-// that is committed before it gives up: the client may know a version from another
-// node.
-func (r *request) findVersion(p intent.Path, version string) (*intent.Object, error) {
-	if o := r.Set.Version(p, version); o != nil {
-		return o, nil
-	}
-	if err := r.Barrier(); err != nil {
-		return nil, err
-	}
-	r.Set = r.Store.Set()
-	if o := r.Set.Version(p, version); o != nil {
-		return o, nil
-	}
-	return nil, intent.Errorf(intent.NotFound, "version %q of the %s does not exist, or is no longer kept: see the object's history for its versions", version, p.Kind().Noun())
-}
-
-// revalidateObject decodes a stored object like the body of a write: the rules may have
-// changed since it was stored.
-func (a *API) revalidateObject(o *intent.Object) (*intent.Object, error) {
-	text, err := manifest.EncodeJSON(o)
-	if err != nil {
-		return nil, err
-	}
-	body, err := manifest.DecodeJSON(text)
-	if err != nil {
-		return nil, err
-	}
-	return a.decoder.DecodeObject(o.Kind(), o.Path, false, body)
-}
-
-// describeVersion moves the violations of old content to the only field that the body of
-// a rollback has. Their messages name the fields of the content.
-func describeVersion(err error, version string) error {
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || len(refusal.Violations) == 0 {
-		return err
-	}
-	located := *refusal
-	located.Detail = "version " + version + " can't be written again: " + refusal.Detail
-	located.Violations = nil
-	for _, v := range refusal.Violations {
-		located.Violations = append(located.Violations, field.Violation{Field: "/resourceVersion", Message: strings.TrimPrefix(v.Field+": ", ": ") + v.Message})
-	}
-	return &located
 }

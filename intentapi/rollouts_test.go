@@ -3,7 +3,6 @@ package intentapi_test
 import (
 	"net/url"
 	"path"
-	"strings"
 	"testing"
 )
 
@@ -103,45 +102,4 @@ func TestRolloutAccess(t *testing.T) {
 	elsewhere.must(404, "POST", rollout+"/abort", "")
 	s.withToken(issuer.Token("viewer")).must(403, "POST", rollout+"/abort", "")
 	diff(t, "phase", "RollingBack", editor.must(200, "POST", rollout+"/abort", "").member(t, "phase"))
-}
-
-// TestRestoreGroup goes back and forth between moments at which a service was open, closed and gone.
-func TestRestoreGroup(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	calls := func() any { return s.must(200, "GET", "/v2/traffic", "").decoded(t) }
-	bundles, moments := map[string][2]string{}, map[string]any{}
-	for _, write := range [][3]string{
-		{"PUT", canaryPath, canary},
-		{"DELETE", clientPath + "?cascade=true"},
-		{"DELETE", inboundPath + "?cascade=true"},
-		{"PUT", inboundPath, string(s.must(200, "GET", inboundPath, "").body)},
-		{"PUT", inboundPath + "2", strings.Replace(string(s.must(200, "GET", inboundPath, "").body), `"basket"`, `"basket2"`, 1)},
-		{"PUT", clientPath, string(s.must(200, "GET", clientPath, "").body)},
-		{"DELETE", groupPath + "?cascade=true"},
-	} {
-		bundles[s.currentRevision()], moments[s.currentRevision()] = s.bundles(""), calls()
-		s.do(write[0], write[1], write[2])
-	}
-	diff(t, "moments", 7, len(moments))
-	s.must(404, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
-	for from := range moments {
-		for to, want := range moments {
-			s.must(200, "POST", groupPath+"/restore", `{"to":`+from+`}`)
-			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
-			s.must(200, "POST", groupPath+"/restore", `{"to":`+to+`}`)
-			diff(t, "calls from "+from+" to "+to, want, calls())
-			s.must(204, "DELETE", groupPath+"?cascade=true", "")
-		}
-	}
-}
-
-func TestRestoreGroupTwice(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	body := `{"to":` + s.currentRevision() + `}`
-	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
-	s.must(201, "PUT", canaryPath, canary)
-	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
-	s.must(200, "GET", canaryPath, "")
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -50,26 +49,6 @@ func applyFields(r *request) (*rest.Response, error) {
 		return done.pendingResponse(), err
 	}
 	return objectResponse(done)
-}
-
-// commit proposes the operations of a command as one transaction. With dryRun=true it
-// commits nothing, and returns what would change.
-//
-// If it is known who manages the fields of an object, the author manages those that the
-// command changes. That depends on the current object, so it is worked out again if somebody
-// else changes the object meanwhile.
-func (r *request) commit(command intent.Command) (commitResult, error) {
-	command.Kind = intent.Transact
-	var done commitResult
-	err := conflict.Retry(r.Store, func(set *intent.Set) error {
-		r.Set = set
-		managed, err := r.setManagers(command)
-		if err == nil {
-			done, err = r.commitOnce(managed)
-		}
-		return err
-	})
-	return done, err
 }
 
 // setManagers returns a command with the managers of the fields that it changes. It then holds

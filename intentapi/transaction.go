@@ -2,7 +2,6 @@ package intentapi
 
 import (
 	"encoding/json"
-	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -59,18 +58,6 @@ func postTransaction(r *request) (*rest.Response, error) {
 		out.Results = append(out.Results, operationResult{op.Path, done.Effects[i], codec.RedactKeys(done.Objects[i])})
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
-}
-
-// commitOperations commits the operations of a transaction.
-func (r *request) commitOperations(ops []intent.Op) (commitResult, error) {
-	if err := r.AuthorizeOps(ops); err != nil {
-		return commitResult{}, err
-	}
-	key, err := r.IdempotencyKey()
-	if err != nil {
-		return commitResult{}, err
-	}
-	return r.commit(intent.Command{ID: key, Ops: ops})
 }
 
 // decodeTransaction reads all operations. Those that are updates have no object yet. The error has everything that is wrong with
@@ -187,15 +174,6 @@ func (a *API) decodeOperation(item map[string]any) (intent.Op, *update, error) {
 	return op, nil, err
 }
 
-// inMember returns an error about a member of an operation.
-func inMember(name string, err error) error {
-	p := *problem.From(err)
-	for i, v := range p.Errors {
-		p.Errors[i].Field = name + v.Field
-	}
-	return &p
-}
-
 // decodeState reads the state of an object, which the schema allows.
 func decodeState(p intent.Path, value any) (*intent.ObjectState, error) {
 	text, err := json.Marshal(value)
@@ -210,46 +188,6 @@ func decodeState(p intent.Path, value any) (*intent.ObjectState, error) {
 		return nil, inMember("/state", err)
 	}
 	return state, nil
-}
-
-// locateOperation makes the refusal of a transaction name the operation that is refused.
-func locateOperation(err error, ops []intent.Op) error {
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || refusal.Path == "" || refusal.Op >= len(ops) { // without a path, the whole transaction is refused
-		return err
-	}
-	op := ops[refusal.Op]
-	for i := range ops { // a refusal of Istio's validation has only the path
-		if ops[i].Path == refusal.Path {
-			if op.Path != refusal.Path {
-				op, refusal.Op = ops[i], i
-			}
-			break
-		}
-	}
-	at := "/operations/" + strconv.Itoa(refusal.Op)
-	located := *refusal
-	located.Detail = "operation " + strconv.Itoa(refusal.Op) + ", " + string(op.Method) + " " + string(op.Path) + ": " + refusal.Detail
-	located.Violations = nil
-	switch {
-	case refusal.Path != "" && refusal.Path != op.Path:
-		located.Violations = describeViolations(refusal, at)
-	default:
-		for _, v := range refusal.Violations {
-			located.Violations = append(located.Violations, field.Violation{Field: at + "/body" + v.Field, Message: v.Message})
-		}
-	}
-	if len(located.Violations) == 0 {
-		place := at + "/path"
-		if refusal.Kind == intent.Precondition {
-			place = at + "/ifMatch"
-			if op.IfNoneMatch {
-				place = at + "/ifNoneMatch"
-			}
-		}
-		located.Violations = []field.Violation{{Field: place, Message: refusal.Detail}}
-	}
-	return &located
 }
 
 // transactionView is what a transaction would make of a Set, for the updates in it.
@@ -298,21 +236,6 @@ func (r *request) resolveUpdates(ops []intent.Op, updates map[int]*update) (reso
 		view.written[op.Path] = op.Object
 	}
 	return resolved, warnings, nil
-}
-
-// locateUpdate makes the fields of an update's refusal point into the transaction.
-func locateUpdate(err error, i int, op intent.Op) error {
-	p := *problem.From(err)
-	at := "/operations/" + strconv.Itoa(i)
-	p.Detail = "operation " + strconv.Itoa(i) + ", of " + string(op.Path) + ": " + p.Detail
-	p.Errors = slices.Clone(p.Errors)
-	for j := range p.Errors {
-		p.Errors[j].Field = at + "/body" + p.Errors[j].Field
-	}
-	if len(p.Errors) == 0 {
-		p.Errors = []field.Violation{{Field: at + "/path", Message: problem.From(err).Detail}}
-	}
-	return &p
 }
 
 // commitUpdates commits a transaction that has updates. If somebody else changes one of the

@@ -2,19 +2,11 @@ package main
 
 import (
 	"bytes"
-	"crypto/tls"
-	"crypto/x509"
-	"encoding/json"
-	"encoding/pem"
 	"fmt"
-	"io"
-	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -132,20 +124,6 @@ func silentPort(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// TestServerFromEnvironment sets the connection's flags by variables.
-func TestServerFromEnvironment(t *testing.T) {
-	url := startServer(t, 200, "application/json", `{"clusters":{"total":1}}`)
-	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url}, "status"); got.Code != cli.ExitOK {
-		t.Errorf("%+v", got)
-	}
-	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url, "MESHWRIGHT_TIMEOUT": "soon"}, "status"); got.Code != cli.ExitUsage {
-		t.Errorf("%+v", got)
-	}
-	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": "http://" + closedPort(t)}, "status", "--server", url); got.Code != cli.ExitOK {
-		t.Errorf("the flag must win: %+v", got)
-	}
-}
-
 // TestTablesWithoutControlCharacters prints text that others chose: it must not command
 // the terminal.
 func TestTablesWithoutControlCharacters(t *testing.T) {
@@ -196,144 +174,6 @@ and 2 more
 		got := meshwright("", nil, args...)
 		if diff := cmp.Diff(result{cli.ExitOK, want[1:], ""}, got); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
-		}
-	}
-}
-
-// TestTLS connects to a server that asks for a certificate.
-func TestTLS(t *testing.T) {
-	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
-	srv.Config.ErrorLog = log.New(io.Discard, "", 0) // handshakes are meant to fail
-	srv.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
-	srv.StartTLS()
-	t.Cleanup(srv.Close)
-	pair := srv.TLS.Certificates[0]
-	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
-	certFile := writePEM(t, "CERTIFICATE", pair.Certificate[0])
-	keyFile := writePEM(t, "PRIVATE KEY", key)
-	all := []string{"status", "--server", srv.URL, "--ca-file", certFile, "--cert-file", certFile, "--key-file", keyFile}
-	for name, c := range map[string]struct {
-		args []string
-		want int
-		says string
-	}{
-		"all":        {all, cli.ExitOK, ""},
-		"no cert":    {all[:5], cli.ExitUnreachable, "certificate required"},
-		"no CA":      {slices.Delete(slices.Clone(all), 3, 5), cli.ExitUnreachable, "with --ca-file"},
-		"no key":     {all[:7], cli.ExitUsage, "--cert-file and --key-file"},
-		"CA is none": {[]string{"status", "--server", srv.URL, "--ca-file", keyFile}, cli.ExitUsage, "holds no PEM certificate"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if got := meshwright("", nil, c.args...); got.Code != c.want || !strings.Contains(got.Stderr, c.says) {
-				t.Errorf("%+v, want code %d, %q", got, c.want, c.says)
-			}
-		})
-	}
-}
-
-func writePEM(t *testing.T, block string, der []byte) string {
-	t.Helper()
-	return writeFile(t, string(pem.EncodeToMemory(&pem.Block{Type: block, Bytes: der})))
-}
-
-// TestRefusalsNameLines checks that violations name the lines of the user's file.
-func TestRefusalsNameLines(t *testing.T) {
-	url := startServer(t, 422, "application/problem+json", `{"title":"Unprocessable Entity","status":422,"detail":"the transaction holds objects that are not legal",
-		"errors":[{"field":"/operations/0/body/spec/network","message":"is no label value"},{"field":"/operations/1/path","message":"is in the way"},{"field":"/else","message":"is odd"}],"requestId":"r1"}`)
-	dir := t.TempDir()
-	file := filepath.Join(dir, "in.yaml")
-	if err := os.WriteFile(file, []byte("anchor: "+group+"\n---\nanchor: /v2/cluster-providers/edge/clusters/c1\nspec:\n  network: '-'\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	got := meshwright("", nil, "apply", "-f", dir, "--server", url)
-	want := result{cli.ExitRefused, "", "meshwright: POST /v2/transactions: 422 Unprocessable Entity: the transaction holds objects that are not legal\n" +
-		"  " + file + ":5 (document 2): /spec/network: is no label value\n" +
-		"  " + file + ":1 (document 1): is in the way\n" +
-		"  /else: is odd\n" +
-		"(request id r1)\n"}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
-}
-
-// TestPreview prints each kind of change.
-func TestPreview(t *testing.T) {
-	url := startServer(t, 200, "application/json", `{"revision":1,"clusters":[{"cluster":"edge/c1",
-		"added":[{"apiVersion":"v1","kind":"Gateway","metadata":{"namespace":"ns","name":"a"},"spec":{}}],
-		"changed":[{"kind":"VirtualService","namespace":"ns","name":"b","patch":{"spec":{"http":[{"timeout":"1s"}]}}}],
-		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":["mind the gap"]}`)
-	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", url)
-	want := result{cli.ExitOK, `cluster edge/c1
-  + Gateway ns/a
-  ~ VirtualService ns/b
-      spec:
-        http:
-        - timeout: 1s
-  - DestinationRule ns/c
-`, "warning: mind the gap\n"}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
-}
-
-// TestSeveralTransactions applies more objects than one transaction takes.
-func TestSeveralTransactions(t *testing.T) {
-	var sizes []int
-	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var body bytes.Buffer
-		body.ReadFrom(r.Body)
-		sizes = append(sizes, strings.Count(body.String(), `"method":"PUT"`))
-		if len(sizes) == 2 {
-			w.WriteHeader(http.StatusConflict)
-			return
-		}
-		fmt.Fprint(w, `{"results":[{"path":"/v2/x","effect":"replaced"}]}`)
-	}))
-	t.Cleanup(srv.Close)
-	var in strings.Builder
-	for i := range 1500 {
-		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%d\n", i)
-	}
-	got := meshwright(in.String(), nil, "apply", "-f", "-", "-o", "json", "--server", srv.URL)
-	want := result{
-		cli.ExitRefused, "[\n  {\n    \"path\": \"/v2/x\",\n    \"effect\": \"updated\"\n  }\n]\n",
-		"The 1500 objects need 2 transactions. Each is applied whole or not at all. If one fails, those before it stay applied.\n" +
-			"meshwright: POST /v2/transactions: 409 Conflict\n",
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
-	if diff := cmp.Diff([]int{1000, 500}, sizes); diff != "" {
-		t.Error(diff)
-	}
-}
-
-// TestAuditPages reads more changes than the server returns in one page.
-func TestAuditPages(t *testing.T) {
-	n := mustStart(t)
-	var in strings.Builder
-	for i := range 1200 {
-		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%04d\n", i)
-	}
-	server := []string{"--server", "http://" + n.RESTAddr()}
-	if got := meshwright(in.String(), nil, append(server, "apply", "-f", "-")...); got.Code != cli.ExitOK {
-		t.Fatal(got.Stderr)
-	}
-	for limit, want := range map[string]int{"1100": 1100, "5000": 1200} {
-		got := meshwright("", nil, append(server, "audit", "--limit", limit, "-o", "json")...)
-		var edits []struct{ Path string }
-		if err := json.Unmarshal([]byte(got.Stdout), &edits); err != nil {
-			t.Fatalf("%v: %s", err, got.Stderr)
-		}
-		paths := map[string]bool{}
-		for _, e := range edits {
-			paths[e.Path] = true
-		}
-		if len(edits) != want || len(paths) != want {
-			t.Errorf("--limit %s: %d edits of %d objects, want %d", limit, len(edits), len(paths), want)
 		}
 	}
 }

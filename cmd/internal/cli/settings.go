@@ -2,127 +2,13 @@ package cli
 
 import (
 	"errors"
-	"maps"
 	"os"
 	"slices"
 	"strings"
-	"unicode"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 )
-
-// Environment holds environment variables by their names.
-type Environment map[string]string
-
-// NewEnvironment reads pairs as os.Environ returns them.
-func NewEnvironment(pairs []string) Environment {
-	env := Environment{}
-	for _, pair := range pairs {
-		name, value, _ := strings.Cut(pair, "=")
-		env[name] = value
-	}
-	return env
-}
-
-const envPrefix = "MESHWRIGHT_"
-
-// VariableName is the environment variable that stands for a flag: MESHWRIGHT_DATA_DIR
-// for --data-dir.
-func VariableName(flag string) string {
-	return envPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
-}
-
-// variableAnnotation holds the environment variable that can set a flag.
-const variableAnnotation = "variable"
-
-// AddVariables makes an environment variable of each flag, which help names. White space
-// around a value does not count, wherever the value comes from.
-func AddVariables(flags *pflag.FlagSet) {
-	flags.VisitAll(func(f *pflag.Flag) {
-		f.Usage += " [" + VariableName(f.Name) + "]"
-		f.Annotations = map[string][]string{variableAnnotation: {VariableName(f.Name)}}
-		f.Value = trimmedValue{f.Value}
-		if f.DefValue == "[]" || f.DefValue == "0s" { // pflag hides these defaults only for its own types
-			f.DefValue = ""
-		}
-	})
-}
-
-// trimmedValue drops the white space around a value, and around the items of a list. A
-// variable that Kubernetes fills from a file, for example, ends with that file's newline.
-type trimmedValue struct{ pflag.Value }
-
-func (v trimmedValue) Set(text string) error {
-	if _, isList := v.Value.(pflag.SliceValue); isList {
-		isSeparator := func(r rune) bool { return r == ',' || unicode.IsSpace(r) }
-		text = strings.Join(strings.FieldsFunc(text, isSeparator), ",")
-	}
-	return v.Value.Set(strings.TrimSpace(text))
-}
-
-// ReadsVariables reports whether environment variables can set flags of a command.
-func ReadsVariables(cmd *cobra.Command) bool {
-	reads := false
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { reads = reads || len(f.Annotations[variableAnnotation]) > 0 })
-	return reads
-}
-
-// CheckVariables refuses environment variables that look like settings and are
-// none: a node with a misspelled variable would run with a default.
-func CheckVariables(root *cobra.Command, env Environment) error {
-	known := map[string]bool{}
-	for _, cmd := range root.Commands() {
-		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			for _, name := range f.Annotations[variableAnnotation] {
-				known[name] = true
-			}
-		})
-	}
-	for _, name := range slices.Sorted(maps.Keys(env)) {
-		if !strings.HasPrefix(name, envPrefix) || known[name] || env.isOfKubernetes(name) {
-			continue
-		}
-		remedy := "`meshwright server --help` and `meshwright status --help` list all variables"
-		if similar := findSimilar(name, slices.Sorted(maps.Keys(known))); len(similar) > 0 {
-			remedy = "did you mean " + strings.Join(similar, " or ") + "?"
-		}
-		return Usagef("the environment variable %s is unknown: %s", name, remedy)
-	}
-	return nil
-}
-
-// isOfKubernetes reports whether Kubernetes has set a variable for a Service. For one
-// that is called meshwright-xds it sets MESHWRIGHT_XDS_SERVICE_HOST,
-// MESHWRIGHT_XDS_SERVICE_PORT, MESHWRIGHT_XDS_PORT and others that begin like these.
-func (env Environment) isOfKubernetes(name string) bool {
-	for other := range env {
-		service, ok := strings.CutSuffix(other, "_SERVICE_HOST")
-		if ok && (strings.HasPrefix(name, service+"_SERVICE_") || strings.HasPrefix(name+"_", service+"_PORT_")) {
-			return true
-		}
-	}
-	return false
-}
-
-// maxMisspelling is how many letters a name may differ from the one that was meant.
-const maxMisspelling = 3
-
-// findSimilar returns the known names that differ least from a misspelled one.
-func findSimilar(name string, known []string) []string {
-	names := cobra.Command{} // knows how to compare the names of commands
-	for _, k := range known {
-		names.AddCommand(&cobra.Command{Use: k, Run: func(*cobra.Command, []string) {}})
-	}
-	for distance := 1; distance <= maxMisspelling; distance++ {
-		names.SuggestionsMinimumDistance = distance
-		if similar := names.SuggestionsFor(name); len(similar) > 0 {
-			return similar
-		}
-	}
-	return nil
-}
 
 // ConfigFlag makes the flag that names the file of settings.
 func ConfigFlag(file *string) *pflag.FlagSet {

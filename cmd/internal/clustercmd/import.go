@@ -303,17 +303,3 @@ func (i *importCommand) print() error {
 	}
 	return err
 }
-
-// deleteIntents deletes the Istio resources of some items.
-func (i *importCommand) deleteIntents(ctx context.Context, items []importer.Item) error {
-	var ops []client.Operation
-	for _, item := range items {
-		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(item.Intent)})
-	}
-	for _, t := range client.Transactions(ops) {
-		if _, err := i.client.Apply(ctx, t); err != nil {
-			return err
-		}
-	}
-	return nil
-}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -175,24 +174,4 @@ func fileName(p intent.Path) string {
 		name = "clusters_" + p.Segment(2)
 	}
 	return strings.ToLower(name) + ".yaml"
-}
-
-// sealedKey matches a private key as the server seals it: its fingerprint, and an age file.
-var sealedKey = regexp.MustCompile(`(sha256:[0-9a-f]{64}),age:([A-Za-z0-9+/=]+)`)
-
-// keepSealed puts the sealed keys of an old text in the place of the same keys in a new one:
-// sealing a key again would change the file.
-func keepSealed(old, text []byte) []byte {
-	known := map[string][][]byte{} // several objects may have the same key, each sealed by itself
-	for _, found := range sealedKey.FindAllSubmatch(old, -1) {
-		known[string(found[1])] = append(known[string(found[1])], found[0])
-	}
-	return sealedKey.ReplaceAllFunc(text, func(sealed []byte) []byte {
-		fingerprint, _, _ := bytes.Cut(sealed, []byte(","))
-		if same := known[string(fingerprint)]; len(same) > 0 {
-			known[string(fingerprint)] = same[1:]
-			return same[0]
-		}
-		return sealed
-	})
 }

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,51 +42,11 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-const auditLong = `Print who changed which objects, newest first: all objects, or those at and below PATH. The server keeps a limited
-number of changes.`
-
-func newAudit(conn *cli.Connection) *cobra.Command {
-	f, limit := cli.FormatTable, 0
-	var by string
-	var since uint64
-	cmd := &cobra.Command{
-		Use:   "audit [PATH]",
-		Short: "Print who changed which objects",
-		Long:  auditLong,
-		Example: "  meshwright audit\n" +
-			"  meshwright audit --by ann /v2/projects/shop",
-		Args:              cobra.MaximumNArgs(1),
-		ValidArgsFunction: cli.CompletePath(conn),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			query := url.Values{"sinceRevision": {strconv.FormatUint(since, 10)}}
-			if len(args) > 0 {
-				query.Set("path", documents.RESTPath(args[0]))
-			}
-			if cmd.Flags().Changed("by") {
-				query.Set("by", by)
-			}
-			return cli.PrintPages(cmd, conn, "/v2/audit", query, limit, f, writeAudit)
-		},
-	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
-	cli.AddLimitFlag(cmd, &limit)
-	cmd.Flags().StringVar(&by, "by", "", "Print only changes by this `user`.")
-	cmd.Flags().Uint64Var(&since, "since-revision", 0, "Print only changes after this `revision`.")
-	return conn.AddTo(cmd)
-}
-
 // historyEntry is one change of one object. The audit has no Before.
 type historyEntry struct {
 	intent.HistoryEntry
 	Before map[string]any `json:"before"`
 	After  map[string]any `json:"after"`
-}
-
-func writeAudit(w io.Writer, entries []historyEntry) {
-	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "PATH")
-	for _, e := range entries {
-		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path)
-	}
 }
 
 // writeHistory calls a revision VERSION: it is the version that rollback takes.

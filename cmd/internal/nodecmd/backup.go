@@ -3,20 +3,14 @@ package nodecmd
 import (
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"hash"
 	"io"
 	"math"
 	"net/http"
 	"os"
-	"sync"
-	"time"
 
-	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -101,46 +95,4 @@ func writeBackupFile(path string, data io.Reader) error {
 		}
 		return nil
 	})
-}
-
-var errIncomplete = errors.New("the backup is incomplete or damaged: its checksum is not that of its content")
-
-// copyBackup copies a backup and verifies it: the last 32 bytes are the SHA-256 of
-// all before them.
-func copyBackup(w io.Writer, r io.Reader) error {
-	c := &checksumWriter{hash: sha256.New()}
-	if _, err := io.Copy(io.MultiWriter(w, c), r); err != nil {
-		return err
-	}
-	if string(c.last) != string(c.hash.Sum(nil)) {
-		return errIncomplete
-	}
-	return nil
-}
-
-// checksumWriter hashes all but the last 32 bytes, which it keeps.
-type checksumWriter struct {
-	hash hash.Hash
-	last []byte
-}
-
-func (c *checksumWriter) Write(p []byte) (int, error) {
-	c.last = append(c.last, p...)
-	if n := len(c.last) - sha256.Size; n > 0 {
-		c.hash.Write(c.last[:n])
-		c.last = append(c.last[:0], c.last[n:]...)
-	}
-	return len(p), nil
-}
-
-// withProgress returns a reader that draws a progress bar on stderr, if that is a
-// terminal. A size of -1 is unknown. finish removes the bar.
-func withProgress(stderr io.Writer, r io.Reader, what string, size int64) (reader io.Reader, finish func()) {
-	terminal, ok := stderr.(*os.File)
-	if !ok || !term.IsTerminal(int(terminal.Fd())) {
-		return r, func() {}
-	}
-	bar := progressbar.NewOptions64(size, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(what),
-		progressbar.OptionShowBytes(true), progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
-	return io.TeeReader(r, bar), sync.OnceFunc(func() { _ = bar.Finish() }) // a bar that can't be drawn is no failure
 }

@@ -1,21 +1,40 @@
 package rest
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"errors"
 	"net/http"
-	"net/url"
 	"runtime/debug"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
+
+	"github.com/gin-gonic/gin"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
 )
+
+// Request is one request, as its handler sees it.
+type Request struct {
+	Context     context.Context
+	Gin         *gin.Context
+	Route       Route
+	ID          string
+	Caller      *access.Identity // nil before the caller is authenticated
+	Set         *intent.Set      // that the request is answered from
+	IsLongLived bool             // a watch or the like: left out of the latency histogram
+
+	server   *Server
+	required []intent.RoleRequirement // the roles that the request takes
+
+	// What the audit log needs to know of a write.
+	hasWritten      bool            // it changed something, or may have
+	written         []intent.Op     // the operations, if it changed objects
+	writtenRevision intent.Revision // 0: unknown, or the change has no revision
+}
 
 // handle checks the request, and calls the route's handler. A panic becomes an
 // error, and its stack goes to the log.
@@ -71,143 +90,19 @@ func requestID(given string) string {
 	return hex.EncodeToString(b[:])
 }
 
-// Path returns the path of the object in the request's URL.
-func (r *Request) Path() (intent.Path, error) { return r.FillPath(r.Route.Kind.Template()) }
-
-// Collection returns the path of the collection in the request's URL, without a
-// slash at the end.
-func (r *Request) Collection() (intent.Path, error) {
-	return r.FillPath(CollectionTemplate(r.Route.Kind))
-}
-
-// FillPath puts the names in the request's URL into a path template.
-func (r *Request) FillPath(template string) (intent.Path, error) {
-	segments := strings.Split(template[1:], "/")
-	for i, s := range segments {
-		if !strings.HasPrefix(s, "{") {
-			continue
-		}
-		segments[i] = r.Gin.Param(strings.Trim(s, "{}"))
-		if msg := field.CheckName(segments[i]); msg != "" {
-			return "", problem.New(http.StatusBadRequest, "path segment "+s+": "+msg)
-		}
+// AddWatcher counts a request that stays open, or refuses it if there are too many. The
+// caller must call release when the request ends.
+func (r *Request) AddWatcher() (release func(), err error) {
+	if r.server.watchers.Add(1) > int64(r.server.MaxWatchers) {
+		r.server.watchers.Add(-1)
+		p := problem.New(http.StatusTooManyRequests, "this node already serves "+strconv.Itoa(r.server.MaxWatchers)+" watches, its limit: ask another node, or try again later")
+		p.RetryAfter = 5
+		return nil, p
 	}
-	return intent.Path("/" + strings.Join(segments, "/")), nil
-}
-
-// CollectionTemplate returns the path template of the collections of a kind.
-func CollectionTemplate(k intent.Kind) string {
-	item := k.Template()
-	return item[:strings.LastIndexByte(item, '/')]
-}
-
-// checkQuery refuses query parameters that the OpenAPI document does not have for the
-// route, and repeated ones: a write with a misspelled dryRun must not be carried out.
-func (r *Request) checkQuery() error {
-	query, err := url.ParseQuery(r.Gin.Request.URL.RawQuery)
-	if err != nil {
-		return problem.New(http.StatusBadRequest, "the query string can't be read: "+err.Error())
-	}
-	known := r.server.document.Operation(r.Route.Method, r.Route.Template).Query
-	var violations []field.Violation
-	for name, values := range query {
-		switch {
-		case !slices.Contains(known, name):
-			violations = append(violations, field.Violation{Field: "?" + name, Message: "is not a query parameter of this path"})
-		case len(values) > 1:
-			violations = append(violations, field.Violation{Field: "?" + name, Message: "is given more than once"})
-		}
-	}
-	if len(violations) > 0 {
-		problem.SortViolations(violations)
-		return problem.Malformed(violations...)
-	}
-	return nil
-}
-
-// BoolParameter reads a query parameter that is true or false; false if it is absent.
-func (r *Request) BoolParameter(name string) (bool, error) {
-	switch v := r.Gin.Query(name); v {
-	case "", "false":
-		return false, nil
-	case "true":
-		return true, nil
-	default:
-		return false, InvalidParameter(name, "must be true or false")
-	}
-}
-
-// RevisionParameter reads a query parameter that is a revision; ok is false if it is
-// absent.
-func (r *Request) RevisionParameter(name string) (rev intent.Revision, ok bool, err error) {
-	text, ok := r.Gin.GetQuery(name)
-	if !ok {
-		return 0, false, nil
-	}
-	n, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		return 0, true, InvalidParameter(name, "must be a revision: a whole number from 0")
-	}
-	return intent.Revision(n), true, nil
-}
-
-// InvalidParameter returns the problem of a query parameter.
-func InvalidParameter(name, message string) *problem.Problem {
-	return problem.Malformed(field.Violation{Field: "?" + name, Message: message})
-}
-
-// waitForSet chooses the Set that the request is answered from: this node's
-// current one. With ?consistency=linearizable it first waits for everything that is
-// committed, and with ?minRevision=N for that revision.
-func (r *Request) waitForSet() error {
-	switch v := r.Gin.Query("consistency"); v {
-	case "", "local":
-	case "linearizable":
-		if err := r.Barrier(); err != nil {
-			return err
-		}
-	default:
-		return InvalidParameter("consistency", "must be local or linearizable")
-	}
-	minRevision, _, err := r.RevisionParameter("minRevision")
-	if err != nil {
-		return err
-	}
-	return r.WaitUntil(r.server.Store.Changed, func() bool {
-		r.Set = r.server.Store.Set()
-		return r.Set.Revision() >= minRevision
-	})
-}
-
-// Barrier waits until this node has everything that was committed before the call.
-func (r *Request) Barrier() error {
-	begin := r.server.Now()
-	if err := r.server.Store.Barrier(r.Context); err != nil {
-		return errors.Join(intent.ErrUnavailable, err) // a barrier changes nothing, whatever went wrong
-	}
-	r.server.caughtUpAt.Store(&begin)
-	return nil
-}
-
-// WaitUntil waits until a condition is true, and checks it at each change. After
-// RevisionTimeout it returns a problem of status 504.
-func (r *Request) WaitUntil(changed func() <-chan struct{}, condition func() bool) error {
-	if condition() {
-		return nil
-	}
-	timeout := time.NewTimer(r.server.RevisionTimeout)
-	defer timeout.Stop()
-	for {
-		next := changed()
-		if condition() {
-			return nil
-		}
-		select {
-		case <-next:
-		case <-timeout.C:
-			return problem.New(http.StatusGatewayTimeout, "this node is at revision "+r.server.Store.Set().Revision().String()+" and did not reach the requested one in time: try again, or ask another node")
-		case <-r.Context.Done():
-			return r.Context.Err()
-		}
-	}
+	r.IsLongLived = true
+	r.server.metrics.watchers.Inc()
+	return func() {
+		r.server.watchers.Add(-1)
+		r.server.metrics.watchers.Dec()
+	}, nil
 }

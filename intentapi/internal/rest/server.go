@@ -7,16 +7,12 @@ package rest
 
 import (
 	"context"
-	"fmt"
-	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/gin-gonic/gin"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
 )
@@ -44,74 +40,6 @@ type Store interface {
 	// Available returns nil while callers should use this node, else why they should
 	// use another one: it is not ready, or can't take writes.
 	Available() error
-}
-
-// Config configures a Server. All fields are required, except Access, LocalHostOnly and
-// RateLimit.
-type Config struct {
-	Store      Store
-	Registerer prometheus.Registerer
-	Logger     *slog.Logger
-	Now        func() time.Time
-
-	// Access authenticates callers. Without it, everybody may do everything.
-	Access *access.Authenticator
-	// LocalHostOnly refuses requests for other hosts than localhost or an IP address.
-	// Set it when Access is nil: otherwise a web page could make its own host name
-	// point to this server (DNS rebinding), and act for whoever opens the page.
-	LocalHostOnly bool
-	RateLimit     int // requests per second of one caller; 0: no limit
-
-	MaxBody         int64         // bytes of a request body
-	MaxWatchers     int           // requests that stay open at the same time
-	MaxRoleAge      time.Duration // how long a caller that has lost a role may still read
-	RevisionTimeout time.Duration // how long a request waits for minRevision
-	WriteTimeout    time.Duration // for a client to take, or send, the next part of a long body
-}
-
-// DefaultConfig returns a Config with a clock and limits.
-func DefaultConfig() Config {
-	return Config{
-		Now:             time.Now,
-		RateLimit:       5000,
-		MaxBody:         1 << 20,
-		MaxWatchers:     4096,
-		MaxRoleAge:      10 * time.Second,
-		RevisionTimeout: 10 * time.Second,
-		WriteTimeout:    30 * time.Second,
-	}
-}
-
-// Validate returns an error that names the first field that is missing or out of range.
-func (c Config) Validate() error {
-	return CheckFields([]RequiredField{
-		{"Store", c.Store != nil},
-		{"Registerer", c.Registerer != nil},
-		{"Logger", c.Logger != nil},
-		{"Now", c.Now != nil},
-		{"RateLimit", c.RateLimit >= 0},
-		{"MaxBody", c.MaxBody > 0},
-		{"MaxWatchers", c.MaxWatchers > 0},
-		{"MaxRoleAge", c.MaxRoleAge > 0},
-		{"RevisionTimeout", c.RevisionTimeout > 0},
-		{"WriteTimeout", c.WriteTimeout > 0},
-	})
-}
-
-// RequiredField is a field of a configuration.
-type RequiredField struct {
-	Name    string
-	IsValid bool
-}
-
-// CheckFields returns an error that names the first field that is not valid.
-func CheckFields(fields []RequiredField) error {
-	for _, f := range fields {
-		if !f.IsValid {
-			return fmt.Errorf("intentapi config: %s is missing or not positive", f.Name)
-		}
-	}
-	return nil
 }
 
 // Server serves the routes of the API.
@@ -148,25 +76,6 @@ type Route struct {
 
 // Handler answers one request. Its error becomes a problem.
 type Handler func(*Request) (*Response, error)
-
-// Request is one request, as its handler sees it.
-type Request struct {
-	Context     context.Context
-	Gin         *gin.Context
-	Route       Route
-	ID          string
-	Caller      *access.Identity // nil before the caller is authenticated
-	Set         *intent.Set      // that the request is answered from
-	IsLongLived bool             // a watch or the like: left out of the latency histogram
-
-	server   *Server
-	required []intent.RoleRequirement // the roles that the request takes
-
-	// What the audit log needs to know of a write.
-	hasWritten      bool            // it changed something, or may have
-	written         []intent.Op     // the operations, if it changed objects
-	writtenRevision intent.Revision // 0: unknown, or the change has no revision
-}
 
 // Serve returns gin's handler of a route.
 func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {

@@ -1,10 +1,17 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +19,59 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
+
+// TestServerFromEnvironment sets the connection's flags by variables.
+func TestServerFromEnvironment(t *testing.T) {
+	url := startServer(t, 200, "application/json", `{"clusters":{"total":1}}`)
+	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url}, "status"); got.Code != cli.ExitOK {
+		t.Errorf("%+v", got)
+	}
+	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url, "MESHWRIGHT_TIMEOUT": "soon"}, "status"); got.Code != cli.ExitUsage {
+		t.Errorf("%+v", got)
+	}
+	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": "http://" + closedPort(t)}, "status", "--server", url); got.Code != cli.ExitOK {
+		t.Errorf("the flag must win: %+v", got)
+	}
+}
+
+// TestTLS connects to a server that asks for a certificate.
+func TestTLS(t *testing.T) {
+	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	srv.Config.ErrorLog = log.New(io.Discard, "", 0) // handshakes are meant to fail
+	srv.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	srv.StartTLS()
+	t.Cleanup(srv.Close)
+	pair := srv.TLS.Certificates[0]
+	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	certFile := writePEM(t, "CERTIFICATE", pair.Certificate[0])
+	keyFile := writePEM(t, "PRIVATE KEY", key)
+	all := []string{"status", "--server", srv.URL, "--ca-file", certFile, "--cert-file", certFile, "--key-file", keyFile}
+	for name, c := range map[string]struct {
+		args []string
+		want int
+		says string
+	}{
+		"all":        {all, cli.ExitOK, ""},
+		"no cert":    {all[:5], cli.ExitUnreachable, "certificate required"},
+		"no CA":      {slices.Delete(slices.Clone(all), 3, 5), cli.ExitUnreachable, "with --ca-file"},
+		"no key":     {all[:7], cli.ExitUsage, "--cert-file and --key-file"},
+		"CA is none": {[]string{"status", "--server", srv.URL, "--ca-file", keyFile}, cli.ExitUsage, "holds no PEM certificate"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := meshwright("", nil, c.args...); got.Code != c.want || !strings.Contains(got.Stderr, c.says) {
+				t.Errorf("%+v, want code %d, %q", got, c.want, c.says)
+			}
+		})
+	}
+}
+
+func writePEM(t *testing.T, block string, der []byte) string {
+	t.Helper()
+	return writeFile(t, string(pem.EncodeToMemory(&pem.Block{Type: block, Bytes: der})))
+}
 
 // TestToken gives a user a role, and passes the token in each possible way.
 func TestToken(t *testing.T) {

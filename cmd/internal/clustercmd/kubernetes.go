@@ -1,0 +1,89 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/meshwright/meshwright/clusters/importer"
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// kubernetesFlags say how to reach the API server of a cluster.
+type kubernetesFlags struct{ kubeconfig, context string }
+
+func (k *kubernetesFlags) addTo(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&k.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the cluster's API server. The default is that of kubectl.")
+	cmd.Flags().StringVar(&k.context, "context", "", "The `context` of the kubeconfig.")
+}
+
+func (k *kubernetesFlags) open() (*installer.APIServer, error) {
+	rules := clientcmd.NewDefaultClientConfigLoadingRules()
+	rules.ExplicitPath = k.kubeconfig
+	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: k.context}).ClientConfig()
+	if err != nil {
+		return nil, cli.Usagef("--kubeconfig and --context name no Kubernetes cluster: %w", err)
+	}
+	return installer.NewAPIServer(config)
+}
+
+// readCluster reads all objects of the kinds that configure Istio, and what they have an effect
+// on.
+func (i *importCommand) readCluster(ctx context.Context, server *installer.APIServer) error {
+	namespaces, err := server.ListAll(ctx, schema.GroupVersionKind{Version: "v1", Kind: "Namespace"})
+	if err != nil {
+		return fmt.Errorf("list the namespaces: %w", err)
+	}
+	i.cluster.Ambient = map[string]bool{}
+	for _, n := range namespaces {
+		i.cluster.Ambient[n.GetName()] = n.GetLabels()["istio.io/dataplane-mode"] == "ambient"
+	}
+	for _, t := range resource.Types {
+		if !t.IsXDS() && t.Group != resource.GatewayAPI {
+			continue
+		}
+		list, err := server.ListAll(ctx, schema.GroupVersionKind{Group: t.Group, Version: t.Version, Kind: t.Kind})
+		if err != nil {
+			return fmt.Errorf("list the objects of kind %s: %w", t.Kind, err)
+		}
+		i.objects = append(i.objects, list...)
+	}
+	return i.readWorkloads(ctx, server)
+}
+
+// readWorkloads reads the Services, and the labels of the pods and of the machines outside the
+// cluster. Without permission to list them, the plan does not say which objects have no effect.
+func (i *importCommand) readWorkloads(ctx context.Context, server *installer.APIServer) error {
+	services, err := server.ListAll(ctx, schema.GroupVersionKind{Version: "v1", Kind: "Service"})
+	if err != nil && !apierrors.IsForbidden(err) {
+		return fmt.Errorf("list the services: %w", err)
+	}
+	pods, podsErr := server.ListAll(ctx, schema.GroupVersionKind{Version: "v1", Kind: "Pod"})
+	if podsErr != nil && !apierrors.IsForbidden(podsErr) {
+		return fmt.Errorf("list the pods: %w", podsErr)
+	}
+	if err == nil {
+		i.cluster.Services = append([]unstructured.Unstructured{}, services...)
+	}
+	if podsErr != nil {
+		return nil
+	}
+	i.cluster.Workloads = []importer.Workload{}
+	for _, pod := range pods {
+		i.cluster.Workloads = append(i.cluster.Workloads, importer.Workload{Namespace: pod.GetNamespace(), Labels: pod.GetLabels()})
+	}
+	for _, o := range i.objects {
+		if o.GetKind() == "WorkloadEntry" {
+			labels, _, _ := unstructured.NestedStringMap(o.Object, "spec", "labels")
+			i.cluster.Workloads = append(i.cluster.Workloads, importer.Workload{Namespace: o.GetNamespace(), Labels: labels})
+		}
+	}
+	return nil
+}

@@ -1,0 +1,104 @@
+package clustercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/meshwright/meshwright/clusters/importer"
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+const takeBackLong = `Undo an import: create the objects in a backup again in the cluster's API server, and then delete the Istio
+resources that were made of them.`
+
+func newTakeBack(conn *cli.Connection) *cobra.Command {
+	var kubernetes kubernetesFlags
+	var backup string
+	var i importCommand
+	cmd := &cobra.Command{
+		Use:               "take-back PROVIDER/CLUSTER --backup FILE",
+		Short:             "Give imported objects back to the cluster's API server",
+		Long:              takeBackLong,
+		Example:           "  meshwright import take-back edge/shop-1 --backup shop-1.yaml",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if backup == "" {
+				return cli.Usagef("--backup is required")
+			}
+			objects, err := readManifests(cmd, documents.Input{Names: []string{backup}})
+			if err != nil {
+				return err
+			}
+			server, err := kubernetes.open()
+			if err != nil {
+				return err
+			}
+			i.objects = objects
+			if err := i.open(cmd, conn, args[0]); err != nil {
+				return err
+			}
+			return i.takeBack(cmd.Context(), server)
+		},
+	}
+	kubernetes.addTo(cmd)
+	cmd.Flags().StringVar(&backup, "backup", "", "The `file` that `meshwright import hand-over` has written.")
+	return conn.AddTo(cmd)
+}
+
+// settleTime is what istiods get to hear of new objects in the API server.
+const settleTime = 2 * time.Second
+
+func (i *importCommand) takeBack(ctx context.Context, server *installer.APIServer) error {
+	var objects []*unstructured.Unstructured
+	var items []importer.Item
+	isListed := map[string]bool{}
+	for _, item := range i.plan {
+		objects = append(objects, item.Object)
+		isOurs := item.Intent.IsWithin(i.cluster.Group()) && (item.Decision == importer.Taken || item.Decision == importer.Update)
+		if isOurs && !isListed[string(item.Intent)] {
+			isListed[string(item.Intent)] = true
+			items = append(items, item)
+		}
+	}
+	created, err := importer.TakeBack(ctx, server, objects)
+	for _, o := range created {
+		fmt.Fprintf(i.out, "created %s\n", importer.Name(o))
+	}
+	if err != nil {
+		return err
+	}
+	select {
+	case <-ctx.Done():
+		return errors.Join(errors.New("the Istio resources are still there: run the command again"), ctx.Err())
+	case <-time.After(settleTime):
+	}
+	if err := i.deleteIntents(ctx, items); err != nil {
+		return err
+	}
+	fmt.Fprintf(i.out, "deleted %d Istio resources\n", len(items))
+	return nil
+}
+
+// deleteIntents deletes the Istio resources of some items.
+func (i *importCommand) deleteIntents(ctx context.Context, items []importer.Item) error {
+	var ops []client.Operation
+	for _, item := range items {
+		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(item.Intent)})
+	}
+	for _, t := range client.Transactions(ops) {
+		if _, err := i.client.Apply(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}

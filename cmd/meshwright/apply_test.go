@@ -1,0 +1,88 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// TestRefusalsNameLines checks that violations name the lines of the user's file.
+func TestRefusalsNameLines(t *testing.T) {
+	url := startServer(t, 422, "application/problem+json", `{"title":"Unprocessable Entity","status":422,"detail":"the transaction holds objects that are not legal",
+		"errors":[{"field":"/operations/0/body/spec/network","message":"is no label value"},{"field":"/operations/1/path","message":"is in the way"},{"field":"/else","message":"is odd"}],"requestId":"r1"}`)
+	dir := t.TempDir()
+	file := filepath.Join(dir, "in.yaml")
+	if err := os.WriteFile(file, []byte("anchor: "+group+"\n---\nanchor: /v2/cluster-providers/edge/clusters/c1\nspec:\n  network: '-'\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got := meshwright("", nil, "apply", "-f", dir, "--server", url)
+	want := result{cli.ExitRefused, "", "meshwright: POST /v2/transactions: 422 Unprocessable Entity: the transaction holds objects that are not legal\n" +
+		"  " + file + ":5 (document 2): /spec/network: is no label value\n" +
+		"  " + file + ":1 (document 1): is in the way\n" +
+		"  /else: is odd\n" +
+		"(request id r1)\n"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// TestPreview prints each kind of change.
+func TestPreview(t *testing.T) {
+	url := startServer(t, 200, "application/json", `{"revision":1,"clusters":[{"cluster":"edge/c1",
+		"added":[{"apiVersion":"v1","kind":"Gateway","metadata":{"namespace":"ns","name":"a"},"spec":{}}],
+		"changed":[{"kind":"VirtualService","namespace":"ns","name":"b","patch":{"spec":{"http":[{"timeout":"1s"}]}}}],
+		"removed":[{"kind":"DestinationRule","namespace":"ns","name":"c"}]}],"warnings":["mind the gap"]}`)
+	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", url)
+	want := result{cli.ExitOK, `cluster edge/c1
+  + Gateway ns/a
+  ~ VirtualService ns/b
+      spec:
+        http:
+        - timeout: 1s
+  - DestinationRule ns/c
+`, "warning: mind the gap\n"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// TestSeveralTransactions applies more objects than one transaction takes.
+func TestSeveralTransactions(t *testing.T) {
+	var sizes []int
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var body bytes.Buffer
+		body.ReadFrom(r.Body)
+		sizes = append(sizes, strings.Count(body.String(), `"method":"PUT"`))
+		if len(sizes) == 2 {
+			w.WriteHeader(http.StatusConflict)
+			return
+		}
+		fmt.Fprint(w, `{"results":[{"path":"/v2/x","effect":"replaced"}]}`)
+	}))
+	t.Cleanup(srv.Close)
+	var in strings.Builder
+	for i := range 1500 {
+		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%d\n", i)
+	}
+	got := meshwright(in.String(), nil, "apply", "-f", "-", "-o", "json", "--server", srv.URL)
+	want := result{
+		cli.ExitRefused, "[\n  {\n    \"path\": \"/v2/x\",\n    \"effect\": \"updated\"\n  }\n]\n",
+		"The 1500 objects need 2 transactions. Each is applied whole or not at all. If one fails, those before it stay applied.\n" +
+			"meshwright: POST /v2/transactions: 409 Conflict\n",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+	if diff := cmp.Diff([]int{1000, 500}, sizes); diff != "" {
+		t.Error(diff)
+	}
+}

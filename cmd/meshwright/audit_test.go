@@ -1,0 +1,37 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// TestAuditPages reads more changes than the server returns in one page.
+func TestAuditPages(t *testing.T) {
+	n := mustStart(t)
+	var in strings.Builder
+	for i := range 1200 {
+		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%04d\n", i)
+	}
+	server := []string{"--server", "http://" + n.RESTAddr()}
+	if got := meshwright(in.String(), nil, append(server, "apply", "-f", "-")...); got.Code != cli.ExitOK {
+		t.Fatal(got.Stderr)
+	}
+	for limit, want := range map[string]int{"1100": 1100, "5000": 1200} {
+		got := meshwright("", nil, append(server, "audit", "--limit", limit, "-o", "json")...)
+		var edits []struct{ Path string }
+		if err := json.Unmarshal([]byte(got.Stdout), &edits); err != nil {
+			t.Fatalf("%v: %s", err, got.Stderr)
+		}
+		paths := map[string]bool{}
+		for _, e := range edits {
+			paths[e.Path] = true
+		}
+		if len(edits) != want || len(paths) != want {
+			t.Errorf("--limit %s: %d edits of %d objects, want %d", limit, len(edits), len(paths), want)
+		}
+	}
+}

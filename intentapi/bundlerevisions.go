@@ -1,0 +1,97 @@
+package intentapi
+
+import (
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+)
+
+// bundleRevision is a revision at which the bundle of a cluster changed.
+type bundleRevision struct {
+	Revision intent.Revision `json:"revision"`
+	At       time.Time       `json:"at"`
+	Hash     string          `json:"hash"`    // the ETag of the JSON bundle
+	Objects  int             `json:"objects"` // how many it had then
+}
+
+// maxRevisionsPerPage bounds the revisions for which one request builds a bundle.
+const maxRevisionsPerPage = 500
+
+// getBundleRevisions lists the revisions at which the bundle of a cluster changed, the
+// newest first. It goes back through the history and builds again what each change
+// concerned, so that the store has to keep nothing for it. A page may have fewer revisions
+// than its limit, even none, and still have a next one.
+func getBundleRevisions(r *request) (*rest.Response, error) {
+	p, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	q, err := r.bundleQuery()
+	if err != nil {
+		return nil, err
+	}
+	limit, err := r.pageLimit()
+	if err != nil {
+		return nil, err
+	}
+	if limit == 0 {
+		limit = r.MaxPage
+	}
+	set, err := r.continuedSet(p)
+	if err != nil {
+		return nil, err
+	}
+	snap := r.Snapshots.Build(set, p)
+	if snap == nil {
+		return nil, objectNotFound(p)
+	}
+	page := []bundleRevision{}
+	since, isBeginning := set.ExactSince(p)
+	for range maxRevisionsPerPage {
+		last := set.LastChange()
+		if last == nil || last.Revision < since || last.Revision == since && !isBeginning || r.Context.Err() != nil {
+			return &rest.Response{Status: http.StatusOK, Body: page}, r.Context.Err()
+		}
+		if len(page) == limit {
+			break
+		}
+		earlier, changes := set.AsOf(last.Revision - 1)
+		before := r.Snapshots.Rebuild(snap, set, earlier, changes)
+		if hash := q.Version(snap); before == nil || q.Version(before) != hash {
+			page = append(page, bundleRevision{last.Revision, last.At, hash, q.Count(snap)})
+		}
+		if before == nil { // the cluster was registered here
+			return &rest.Response{Status: http.StatusOK, Body: page}, nil
+		}
+		set, snap = earlier, before
+	}
+	return &rest.Response{Status: http.StatusOK, Body: page, Link: r.nextPageLink(set.Revision().String())}, nil
+}
+
+// continuedSet returns the Set at which a page begins.
+func (r *request) continuedSet(cluster intent.Path) (*intent.Set, error) {
+	token := r.Gin.Query("continue")
+	if token == "" {
+		return r.Set, nil
+	}
+	text, ok := decodePageToken(token)
+	revision, err := strconv.ParseUint(text, 10, 64)
+	if !ok || err != nil {
+		return nil, invalidPageToken()
+	}
+	return r.earlierSet(cluster, intent.Revision(revision))
+}
+
+// buildEarlierBundle returns the bundle that a cluster had at a revision.
+func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
+	set, err := r.earlierSet(p, revision)
+	if err != nil {
+		return nil, err
+	}
+	r.Set = set
+	return r.bundleResponse(r.Snapshots.Build(set, p), q, known, revision)
+}

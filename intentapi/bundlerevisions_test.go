@@ -1,0 +1,75 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestBundleRevisions remembers the bundle of edge-1 after each write, and then asks for all of
+// them again. A service that is deleted and comes back has another address.
+func TestBundleRevisions(t *testing.T) {
+	s := start(t)
+	bundles := map[string]reply{}
+	changed := []string{}
+	remember := func() {
+		revision := s.store.Set().Revision().String()
+		r := s.must(200, "GET", edge1+"/bundle", "")
+		if last := bundles[""]; last.header == nil || last.header.Get("ETag") != r.header.Get("ETag") {
+			changed = append([]string{revision}, changed...)
+		}
+		bundles[revision], bundles[""] = r, r
+	}
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-0"}}`)
+	s.must(201, "POST", clustersPath, clusterBody("n1"))
+	remember()
+	for _, write := range [][3]string{
+		{"POST", clustersPath, `{"metadata":{"name":"edge-3"}}`},
+		{"POST", "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`},
+		{"POST", groupPath + "/traffic-group-intents", `{"metadata":{"name":"traffic"}}`},
+		{"POST", inboundsPath, inboundBody},
+		{"PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1)},
+		{"PUT", clustersPath + "/edge-3", `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`},
+		{"DELETE", inboundPath, ""},
+		{"POST", inboundsPath, inboundBody},
+		{"DELETE", groupPath + "?cascade=true", ""},
+	} {
+		if r := s.do(write[0], write[1], write[2]); r.status >= 300 {
+			t.Fatalf("%v: %d %s", write, r.status, r.body)
+		}
+		remember()
+	}
+	delete(bundles, "")
+	for revision, want := range bundles {
+		got := s.must(200, "GET", edge1+"/bundle?revision="+revision, "")
+		diff(t, "bundle of revision "+revision, want.body, got.body)
+		diff(t, "ETag", want.header.Get("ETag"), got.header.Get("ETag"))
+		diff(t, "revision", revision, got.header.Get("Meshwright-Revision"))
+		s.must(304, "GET", edge1+"/bundle?revision="+revision, "", "If-None-Match: "+want.header.Get("ETag"))
+	}
+
+	listed := s.must(200, "GET", edge1+"/bundle/revisions", "").decoded(t).([]any)
+	revisions := []string{}
+	for _, item := range listed {
+		entry := item.(map[string]any)
+		revision := fmt.Sprint(entry["revision"])
+		revisions = append(revisions, revision)
+		diff(t, "hash", strings.Trim(bundles[revision].header.Get("ETag"), `"`), entry["hash"])
+		diff(t, "objects", fmt.Sprint(len(kinds(t, bundles[revision]))), fmt.Sprint(entry["objects"]))
+	}
+	diff(t, "revisions", changed, revisions)
+	paged := []any{}
+	for _, page := range s.pages(edge1 + "/bundle/revisions?limit=1").([]any) {
+		paged = append(paged, page.([]any)...)
+	}
+	diff(t, "pages", listed, paged)
+	diff(t, "only Namespaces", 3, len(s.must(200, "GET", edge1+"/bundle/revisions?kinds=Namespace", "").decoded(t).([]any)))
+
+	diff(t, "before the cluster", parse(t, `{"type":"urn:meshwright:problem:compacted","title":"Gone","status":410,"detail":"the bundle of cluster acme/edge-1 is known from revision 2 on",
+		"errors":[{"field":"?revision","message":"must be at least 2"}]}`), s.must(410, "GET", edge1+"/bundle?revision=1", "").problem(t))
+	s.must(404, "GET", edge1+"/bundle?revision=1000", "")
+	s.must(400, "GET", edge1+"/bundle?revision=last", "")
+	s.must(400, "GET", edge1+"/bundle?revision=3&watch=true", "")
+	s.must(400, "GET", edge1+"/bundle/revisions?continue=eA", "")
+	s.must(404, "GET", clustersPath+"/nowhere/bundle/revisions", "")
+}

@@ -1,0 +1,166 @@
+package intentapi
+
+import (
+	"net/http"
+
+	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/conflict"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/generate"
+)
+
+// commit proposes the operations of a command as one transaction. With dryRun=true it
+// commits nothing, and returns what would change.
+//
+// If it is known who manages the fields of an object, the author manages those that the
+// command changes. That depends on the current object, so it is worked out again if somebody
+// else changes the object meanwhile.
+func (r *request) commit(command intent.Command) (commitResult, error) {
+	command.Kind = intent.Transact
+	var done commitResult
+	err := conflict.Retry(r.Store, func(set *intent.Set) error {
+		r.Set = set
+		managed, err := r.setManagers(command)
+		if err == nil {
+			done, err = r.commitOnce(managed)
+		}
+		return err
+	})
+	return done, err
+}
+
+// commitOnce does what [request.commit] does, for the current objects.
+//
+// A write that changes nothing gets the current warnings: those of the first time are
+// not stored.
+func (r *request) commitOnce(command intent.Command) (commitResult, error) {
+	dryRun, err := r.BoolParameter("dryRun")
+	if err != nil {
+		return commitResult{}, err
+	}
+	r.SetAuthor(&command)
+	if dryRun {
+		command.ID = ""
+	}
+	if err := r.addLease(&command); err != nil {
+		return commitResult{}, err
+	}
+	next, result, err := r.applyLocally(command)
+	done := commitResult{Result: result}
+	if err != nil {
+		return done, err
+	}
+	if !result.Repeated && len(result.Changes) > 0 {
+		if done.warnings, err = generate.ValidateChanges(r.Set, next, result.Changes, r.CanRead); err != nil {
+			return done, err
+		}
+	} else {
+		done.warnings = generate.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
+	}
+	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
+	if err := r.planRollout(&command, next, &done); err != nil {
+		return done, err
+	}
+	if dryRun {
+		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err == nil && command.Rollout != nil {
+			done.preview.Steps = command.Rollout.Steps
+		}
+		return done, err
+	}
+	if done.Result, err = r.Propose(command); err == nil && (command.Rollout != nil || done.Repeated) {
+		done.rollout = r.startedRollout(done.Result)
+	}
+	return done, err
+}
+
+// applyLocally applies a command to this node's Set, without committing it. Before
+// it returns a refusal, it tries again with everything that is committed: the client
+// may have written to another node just before.
+func (r *request) applyLocally(command intent.Command) (*intent.Set, intent.Result, error) {
+	next, result, err := r.Set.Apply(command)
+	if err == nil {
+		return next, result, nil
+	}
+	if err := r.Barrier(); err != nil {
+		return nil, result, err
+	}
+	if current := r.Store.Set(); current != r.Set {
+		r.Set = current
+		next, result, err = current.Apply(command)
+	}
+	return next, result, err
+}
+
+// commitOperation commits one operation, under the conditions of the request's headers.
+func (r *request) commitOperation(op intent.Op) (commitResult, error) {
+	var err error
+	if op.IfMatch, op.IfNoneMatch, err = r.readConditions(); err != nil {
+		return commitResult{}, err
+	}
+	key, err := r.IdempotencyKey()
+	if err != nil {
+		return commitResult{}, err
+	}
+	done, err := r.commit(intent.Command{ID: key, Ops: []intent.Op{op}})
+	return done, locateViolations(err, op.Path)
+}
+
+// commitOperations commits the operations of a transaction.
+func (r *request) commitOperations(ops []intent.Op) (commitResult, error) {
+	if err := r.AuthorizeOps(ops); err != nil {
+		return commitResult{}, err
+	}
+	key, err := r.IdempotencyKey()
+	if err != nil {
+		return commitResult{}, err
+	}
+	return r.commit(intent.Command{ID: key, Ops: ops})
+}
+
+// commitResult is the result of a command, or of its dry run.
+type commitResult struct {
+	intent.Result
+	warnings []string       // for the author of the command
+	preview  *preview       // of a dry run
+	rollout  *rolloutReport // that the command has started
+}
+
+// isStored reports whether the objects are now as the command says.
+func (c *commitResult) isStored() bool { return c.preview == nil && c.rollout == nil }
+
+// pendingResponse returns the response to a dry run or to the start of a rollout, else nil.
+func (c *commitResult) pendingResponse() *rest.Response {
+	switch {
+	case c.preview != nil:
+		c.preview.Warnings = append(c.preview.Warnings, c.warnings...)
+		return &rest.Response{Status: http.StatusOK, Body: c.preview}
+	case c.rollout != nil:
+		c.rollout.Warnings = c.warnings
+		return &rest.Response{Status: http.StatusAccepted, Body: c.rollout, Location: string(intent.RolloutPath(c.Revision)), Revision: c.Revision}
+	}
+	return nil
+}
+
+func pathsOf(ops []intent.Op) []intent.Path {
+	var out []intent.Path
+	for _, op := range ops {
+		out = append(out, op.Path)
+	}
+	return out
+}
+
+// warnUnencryptedKeys returns a warning for each private key that a write would store
+// without encryption.
+func (a *API) warnUnencryptedKeys(ops []intent.Op) []string {
+	if !a.WarnUnencryptedKeys {
+		return nil
+	}
+	var out []string
+	for _, op := range ops {
+		if codec.HasPrivateKey(op.Object) {
+			out = append(out, string(op.Path)+": its private key is not encrypted in the store's files and backups: start the nodes with --encryption-key-file")
+		}
+	}
+	return out
+}

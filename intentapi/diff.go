@@ -1,0 +1,38 @@
+package intentapi
+
+import (
+	"net/http"
+
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// getDiff returns what differs between two moments: intents, calls, and the objects of clusters.
+func getDiff(r *request) (*rest.Response, error) {
+	cluster, err := r.clusterParameter()
+	if err != nil {
+		return nil, err
+	}
+	from, err := r.setAt(cluster, r.Gin.Query("from"), "?from")
+	if err != nil {
+		return nil, err
+	}
+	to, err := r.setAt(cluster, r.Gin.DefaultQuery("to", r.Set.Revision().String()), "?to")
+	if err != nil {
+		return nil, err
+	}
+	var paths []intent.Path
+	for e := range r.Set.History() {
+		if e.Revision <= min(from.Revision(), to.Revision()) {
+			break
+		}
+		paths = append(paths, e.Path)
+	}
+	out, err := r.previewChanges(from, to, from.ChangesTo(to, paths), func(c intent.Path, intents ...intent.Path) bool {
+		return (cluster == "" || c == cluster) && r.CanSee(c, intents...)
+	})
+	if err == nil && cluster == "" && r.Set.Len(intent.KindGeneratorResult) > 0 {
+		out.Warnings = append(out.Warnings, "the objects of external generators have no history, and are not compared")
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out}, err
+}

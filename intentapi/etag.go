@@ -1,0 +1,68 @@
+package intentapi
+
+import (
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// readConditions reads the If-Match and If-None-Match headers of a write. Without
+// versions in ifMatch, the write is for any version.
+func (r *request) readConditions() (ifMatch []string, ifNoneMatch bool, err error) {
+	if given := r.Gin.Request.Header.Values("If-Match"); len(given) > 0 {
+		if ifMatch, err = parseIfMatch(strings.Join(given, ",")); err != nil {
+			return nil, false, problem.New(http.StatusBadRequest, "If-Match: "+err.Error())
+		}
+	}
+	if ifNoneMatch, err = parseIfNoneMatch(r.Gin.GetHeader("If-None-Match")); err != nil {
+		return nil, false, problem.New(http.StatusBadRequest, "If-None-Match: "+err.Error())
+	}
+	return ifMatch, ifNoneMatch, nil
+}
+
+// parseIfMatch returns the resourceVersions in an If-Match header. A weak tag keeps its
+// prefix, so that it matches none.
+func parseIfMatch(text string) ([]string, error) {
+	list := splitETags(text)
+	if len(list) == 0 { // a client that has lost the ETag must not overwrite the changes of others
+		return nil, errors.New("is empty: send the ETag of the object as you read it")
+	}
+	for i, tag := range list {
+		list[i] = strings.Trim(tag, `"`)
+	}
+	return list, nil
+}
+
+func parseIfNoneMatch(text string) (bool, error) {
+	switch text {
+	case "":
+		return false, nil
+	case "*":
+		return true, nil
+	}
+	return false, errors.New("must be * for a write")
+}
+
+// splitETags splits the entity tags of an If-Match or If-None-Match header.
+func splitETags(header string) []string {
+	var tags []string
+	for tag := range strings.SplitSeq(header, ",") {
+		if tag = strings.TrimSpace(tag); tag != "" {
+			tags = append(tags, tag)
+		}
+	}
+	return tags
+}
+
+// matchesETag makes the weak comparison of RFC 9110, section 13.1.2.
+func matchesETag(header, etag string) bool {
+	for _, tag := range splitETags(header) {
+		if tag == "*" || strings.TrimPrefix(tag, "W/") == strconv.Quote(etag) {
+			return true
+		}
+	}
+	return false
+}

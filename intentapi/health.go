@@ -1,0 +1,46 @@
+package intentapi
+
+import (
+	"net/http"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// getHealth says that the process answers.
+func getHealth(*request) (*rest.Response, error) {
+	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "alive"}}, nil
+}
+
+// getReadiness says whether this node can serve, and if not, what is missing.
+func getReadiness(r *request) (*rest.Response, error) {
+	if missing := r.missingParts(); len(missing) > 0 {
+		return nil, problem.Unavailable(1, "this node is not ready", missing...)
+	}
+	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "ready"}}, nil
+}
+
+// IsReady reports whether this node can serve. Whoever has to know, inside the process or
+// outside, gets the answer of /readyz.
+func (a *API) IsReady() bool { return len(a.missingParts()) == 0 }
+
+// missingParts returns why this node can't serve.
+func (a *API) missingParts() []field.Violation {
+	var missing []field.Violation
+	if err := a.Store.Available(); err != nil {
+		missing = append(missing, field.Violation{Field: "/store", Message: err.Error()})
+	}
+	if !a.Snapshots.IsReady() {
+		missing = append(missing, field.Violation{Field: "/configuration", Message: "the clusters' configuration has not been built yet"})
+	}
+	return missing
+}
+
+// getMetrics serves the Prometheus metrics of the process.
+func getMetrics(r *request) (*rest.Response, error) {
+	return &rest.Response{Stream: func(w http.ResponseWriter) error {
+		r.Metrics.ServeHTTP(w, r.Gin.Request)
+		return nil
+	}}, nil
+}

@@ -1,0 +1,79 @@
+package rest
+
+import (
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+// Config configures a Server. All fields are required, except Access, LocalHostOnly and
+// RateLimit.
+type Config struct {
+	Store      Store
+	Registerer prometheus.Registerer
+	Logger     *slog.Logger
+	Now        func() time.Time
+
+	// Access authenticates callers. Without it, everybody may do everything.
+	Access *access.Authenticator
+	// LocalHostOnly refuses requests for other hosts than localhost or an IP address.
+	// Set it when Access is nil: otherwise a web page could make its own host name
+	// point to this server (DNS rebinding), and act for whoever opens the page.
+	LocalHostOnly bool
+	RateLimit     int // requests per second of one caller; 0: no limit
+
+	MaxBody         int64         // bytes of a request body
+	MaxWatchers     int           // requests that stay open at the same time
+	MaxRoleAge      time.Duration // how long a caller that has lost a role may still read
+	RevisionTimeout time.Duration // how long a request waits for minRevision
+	WriteTimeout    time.Duration // for a client to take, or send, the next part of a long body
+}
+
+// DefaultConfig returns a Config with a clock and limits.
+func DefaultConfig() Config {
+	return Config{
+		Now:             time.Now,
+		RateLimit:       5000,
+		MaxBody:         1 << 20,
+		MaxWatchers:     4096,
+		MaxRoleAge:      10 * time.Second,
+		RevisionTimeout: 10 * time.Second,
+		WriteTimeout:    30 * time.Second,
+	}
+}
+
+// Validate returns an error that names the first field that is missing or out of range.
+func (c Config) Validate() error {
+	return CheckFields([]RequiredField{
+		{"Store", c.Store != nil},
+		{"Registerer", c.Registerer != nil},
+		{"Logger", c.Logger != nil},
+		{"Now", c.Now != nil},
+		{"RateLimit", c.RateLimit >= 0},
+		{"MaxBody", c.MaxBody > 0},
+		{"MaxWatchers", c.MaxWatchers > 0},
+		{"MaxRoleAge", c.MaxRoleAge > 0},
+		{"RevisionTimeout", c.RevisionTimeout > 0},
+		{"WriteTimeout", c.WriteTimeout > 0},
+	})
+}
+
+// RequiredField is a field of a configuration.
+type RequiredField struct {
+	Name    string
+	IsValid bool
+}
+
+// CheckFields returns an error that names the first field that is not valid.
+func CheckFields(fields []RequiredField) error {
+	for _, f := range fields {
+		if !f.IsValid {
+			return fmt.Errorf("intentapi config: %s is missing or not positive", f.Name)
+		}
+	}
+	return nil
+}

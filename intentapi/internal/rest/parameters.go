@@ -1,0 +1,111 @@
+package rest
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// Path returns the path of the object in the request's URL.
+func (r *Request) Path() (intent.Path, error) { return r.FillPath(r.Route.Kind.Template()) }
+
+// Collection returns the path of the collection in the request's URL, without a
+// slash at the end.
+func (r *Request) Collection() (intent.Path, error) {
+	return r.FillPath(CollectionTemplate(r.Route.Kind))
+}
+
+// FillPath puts the names in the request's URL into a path template.
+func (r *Request) FillPath(template string) (intent.Path, error) {
+	segments := strings.Split(template[1:], "/")
+	for i, s := range segments {
+		if !strings.HasPrefix(s, "{") {
+			continue
+		}
+		segments[i] = r.Gin.Param(strings.Trim(s, "{}"))
+		if msg := field.CheckName(segments[i]); msg != "" {
+			return "", problem.New(http.StatusBadRequest, "path segment "+s+": "+msg)
+		}
+	}
+	return intent.Path("/" + strings.Join(segments, "/")), nil
+}
+
+// CollectionTemplate returns the path template of the collections of a kind.
+func CollectionTemplate(k intent.Kind) string {
+	item := k.Template()
+	return item[:strings.LastIndexByte(item, '/')]
+}
+
+// checkQuery refuses query parameters that the OpenAPI document does not have for the
+// route, and repeated ones: a write with a misspelled dryRun must not be carried out.
+func (r *Request) checkQuery() error {
+	query, err := url.ParseQuery(r.Gin.Request.URL.RawQuery)
+	if err != nil {
+		return problem.New(http.StatusBadRequest, "the query string can't be read: "+err.Error())
+	}
+	known := r.server.document.Operation(r.Route.Method, r.Route.Template).Query
+	var violations []field.Violation
+	for name, values := range query {
+		switch {
+		case !slices.Contains(known, name):
+			violations = append(violations, field.Violation{Field: "?" + name, Message: "is not a query parameter of this path"})
+		case len(values) > 1:
+			violations = append(violations, field.Violation{Field: "?" + name, Message: "is given more than once"})
+		}
+	}
+	if len(violations) > 0 {
+		problem.SortViolations(violations)
+		return problem.Malformed(violations...)
+	}
+	return nil
+}
+
+// BoolParameter reads a query parameter that is true or false; false if it is absent.
+func (r *Request) BoolParameter(name string) (bool, error) {
+	switch v := r.Gin.Query(name); v {
+	case "", "false":
+		return false, nil
+	case "true":
+		return true, nil
+	default:
+		return false, InvalidParameter(name, "must be true or false")
+	}
+}
+
+// RevisionParameter reads a query parameter that is a revision; ok is false if it is
+// absent.
+func (r *Request) RevisionParameter(name string) (rev intent.Revision, ok bool, err error) {
+	text, ok := r.Gin.GetQuery(name)
+	if !ok {
+		return 0, false, nil
+	}
+	n, err := strconv.ParseUint(text, 10, 64)
+	if err != nil {
+		return 0, true, InvalidParameter(name, "must be a revision: a whole number from 0")
+	}
+	return intent.Revision(n), true, nil
+}
+
+// InvalidParameter returns the problem of a query parameter.
+func InvalidParameter(name, message string) *problem.Problem {
+	return problem.Malformed(field.Violation{Field: "?" + name, Message: message})
+}
+
+// IdempotencyKey reads the header that lets a client repeat a write safely.
+func (r *Request) IdempotencyKey() (string, error) {
+	given := r.Gin.Request.Header.Values("Idempotency-Key")
+	if len(given) == 0 {
+		return "", nil
+	}
+	key := given[0]
+	if key == "" || len(key) > intent.MaxIdempotencyKeyBytes || strings.IndexFunc(key, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
+		return "", problem.New(http.StatusBadRequest, "Idempotency-Key: must be 1 to "+strconv.Itoa(intent.MaxIdempotencyKeyBytes)+" visible ASCII characters without spaces")
+	}
+	return key, nil
+}

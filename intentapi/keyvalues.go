@@ -1,0 +1,103 @@
+package intentapi
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// postKeyValues sets the gateways of a cluster from EMCO's key-value pairs.
+func postKeyValues(r *request) (*rest.Response, error) {
+	p, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	body, err := r.ReadBody()
+	if err != nil {
+		return nil, err
+	}
+	pairs, fields, err := r.decodeKeyValues(body)
+	if err != nil {
+		return nil, err
+	}
+	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, func(old *intent.Object) (*intent.Object, error) {
+		return setKeyValues(p, old, pairs, fields)
+	})
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), err
+	}
+	resp, err := objectResponse(done)
+	if resp != nil {
+		resp.Status = http.StatusCreated
+	}
+	return resp, err
+}
+
+// setKeyValues returns a cluster with the gateways that the pairs describe. Fields maps
+// a pair's key to its JSON pointer in the body.
+func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]string) (*intent.Object, error) {
+	if old == nil {
+		return nil, objectNotFound(p)
+	}
+	spec, err := old.Spec.(*intent.ClusterSpec).WithKeyValues(pairs)
+	if err != nil {
+		var refusal *intent.Error
+		if errors.As(err, &refusal) {
+			for i, v := range refusal.Violations {
+				refusal.Violations[i].Field = fields[v.Field]
+			}
+			problem.SortViolations(refusal.Violations)
+		}
+		return nil, err
+	}
+	next := *old
+	next.Spec = spec
+	return &next, next.Validate()
+}
+
+// decodeKeyValues reads the pairs from a body in EMCO's form, or from a plain object.
+// Fields maps the JSON pointer of a key in a plain object to that in the body.
+func (a *API) decodeKeyValues(body any) (pairs, fields map[string]string, err error) {
+	members, _ := body.(map[string]any)
+	schema := "KeyValueMap"
+	if _, ok := members["spec"]; ok {
+		schema = "KeyValuePairs"
+	}
+	if violations := a.decoder.Document.Check(schema, body); len(violations) > 0 {
+		return nil, nil, problem.Malformed(violations...)
+	}
+	pairs, fields = map[string]string{}, map[string]string{}
+	var violations []field.Violation
+	add := func(parent string, group map[string]any) {
+		for key, value := range group {
+			if _, ok := pairs[key]; ok {
+				violations = append(violations, field.Violation{Field: parent + "/" + problem.EscapePointer(key), Message: "is given more than once"})
+			}
+			switch v := value.(type) {
+			case string:
+				pairs[key] = v
+			case json.Number:
+				pairs[key] = v.String()
+			}
+			fields["/"+problem.EscapePointer(key)] = parent + "/" + problem.EscapePointer(key)
+		}
+	}
+	if schema == "KeyValueMap" {
+		add("", members)
+	} else {
+		for i, group := range members["spec"].(map[string]any)["kv"].([]any) {
+			add("/spec/kv/"+strconv.Itoa(i), group.(map[string]any))
+		}
+	}
+	if len(violations) > 0 {
+		problem.SortViolations(violations)
+		return nil, nil, problem.Malformed(violations...)
+	}
+	return pairs, fields, nil
+}

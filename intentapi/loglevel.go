@@ -1,0 +1,39 @@
+package intentapi
+
+import (
+	"log/slog"
+	"net/http"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// getLogLevel returns the lowest level that this node logs.
+func getLogLevel(r *request) (*rest.Response, error) {
+	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"level": strings.ToLower(r.LogLevel.Level().String())}}, nil
+}
+
+// putLogLevel changes the lowest level that this node logs, until it restarts.
+func putLogLevel(r *request) (*rest.Response, error) {
+	body, err := r.ReadForm("LogLevel")
+	if err != nil {
+		return nil, err
+	}
+	if err := r.AuthorizeLatest(); err != nil {
+		return nil, err
+	}
+	level, isKnown := map[string]slog.Level{
+		"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError,
+	}[body["level"].(string)]
+	if !isKnown {
+		return nil, problem.Malformed(field.Violation{Field: "/level", Message: "must be debug, info, warn or error"})
+	}
+	// The log says who changed the level, even if the new one hides such events.
+	last := r.LogLevel.Level()
+	r.LogLevel.Set(min(last, level))
+	r.Logger.WarnContext(r.Context, "log level changed", "from", last.String(), "to", level.String(), "by", r.Caller.Name, "request_id", r.ID)
+	r.LogLevel.Set(level)
+	return getLogLevel(r)
+}

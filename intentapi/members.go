@@ -1,0 +1,62 @@
+package intentapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Members changes which nodes the store has. Errors are refusals,
+// *[intent.Error], or those of [Store.Propose].
+type Members interface {
+	// Members returns the nodes that this one knows.
+	Members(context.Context) []intent.Member
+	// IsLeader reports whether this node is the leader.
+	IsLeader() bool
+	// InviteMember adds the node at an address, which must be waiting to join.
+	InviteMember(ctx context.Context, address string) (intent.Member, error)
+	// PromoteMember makes a voter of a read replica.
+	PromoteMember(ctx context.Context, id string) error
+	// RemoveMember removes a node for good.
+	RemoveMember(ctx context.Context, id string) error
+}
+
+const memberTemplate = "/v2/members/{member}"
+
+func listMembers(r *request) (*rest.Response, error) {
+	return &rest.Response{Status: http.StatusOK, Body: r.Members.Members(r.Context)}, nil
+}
+
+func inviteMember(r *request) (*rest.Response, error) {
+	body, err := r.ReadForm("Invitation")
+	if err != nil {
+		return nil, err
+	}
+	if err := r.AuthorizeLatest(); err != nil {
+		return nil, err
+	}
+	member, err := r.Members.InviteMember(r.Context, body["address"].(string))
+	if err = r.RecordOutcome(nil, 0, err); err != nil {
+		return nil, err
+	}
+	return &rest.Response{Status: http.StatusCreated, Body: member, Location: "/v2/members"}, nil
+}
+
+func promoteMember(r *request) (*rest.Response, error) {
+	return r.changeMember(r.Members.PromoteMember)
+}
+
+func removeMember(r *request) (*rest.Response, error) { return r.changeMember(r.Members.RemoveMember) }
+
+// changeMember applies a change to the member in the request's URL.
+func (r *request) changeMember(change func(ctx context.Context, id string) error) (*rest.Response, error) {
+	if err := r.AuthorizeLatest(); err != nil {
+		return nil, err
+	}
+	if err := r.RecordOutcome(nil, 0, change(r.Context, r.Gin.Param("member"))); err != nil {
+		return nil, err
+	}
+	return &rest.Response{Status: http.StatusNoContent}, nil
+}

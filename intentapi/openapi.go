@@ -1,0 +1,28 @@
+package intentapi
+
+import (
+	"net/http"
+
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/intentapi/openapi"
+)
+
+func getOpenAPIYAML(r *request) (*rest.Response, error) {
+	return &rest.Response{Status: http.StatusOK, Raw: r.decoder.Document.YAML, ContentType: "application/yaml"}, nil
+}
+
+func getOpenAPIJSON(r *request) (*rest.Response, error) {
+	text, err := r.decoder.Document.JSON()
+	return &rest.Response{Status: http.StatusOK, Raw: text, ContentType: "application/json"}, err
+}
+
+// getDocumentation returns the OpenAPI document as a web page.
+func getDocumentation(r *request) (*rest.Response, error) {
+	page, err := r.decoder.Document.Page()
+	if err != nil {
+		return nil, err
+	}
+	r.Gin.Header("Content-Security-Policy", openapi.PagePolicy)
+	r.Gin.Header("Referrer-Policy", "no-referrer")
+	return &rest.Response{Status: http.StatusOK, Raw: page, ContentType: "text/html; charset=utf-8"}, nil
+}

@@ -1,0 +1,84 @@
+package intentapi
+
+import (
+	"encoding/base64"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// pageQuery says which part of a collection is requested.
+type pageQuery struct {
+	selector labels.Selector
+	limit    int         // 0: no limit
+	after    intent.Path // the last object of the page before
+}
+
+func (r *request) pageQuery(collection intent.Path) (pageQuery, error) {
+	q := pageQuery{selector: labels.Everything()}
+	var err error
+	if text := r.Gin.Query("labelSelector"); text != "" {
+		if q.selector, err = labels.Parse(text); err != nil {
+			return q, rest.InvalidParameter("labelSelector", "can't be read: "+err.Error())
+		}
+	}
+	if q.limit, err = r.pageLimit(); err != nil {
+		return q, err
+	}
+	if token := r.Gin.Query("continue"); token != "" {
+		name, ok := decodePageToken(token)
+		if !ok {
+			return q, invalidPageToken()
+		}
+		q.after = collection + intent.Path("/"+name)
+	}
+	return q, nil
+}
+
+// pageLimit returns the largest number of items on a page, 0 if the request sets none.
+func (r *request) pageLimit() (int, error) {
+	text, ok := r.Gin.GetQuery("limit")
+	if !ok {
+		return 0, nil
+	}
+	n, err := strconv.Atoi(text)
+	if err != nil || n < 1 {
+		return 0, rest.InvalidParameter("limit", "must be a whole number from 1")
+	}
+	return min(n, r.MaxPage), nil
+}
+
+func invalidPageToken() error {
+	return rest.InvalidParameter("continue", "is not a token of this server: follow the Link header of a page")
+}
+
+// nextPageLink returns the Link header that leads to the items after the last one.
+func (r *request) nextPageLink(last string) string {
+	query := r.Gin.Request.URL.Query()
+	query.Set("continue", encodePageToken(last))
+	u := url.URL{Path: r.Gin.Request.URL.Path, RawQuery: query.Encode()}
+	return "<" + u.String() + `>; rel="next"`
+}
+
+// pageTokenVersion is the prefix of a page token, before its base64 encoding. The
+// last name of the page follows.
+const pageTokenVersion = "1:"
+
+func encodePageToken(name string) string {
+	return base64.RawURLEncoding.EncodeToString([]byte(pageTokenVersion + name))
+}
+
+func decodePageToken(token string) (name string, ok bool) {
+	text, err := base64.RawURLEncoding.DecodeString(token)
+	if err != nil {
+		return "", false
+	}
+	name, ok = strings.CutPrefix(string(text), pageTokenVersion)
+	return name, ok && field.CheckName(name) == "" && encodePageToken(name) == token // base64 ignores line breaks
+}

@@ -1,0 +1,43 @@
+package intentapi
+
+import (
+	"strings"
+)
+
+// segmentAliases are other accepted spellings of fixed path segments. Each counts
+// only at its index: a project may be called "security".
+var segmentAliases = []struct {
+	index            int
+	alias, canonical string
+}{
+	{8, "traffic-group-intent", "traffic-group-intents"},
+	{14, "security", "access-points"},
+}
+
+// canonicalURLPath replaces the aliases in an escaped URL path. It returns "" if the
+// Path has none.
+func canonicalURLPath(escaped string) string {
+	if !strings.HasPrefix(escaped, "/v2/projects/") {
+		return ""
+	}
+	segments, changed := strings.Split(escaped[1:], "/"), false
+	for _, s := range segmentAliases {
+		if len(segments) > s.index && segments[s.index] == s.alias {
+			segments[s.index], changed = s.canonical, true
+		}
+	}
+	if !changed {
+		return ""
+	}
+	return "/" + strings.Join(segments, "/")
+}
+
+// canonicalPrefix returns the beginning of object paths that a query parameter gives, without
+// a slash at the end.
+func canonicalPrefix(given string) string {
+	prefix := strings.TrimSuffix(given, "/")
+	if canonical := canonicalURLPath(prefix); canonical != "" {
+		return canonical
+	}
+	return prefix
+}

@@ -1,0 +1,47 @@
+package intentapi
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// request is one request, together with the parts of the API that handlers need.
+type request struct {
+	*rest.Request
+	*API
+	knowsManagers bool // the objects say who manages their fields
+}
+
+// handler answers one request. Its error becomes a problem.
+type handler func(*request) (*rest.Response, error)
+
+// serve returns gin's handler of a route.
+func (a *API) serve(rt route) gin.HandlerFunc {
+	return a.server.Serve(rt.Route, func(r *rest.Request) (*rest.Response, error) { return rt.handler(&request{Request: r, API: a}) })
+}
+
+// catchUp has the request answered from everything that is committed, if the caller still has
+// its roles there.
+func (r *request) catchUp() error {
+	if err := r.Barrier(); err != nil {
+		return err
+	}
+	r.Set = r.Store.Set()
+	return r.Authorize(r.Set)
+}
+
+// clusterParameter returns the cluster that the query names, or "".
+func (r *request) clusterParameter() (intent.Path, error) {
+	name := r.Gin.Query("cluster")
+	cluster := intent.ParseClusterName(name)
+	switch {
+	case name == "":
+	case cluster == "":
+		return "", rest.InvalidParameter("cluster", "must be a cluster such as edge/shop-1")
+	case r.Set.Get(cluster) == nil:
+		return "", objectNotFound(cluster)
+	}
+	return cluster, nil
+}

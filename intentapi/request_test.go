@@ -1,0 +1,147 @@
+package intentapi_test
+
+import (
+	"bufio"
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"go.opentelemetry.io/otel"
+	"go.opentelemetry.io/otel/propagation"
+	sdktrace "go.opentelemetry.io/otel/sdk/trace"
+	"go.opentelemetry.io/otel/sdk/trace/tracetest"
+
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+func TestRevisionAndConsistency(t *testing.T) {
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.RevisionTimeout = 50 * time.Millisecond })
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	s.must(200, "GET", clustersPath+"?minRevision=1&consistency=linearizable", "")
+	late := s.must(504, "GET", clustersPath+"?minRevision=2", "")
+	diff(t, "too new", parse(t, `{"type":"urn:meshwright:problem:timeout","title":"Gateway Timeout","status":504,
+		"detail":"this node is at revision 1 and did not reach the requested one in time: try again, or ask another node"}`), late.problem(t))
+}
+
+func TestMinRevisionWaits(t *testing.T) {
+	s := start(t)
+	got := make(chan int, 1)
+	go func() {
+		resp, err := s.client.Get(s.url + clustersPath + "/edge-1?minRevision=1")
+		if err != nil {
+			got <- 0
+			return
+		}
+		resp.Body.Close()
+		got <- resp.StatusCode
+	}()
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
+	diff(t, "status", http.StatusOK, <-got)
+}
+
+func TestRequestID(t *testing.T) {
+	s := start(t)
+	diff(t, "given", "trace-1", s.must(200, "GET", clustersPath, "", "X-Request-Id: trace-1").header.Get("X-Request-Id"))
+	for _, bad := range []string{"two words", strings.Repeat("x", 129), `"quoted"`} {
+		if got := s.must(200, "GET", clustersPath, "", "X-Request-Id: "+bad).header.Get("X-Request-Id"); len(got) != 32 {
+			t.Errorf("request id for %q: %q", bad, got)
+		}
+	}
+}
+
+func TestPanic(t *testing.T) {
+	f := &faultyStore{}
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = f })
+	f.set = func() { panic("secret thing") }
+	r := s.raw("GET", clustersPath, "", "X-Request-Id: boom")
+	diff(t, "status", 500, r.status)
+	diff(t, "problem", parse(t, `{"type":"urn:meshwright:problem:internal","title":"Internal Server Error","status":500,
+		"detail":"the server failed to answer: its log has the details under the request id"}`), r.problem(t))
+	f.set = nil
+	if log := s.log.String(); !strings.Contains(log, "secret thing") || !strings.Contains(log, `"request_id":"boom"`) {
+		t.Errorf("the panic is not in the log: %s", log)
+	}
+	s.must(200, "GET", clustersPath, "") // still answers
+}
+
+// TestSecrets checks that no response shows a private key.
+func TestSecrets(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	key := "c2VjcmV0LWtleQ=="
+	in := *s.store.Set().Get(inboundPath)
+	spec := *in.Spec.(*intent.InboundSpec)
+	spec.External = &intent.External{ExternalCerts: &intent.Certificates{ServiceCertificate: "c", ServicePrivateKey: key}}
+	in.Spec = &spec
+	outboundPath := intent.Path(tgPath + "/outbound-intents/pay")
+	out := intent.Object{Path: outboundPath, Metadata: intent.Metadata{Name: "pay"}, Spec: &intent.OutboundSpec{
+		App: "basket", ExternalServiceName: "pay.example.com", Port: 443, Protocol: "TLS", TLS: &intent.OutboundTLS{ClientPrivateKey: key},
+	}}
+	_, err := s.store.Propose(t.Context(), intent.Command{Kind: intent.Transact, At: time.Now(), Ops: []intent.Op{
+		{Method: intent.Put, Path: inboundPath, Object: &in}, {Method: intent.Create, Path: outboundPath, Object: &out},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	events := s.events(t.Context(), "?sinceRevision=7")
+	answers := []string{
+		s.must(200, "GET", inboundPath, "").body, s.must(200, "GET", inboundsPath, "").body,
+		s.must(200, "GET", string(outboundPath), "").body, next(t, events).Data, next(t, events).Data,
+	}
+	for _, a := range answers {
+		if strings.Contains(a, key) || !strings.Contains(a, "sha256:") {
+			t.Errorf("a response has a key, or no fingerprint: %s", a)
+		}
+	}
+}
+
+func TestTelemetry(t *testing.T) {
+	recorder := tracetest.NewSpanRecorder()
+	otel.SetTracerProvider(sdktrace.NewTracerProvider(sdktrace.WithSpanProcessor(recorder)))
+	otel.SetTextMapPropagator(propagation.TraceContext{})
+	s := start(t)
+	const trace = "4bf92f3577b34da6a3ce929d0e0e4736"
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`, "X-Request-Id: r-1", "traceparent: 00-"+trace+"-00f067aa0ba902b7-01")
+	s.must(404, "GET", clustersPath+"/none", "", "X-Request-Id: r-2")
+	s.must(200, "GET", edge1, "", "X-Request-Id: r-3")
+
+	metrics := s.must(200, "GET", "/metrics", "").body
+	for _, line := range []string{
+		`meshwright_rest_requests_total{code="201",method="POST",route="/v2/cluster-providers/{provider}/clusters"} 1`,
+		`meshwright_rest_requests_total{code="404",method="GET",route="/v2/cluster-providers/{provider}/clusters/{cluster}"} 1`,
+		`meshwright_rest_request_seconds_count{method="GET",route="/v2/cluster-providers/{provider}/clusters/{cluster}"} 2`,
+	} {
+		if !strings.Contains(metrics, line) {
+			t.Errorf("no %s in the metrics", line)
+		}
+	}
+	want := map[string][]any{
+		"r-1": {"audit", "INFO", 201.0, trace}, "r-2": {"request", "INFO", 404.0, nil}, "r-3": {"request", "DEBUG", 200.0, nil},
+	}
+	got := map[string][]any{}
+	for lines := bufio.NewScanner(strings.NewReader(s.log.String())); lines.Scan(); {
+		var e map[string]any
+		if err := json.Unmarshal(lines.Bytes(), &e); err != nil {
+			t.Fatal(err)
+		}
+		if id, _ := e["request_id"].(string); want[id] != nil {
+			id1 := e["trace_id"]
+			if id != "r-1" {
+				id1 = nil
+			}
+			got[id] = append(got[id], e["msg"], e["level"], e["status"], id1)
+		}
+	}
+	diff(t, "events", want, got)
+	found := false
+	for _, span := range recorder.Ended() {
+		found = found || span.Name() == "POST /v2/cluster-providers/{provider}/clusters" && span.SpanContext().TraceID().String() == trace
+	}
+	if !found {
+		t.Error("no span of the request in the caller's trace")
+	}
+}

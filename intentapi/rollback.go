@@ -1,0 +1,129 @@
+package intentapi
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+)
+
+// rollBackObject writes an object as it was at an earlier version, like a PUT of that
+// content. It brings back a deleted object.
+func rollBackObject(r *request) (*rest.Response, error) {
+	p, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	body, err := r.ReadForm("Rollback")
+	if err != nil {
+		return nil, err
+	}
+	version := body["resourceVersion"].(string)
+	old, err := r.findVersion(p, version)
+	if err != nil {
+		return nil, err
+	}
+	o, err := r.revalidateObject(old)
+	if err != nil {
+		return nil, describeVersion(err, version)
+	}
+	done, err := r.commitOperation(intent.Op{Method: intent.Put, Path: p, Object: o})
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), describeVersion(err, version)
+	}
+	return objectResponse(done)
+}
+
+// findVersion returns an object as it was at one of its versions. It asks for everything
+// that is committed before it gives up: the client may know a version from another
+// node.
+func (r *request) findVersion(p intent.Path, version string) (*intent.Object, error) {
+	if o := r.Set.Version(p, version); o != nil {
+		return o, nil
+	}
+	if err := r.Barrier(); err != nil {
+		return nil, err
+	}
+	r.Set = r.Store.Set()
+	if o := r.Set.Version(p, version); o != nil {
+		return o, nil
+	}
+	return nil, intent.Errorf(intent.NotFound, "version %q of the %s does not exist, or is no longer kept: see the object's history for its versions", version, p.Kind().Noun())
+}
+
+// revalidateObject decodes a stored object like the body of a write: the rules may have
+// changed since it was stored.
+func (a *API) revalidateObject(o *intent.Object) (*intent.Object, error) {
+	text, err := manifest.EncodeJSON(o)
+	if err != nil {
+		return nil, err
+	}
+	body, err := manifest.DecodeJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	return a.decoder.DecodeObject(o.Kind(), o.Path, false, body)
+}
+
+// restoreGroup writes a group and everything below it as it was at a moment, in one transaction.
+func restoreGroup(r *request) (*rest.Response, error) {
+	group, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	if err := r.catchUp(); err != nil { // what this node does not know of would stay
+		return nil, err
+	}
+	body, err := r.ReadForm("GroupRestore")
+	if err != nil {
+		return nil, err
+	}
+	earlier, err := r.setAt("", fmt.Sprint(body["to"]), "/to")
+	if err != nil {
+		return nil, err
+	}
+	if earlier.Get(group) == nil {
+		return nil, intent.Errorf(intent.NotFound, "the group did not exist at revision %s: see its history", earlier.Revision())
+	}
+	command, err := r.newUpdateCommand([]any{"restore", group, body})
+	if err != nil {
+		return nil, err
+	}
+	if command.Ops, err = r.restoreOperations(earlier, group); err != nil {
+		return nil, err
+	}
+	done, err := r.commit(command)
+	if err != nil || !done.isStored() {
+		return done.pendingResponse(), locateViolations(err, "")
+	}
+	out := transactionResult{Revision: done.Revision, Results: []operationResult{}, Warnings: done.warnings}
+	for _, c := range done.Changes {
+		if c.Path.IsWithin(group) {
+			out.Results = append(out.Results, operationResult{c.Path, c.Effect(), codec.RedactKeys(c.New)})
+		}
+	}
+	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
+}
+
+// restoreOperations returns the operations that restore a group, if they are legal.
+func (r *request) restoreOperations(earlier *intent.Set, group intent.Path) ([]intent.Op, error) {
+	for _, o := range r.rolloutsWithin(group) {
+		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
+			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the group again: abort it first", o.Path.Name())
+		}
+	}
+	ops := r.Set.OpsToRestore(earlier, group)
+	for _, op := range ops {
+		if op.Object == nil {
+			continue
+		}
+		if err := op.Object.Validate(); err != nil { // the rules may have changed since
+			return nil, locateViolations(err, "")
+		}
+	}
+	return ops, nil
+}

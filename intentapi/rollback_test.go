@@ -1,0 +1,125 @@
+package intentapi_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+func TestRollback(t *testing.T) {
+	s := start(t)
+	s.must(201, "POST", clustersPath, clusterBody("n1"))
+	s.must(200, "PUT", edge1, clusterBody("n2"))
+	rollback, first := edge1+"/rollback", `{"resourceVersion":"1"}`
+	network := func(r reply) any {
+		return r.decoded(t).(map[string]any)["spec"].(map[string]any)["network"]
+	}
+
+	s.must(200, "POST", rollback+"?dryRun=true", first)
+	s.must(412, "POST", rollback, first, `If-Match: "1"`)
+	diff(t, "nothing yet", "n2", network(s.must(200, "GET", edge1, "")))
+	back := s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
+	diff(t, "rolled back", []any{"n1", `"3"`}, []any{network(back), back.header.Get("ETag")})
+	s.must(200, "PUT", edge1, clusterBody("n3"))
+	again := s.must(200, "POST", rollback, first, `If-Match: "2"`, "Idempotency-Key: k")
+	diff(t, "a repetition changes nothing", []any{"n3", intent.Revision(4)}, []any{network(again), s.store.Set().Revision()})
+
+	s.must(204, "DELETE", edge1, "")
+	risen := s.must(201, "POST", rollback, `{"resourceVersion":"4"}`)
+	diff(t, "back from the dead", []any{"n3", edge1}, []any{network(risen), risen.header.Get("Location")})
+
+	diff(t, "unknown version", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
+		"detail":"version \"5\" of the cluster does not exist, or is no longer kept: see the object's history for its versions"}`),
+		s.must(404, "POST", rollback, `{"resourceVersion":"5"}`).problem(t))
+	diff(t, "shape", problemJSON(t, 400, shapeDetail, "/resourceVersion", "is missing", "/version", "is not a known field"),
+		s.must(400, "POST", rollback, `{"version":1}`).problem(t))
+}
+
+// TestRollbackValidatesAgain rolls back to versions that have become invalid since: by
+// a new rule, or because of other objects.
+func TestRollbackValidatesAgain(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	old := *s.store.Set().Get(inboundPath)
+	spec := *old.Spec.(*intent.InboundSpec)
+	spec.Port = 0 // as if an earlier release had accepted it
+	old.Spec = &spec
+	s.as("", intent.Op{Method: intent.Put, Path: inboundPath, Object: &old})
+	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"basket.example","port"`, 1))
+	diff(t, "illegal by now", problemJSON(t, 422, `version 8 can't be written again: the inbound intent is invalid`,
+		"/resourceVersion", "/spec/port: must be from 1 to 65535, is 0"),
+		s.must(422, "POST", inboundPath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
+
+	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.global","port":8080,"protocol":"HTTP"}}`)
+	diff(t, "taken by now", problemJSON(t, 409, `version 5 can't be written again: it conflicts with another intent`,
+		"/resourceVersion", `/spec/serviceName: host "basket.shop.global" is claimed by `+inboundsPath+`/cart: choose another globalName, or add the port to that intent's ports`),
+		s.must(409, "POST", inboundPath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
+}
+
+// TestRollbackKeepsPrivateKey checks that the history shows no private key, and that a
+// rollback restores the key.
+func TestRollbackKeepsPrivateKey(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	cert1, key1, secret1 := keyPair(t, 1)
+	cert2, key2, secret2 := keyPair(t, 2)
+	for _, certs := range []string{cert1 + `","servicePrivateKey":"` + key1, cert2 + `","servicePrivateKey":"` + key2} {
+		s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"protocol":"HTTP"`,
+			`"protocol":"HTTP","externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"`+certs+`"}}`, 1))
+	}
+	answers := []string{
+		s.must(200, "GET", inboundPath+"/history", "").body,
+		s.must(200, "POST", inboundPath+"/rollback?dryRun=true", `{"resourceVersion":"9"}`).body,
+		s.must(200, "POST", inboundPath+"/rollback", `{"resourceVersion":"9"}`).body,
+		s.must(200, "GET", inboundPath+"/history", "").body,
+	}
+	for _, a := range answers {
+		if strings.Contains(a, secret1) || strings.Contains(a, secret2) || !strings.Contains(a, "sha256:") {
+			t.Errorf("a response has a key, or no fingerprint: %s", a)
+		}
+	}
+	diff(t, "the key", key1, s.store.Set().Get(inboundPath).Spec.(*intent.InboundSpec).External.ExternalCerts.ServicePrivateKey)
+}
+
+// TestRestoreGroup goes back and forth between moments at which a service was open, closed and gone.
+func TestRestoreGroup(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	calls := func() any { return s.must(200, "GET", "/v2/traffic", "").decoded(t) }
+	bundles, moments := map[string][2]string{}, map[string]any{}
+	for _, write := range [][3]string{
+		{"PUT", canaryPath, canary},
+		{"DELETE", clientPath + "?cascade=true"},
+		{"DELETE", inboundPath + "?cascade=true"},
+		{"PUT", inboundPath, string(s.must(200, "GET", inboundPath, "").body)},
+		{"PUT", inboundPath + "2", strings.Replace(string(s.must(200, "GET", inboundPath, "").body), `"basket"`, `"basket2"`, 1)},
+		{"PUT", clientPath, string(s.must(200, "GET", clientPath, "").body)},
+		{"DELETE", groupPath + "?cascade=true"},
+	} {
+		bundles[s.currentRevision()], moments[s.currentRevision()] = s.bundles(""), calls()
+		s.do(write[0], write[1], write[2])
+	}
+	diff(t, "moments", 7, len(moments))
+	s.must(404, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
+	for from := range moments {
+		for to, want := range moments {
+			s.must(200, "POST", groupPath+"/restore", `{"to":`+from+`}`)
+			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
+			s.must(200, "POST", groupPath+"/restore", `{"to":`+to+`}`)
+			diff(t, "calls from "+from+" to "+to, want, calls())
+			s.must(204, "DELETE", groupPath+"?cascade=true", "")
+		}
+	}
+}
+
+func TestRestoreGroupTwice(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	body := `{"to":` + s.currentRevision() + `}`
+	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
+	s.must(201, "PUT", canaryPath, canary)
+	s.must(200, "POST", groupPath+"/restore", body, "Idempotency-Key: k")
+	s.must(200, "GET", canaryPath, "")
+}

@@ -1,0 +1,42 @@
+package intentapi
+
+import (
+	"errors"
+	"net/http"
+
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+// getTraffic returns who may call whom.
+func getTraffic(r *request) (*rest.Response, error) {
+	cluster, err := r.clusterParameter()
+	if err != nil {
+		return nil, err
+	}
+	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), Cluster: cluster, CanSee: r.CanSee}
+	graph, err := traffic.NewGraph(r.Set, q)
+	return trafficResponse(graph, err)
+}
+
+// getOutage returns what the loss of a cluster would mean for the others.
+func getOutage(r *request) (*rest.Response, error) {
+	cluster, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	if r.Set.Get(cluster) == nil {
+		return nil, objectNotFound(cluster)
+	}
+	outage, err := traffic.NewOutage(r.Set, cluster, r.CanSee)
+	return trafficResponse(outage, err)
+}
+
+func trafficResponse(body any, err error) (*rest.Response, error) {
+	if errors.Is(err, traffic.ErrTooLarge) {
+		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
+	}
+	return &rest.Response{Status: http.StatusOK, Body: body}, err
+}

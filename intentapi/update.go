@@ -1,0 +1,87 @@
+package intentapi
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"slices"
+
+	"github.com/meshwright/meshwright/internal/conflict"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/manifest"
+)
+
+// updateObject replaces an object with what update makes of the current one, which is
+// nil if there is none. If somebody else changes the object meanwhile, it calls update
+// again. Content is what the request says: an Idempotency-Key stands for that, and not
+// for the object that follows from it.
+func (r *request) updateObject(p intent.Path, content []any, update func(old *intent.Object) (*intent.Object, error)) (commitResult, error) {
+	ifMatch, ifNoneMatch, err := r.readConditions()
+	if err != nil {
+		return commitResult{}, err
+	}
+	command, err := r.newUpdateCommand(append(content, ifMatch))
+	if err != nil {
+		return commitResult{}, err
+	}
+	if r.Set.Get(p) == nil { // another node may have created it just before
+		if err := r.Barrier(); err != nil {
+			return commitResult{}, err
+		}
+	}
+	var done commitResult
+	err = conflict.Retry(r.Store, func(set *intent.Set) error {
+		r.Set = set
+		old := set.Get(p)
+		o, err := update(old)
+		if err != nil {
+			return err
+		}
+		op := intent.Op{Method: intent.Put, Path: p, Object: o}
+		op.IfMatch, op.IfNoneMatch = requireVersion(old, ifMatch, ifNoneMatch)
+		command.Ops = []intent.Op{op}
+		done, err = r.commit(command)
+		return locateViolations(err, p)
+	})
+	return done, err
+}
+
+// newUpdateCommand returns the command of an update, without its operation. The digest
+// is that of the request's content, because the operation depends on the current object.
+func (r *request) newUpdateCommand(content []any) (intent.Command, error) {
+	key, err := r.IdempotencyKey()
+	if err != nil || key == "" {
+		return intent.Command{}, err
+	}
+	text, err := manifest.EncodeJSON(content)
+	sum := sha256.Sum256(text)
+	return intent.Command{ID: key, Digest: base64.RawStdEncoding.EncodeToString(sum[:])}, err
+}
+
+// requireVersion returns the conditions of an update: those of the client, and that the object
+// is still the old one, from which the update was made.
+func requireVersion(old *intent.Object, ifMatch []string, ifNoneMatch bool) ([]string, bool) {
+	version := resourceVersionOf(old)
+	switch {
+	case !allowsVersion(ifMatch, version):
+		return []string{noVersion}, ifNoneMatch || old == nil // the store refuses it, unless it has carried out the same write before
+	case old == nil:
+		return nil, true
+	}
+	return []string{version}, ifNoneMatch
+}
+
+// noVersion is a resourceVersion that no object has.
+const noVersion = "none"
+
+// resourceVersionOf returns an object's resourceVersion, "" for nil.
+func resourceVersionOf(o *intent.Object) string {
+	if o == nil {
+		return ""
+	}
+	return o.Metadata.ResourceVersion
+}
+
+// allowsVersion reports whether an If-Match header allows a resourceVersion.
+func allowsVersion(ifMatch []string, version string) bool {
+	return len(ifMatch) == 0 || version != "" && (slices.Contains(ifMatch, "*") || slices.Contains(ifMatch, version))
+}

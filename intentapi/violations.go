@@ -1,0 +1,114 @@
+package intentapi
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/problem"
+)
+
+// locateViolations makes the fields of a refusal point into the request's body. A
+// violation in another object than p names that object in its message.
+func locateViolations(err error, p intent.Path) error {
+	var refusal *intent.Error
+	if !errors.As(err, &refusal) || refusal.Path == "" || refusal.Path == p {
+		return err
+	}
+	located := *refusal
+	located.Violations = describeViolations(refusal, "")
+	return &located
+}
+
+// describeViolations moves violations in an object that the request did not write to a
+// field of the request. Their messages name the object.
+func describeViolations(refusal *intent.Error, place string) []field.Violation {
+	var out []field.Violation
+	for _, v := range refusal.Violations {
+		out = append(out, field.Violation{Field: place, Message: string(refusal.Path) + "#" + v.Field + ": " + v.Message})
+	}
+	return out
+}
+
+// locateOperation makes the refusal of a transaction name the operation that is refused.
+func locateOperation(err error, ops []intent.Op) error {
+	var refusal *intent.Error
+	if !errors.As(err, &refusal) || refusal.Path == "" || refusal.Op >= len(ops) { // without a path, the whole transaction is refused
+		return err
+	}
+	op := ops[refusal.Op]
+	for i := range ops { // a refusal of Istio's validation has only the path
+		if ops[i].Path == refusal.Path {
+			if op.Path != refusal.Path {
+				op, refusal.Op = ops[i], i
+			}
+			break
+		}
+	}
+	at := "/operations/" + strconv.Itoa(refusal.Op)
+	located := *refusal
+	located.Detail = "operation " + strconv.Itoa(refusal.Op) + ", " + string(op.Method) + " " + string(op.Path) + ": " + refusal.Detail
+	located.Violations = nil
+	switch {
+	case refusal.Path != "" && refusal.Path != op.Path:
+		located.Violations = describeViolations(refusal, at)
+	default:
+		for _, v := range refusal.Violations {
+			located.Violations = append(located.Violations, field.Violation{Field: at + "/body" + v.Field, Message: v.Message})
+		}
+	}
+	if len(located.Violations) == 0 {
+		place := at + "/path"
+		if refusal.Kind == intent.Precondition {
+			place = at + "/ifMatch"
+			if op.IfNoneMatch {
+				place = at + "/ifNoneMatch"
+			}
+		}
+		located.Violations = []field.Violation{{Field: place, Message: refusal.Detail}}
+	}
+	return &located
+}
+
+// locateUpdate makes the fields of an update's refusal point into the transaction.
+func locateUpdate(err error, i int, op intent.Op) error {
+	p := *problem.From(err)
+	at := "/operations/" + strconv.Itoa(i)
+	p.Detail = "operation " + strconv.Itoa(i) + ", of " + string(op.Path) + ": " + p.Detail
+	p.Errors = slices.Clone(p.Errors)
+	for j := range p.Errors {
+		p.Errors[j].Field = at + "/body" + p.Errors[j].Field
+	}
+	if len(p.Errors) == 0 {
+		p.Errors = []field.Violation{{Field: at + "/path", Message: problem.From(err).Detail}}
+	}
+	return &p
+}
+
+// inMember returns an error about a member of an operation.
+func inMember(name string, err error) error {
+	p := *problem.From(err)
+	for i, v := range p.Errors {
+		p.Errors[i].Field = name + v.Field
+	}
+	return &p
+}
+
+// describeVersion moves the violations of old content to the only field that the body of
+// a rollback has. Their messages name the fields of the content.
+func describeVersion(err error, version string) error {
+	var refusal *intent.Error
+	if !errors.As(err, &refusal) || len(refusal.Violations) == 0 {
+		return err
+	}
+	located := *refusal
+	located.Detail = "version " + version + " can't be written again: " + refusal.Detail
+	located.Violations = nil
+	for _, v := range refusal.Violations {
+		located.Violations = append(located.Violations, field.Violation{Field: "/resourceVersion", Message: strings.TrimPrefix(v.Field+": ", ": ") + v.Message})
+	}
+	return &located
+}
