@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"log/slog"
-	"os"
 	"testing"
 	"time"
 
@@ -23,6 +22,8 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // secureServer requires credentials over TLS, and none over plaintext. Cluster a has
@@ -162,12 +163,8 @@ func TestClientCAReload(t *testing.T) {
 	served, refused := [2]string{"shop/ra", "shop/ra"}, [2]string{codes.Unauthenticated.String(), codes.Unauthenticated.String()}
 	diff(t, "the old one's", served, firstRoutes(t, t.Context(), old))
 	diff(t, "the new one's", refused, firstRoutes(t, t.Context(), renewed))
-	text, err := os.ReadFile(next.CAFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, g.authority.CAFile, text)
-	eventually(t, "the new one's is served", func() bool { return firstRoutes(t, t.Context(), renewed) == served })
+	testfile.Write(t, g.authority.CAFile, testfile.Read(t, next.CAFile))
+	wait.True(t, "the new one's is served", func() bool { return firstRoutes(t, t.Context(), renewed) == served })
 	diff(t, "the old one's, afterwards", refused, firstRoutes(t, t.Context(), old))
 }
 

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestUnknownClusterIsServedOnceRegistered registers the cluster while its istiod
@@ -21,7 +22,7 @@ func TestUnknownClusterIsServedOnceRegistered(t *testing.T) {
 	h := startServer(t, m)
 	c := h.connect(t, "new.example:15010")
 	c.ask(virtualServices)
-	eventually(t, "the stream waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	wait.True(t, "the stream waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	m.apply(t, cluster(t, "new"), route(t, "r", "one", "new"))
 	diff(t, "first response", []string{"shop/r"}, names(t, c.next()))
 	for outcome, want := range map[string]float64{"waiting": 1, "served": 1, "refused": 0} {
@@ -29,7 +30,7 @@ func TestUnknownClusterIsServedOnceRegistered(t *testing.T) {
 			t.Errorf("%v unknown connections counted as %s, want %v", got, outcome, want)
 		}
 	}
-	eventually(t, "nothing waits", func() bool { return h.metric(t, "waiting_streams") == 0 })
+	wait.True(t, "nothing waits", func() bool { return h.metric(t, "waiting_streams") == 0 })
 }
 
 func TestUnknownClusterIsRefused(t *testing.T) {
@@ -54,7 +55,7 @@ func TestWaitingStreamsAreLimited(t *testing.T) {
 	if _, err := h.dial(t, "one.example").StreamAggregatedResources(ctx); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the first waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	wait.True(t, "the first waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	if got := h.connect(t, "two.example").end(); got != codes.NotFound {
 		t.Errorf("the second ended with %v, want NotFound", got)
 	}
@@ -62,9 +63,9 @@ func TestWaitingStreamsAreLimited(t *testing.T) {
 		t.Errorf("%v are counted as refused at once, want 1", got)
 	}
 	giveUp()
-	eventually(t, "there is room", func() bool { return h.metric(t, "waiting_streams") == 0 })
+	wait.True(t, "there is room", func() bool { return h.metric(t, "waiting_streams") == 0 })
 	h.connect(t, "three.example")
-	eventually(t, "the third waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	wait.True(t, "the third waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 }
 
 // TestDefaultCluster checks that a name that no cluster lists leads to the default
@@ -110,12 +111,12 @@ func TestStreamsPerClusterAreLimited(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the first is served", func() bool {
+	wait.True(t, "the first is served", func() bool {
 		return h.tracker.Status(clusterPath("a")).Connectivity == clusters.Connected
 	})
 	second := h.connect(t, "a.example")
 	second.ask(virtualServices)
-	eventually(t, "the second waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	wait.True(t, "the second waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	other := h.connect(t, "b.example")
 	other.ask(virtualServices)
 	other.next()
@@ -172,7 +173,7 @@ func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
 				return new(net.Dialer).DialContext(ctx, "tcp", addr)
 			}))
 			var response *discovery.DiscoveryResponse
-			eventually(t, "a response", func() bool {
+			wait.True(t, "a response", func() bool {
 				stream, err := client.StreamAggregatedResources(t.Context())
 				if err == nil {
 					err = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices})

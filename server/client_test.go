@@ -7,6 +7,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // edge is the client's end of a stream, for either protocol.
@@ -49,7 +51,7 @@ func (e *edge[Request, Response]) next() *Response {
 			e.t.Fatalf("the stream ended: %v", e.err)
 		}
 		return r
-	case <-time.After(waitTimeout):
+	case <-time.After(wait.Limit):
 		e.t.Fatal("no response")
 	}
 	return nil
@@ -58,7 +60,7 @@ func (e *edge[Request, Response]) next() *Response {
 // end waits for the end of the stream and returns its status.
 func (e *edge[Request, Response]) end() codes.Code {
 	e.t.Helper()
-	timeout := time.After(waitTimeout)
+	timeout := time.After(wait.Limit)
 	for {
 		select {
 		case _, ok := <-e.got:

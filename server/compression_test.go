@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/stats"
 
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -48,12 +49,12 @@ func TestResponseIsCompressedOnce(t *testing.T) {
 		e.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, InitialResourceVersions: have})
 		diff(t, "response", encoded(keep), mustEncode(e.next()))
 	}
-	eventually(t, "one compressed message for ten streams", func() bool {
+	wait.True(t, "one compressed message for ten streams", func() bool {
 		seen.mu.Lock()
 		defer seen.mu.Unlock()
 		return seen.messages[nil] == 0 && slices.Equal(slices.Collect(maps.Values(seen.messages)), []int{10})
 	})
-	eventually(t, "the message to be forgotten", func() bool {
+	wait.True(t, "the message to be forgotten", func() bool {
 		runtime.GC()
 		for range h.server.compressed.known.Range {
 			return false

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -57,7 +58,7 @@ func TestRemovedHostGoesAfterDraining(t *testing.T) {
 	diff(t, "then", serviceEntries, gone.TypeUrl)
 	diff(t, "entries", []string{}, names(t, gone))
 	c.ack(gone)
-	eventually(t, "the last version to be acknowledged", func() bool {
+	wait.True(t, "the last version to be acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return types[0].Acknowledged.Version == h.desired("a", resource.ServiceEntry).Version()
 	})
@@ -293,7 +294,7 @@ func TestSentStatesAreLimited(t *testing.T) {
 		h.server.expireSentStates(now)
 		return len(h.server.sentStates)
 	}
-	eventually(t, "streams have left", func() bool { return goroutines("(*Server).serveStream") == 0 })
+	wait.True(t, "streams have left", func() bool { return goroutines("(*Server).serveStream") == 0 })
 	if n := count(time.Now()); n != 3 {
 		t.Errorf("%d clients are remembered, want 3", n)
 	}

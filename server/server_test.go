@@ -15,13 +15,14 @@ import (
 	"google.golang.org/grpc/stats"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestMain runs the tests, and checks that no goroutine of the server is left.
 func TestMain(m *testing.M) {
 	code := m.Run()
-	deadline := time.Now().Add(waitTimeout)
+	deadline := time.Now().Add(wait.Limit)
 	for code == 0 && goroutines("") > 0 {
 		if time.Now().After(deadline) {
 			fmt.Fprintf(os.Stderr, "%d goroutines of the server are left\n", goroutines(""))
@@ -154,7 +155,7 @@ func TestReconnectIsServedAtOnce(t *testing.T) {
 		diff(t, "objects", []string{"shop/r"}, names(t, r))
 		cancel()
 	}
-	eventually(t, "the streams are gone", func() bool { return h.metric(t, "streams") == 0 })
+	wait.True(t, "the streams are gone", func() bool { return h.metric(t, "streams") == 0 })
 }
 
 // TestShutdownEndsStreams checks that a shutdown ends served and waiting streams at
@@ -164,7 +165,7 @@ func TestShutdownEndsStreams(t *testing.T) {
 	served, waiting := h.connect(t, "a.example"), h.connect(t, "who.example")
 	served.ask(virtualServices)
 	served.next()
-	eventually(t, "the other waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
+	wait.True(t, "the other waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	h.stop()
 	for name, c := range map[string]*istiod{"served": served, "waiting": waiting} {
 		if got := c.end(); got != codes.Unavailable {
@@ -189,7 +190,7 @@ func TestShutdownDoesNotWaitForSlowClients(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, "the server waits for the client", func() bool { return goroutines("(*stream).sendResponse") == 1 })
+	wait.True(t, "the server waits for the client", func() bool { return goroutines("(*stream).sendResponse") == 1 })
 	h.stop()
 }
 

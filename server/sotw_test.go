@@ -19,6 +19,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -186,7 +187,7 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 	// A push is counted once it is sent, which may be after it is received.
 	pushed := func(n float64) {
 		t.Helper()
-		eventually(t, "pushes are counted", func() bool { return h.metric(t, "pushes_total") == n })
+		wait.True(t, "pushes are counted", func() bool { return h.metric(t, "pushes_total") == n })
 	}
 	pushed(9)
 	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("e2")))
@@ -208,7 +209,7 @@ func TestACKAndNACK(t *testing.T) {
 	c.ask(virtualServices)
 	first := c.next()
 	c.ack(first)
-	eventually(t, "the first version is acknowledged", func() bool {
+	wait.True(t, "the first version is acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return len(types) == 1 && types[0].Acknowledged != nil && types[0].Acknowledged.Version == first.VersionInfo
 	})
@@ -220,7 +221,7 @@ func TestACKAndNACK(t *testing.T) {
 		ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no such host"},
 	})
 	var got clusters.Status
-	eventually(t, "the second version is rejected", func() bool {
+	wait.True(t, "the second version is rejected", func() bool {
 		got = h.tracker.Status(clusterPath("a"))
 		return got.Types[0].Rejected != nil
 	})
@@ -245,7 +246,7 @@ func TestACKAndNACK(t *testing.T) {
 	// The refused version is not sent again, but the next one is.
 	m.apply(t, route(t, "r", "three", "a"))
 	c.ack(c.next())
-	eventually(t, "the third version is acknowledged", func() bool {
+	wait.True(t, "the third version is acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return types[0].Rejected == nil && types[0].Acknowledged.Revision == m.Set().Revision()
 	})
@@ -264,7 +265,7 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 	h := startServer(t, m)
 	c := h.connect(t, "a.example:15010")
 	c.ask(virtualServices)
-	eventually(t, "the stream waits", func() bool { return goroutines("(*Server).waitUntilCurrent") > 0 })
+	wait.True(t, "the stream waits", func() bool { return goroutines("(*Server).waitUntilCurrent") > 0 })
 	m.apply(t, cluster(t, "a"))
 	if h.tracker.Status(clusterPath("a")).Connectivity != clusters.NeverSeen {
 		t.Error("the stream was admitted before the store was loaded")
@@ -288,7 +289,7 @@ func TestNoResponseWhileNodeIsBehind(t *testing.T) {
 	h := startServer(t, m)
 	c := h.connect(t, "a.example:15010")
 	c.ask(virtualServices)
-	eventually(t, "the stream waits", func() bool { return goroutines("(*memoryStore).WaitCurrent") > 0 })
+	wait.True(t, "the stream waits", func() bool { return goroutines("(*memoryStore).WaitCurrent") > 0 })
 	m.apply(t, route(t, "new", "two", "a"))
 	close(m.current)
 	diff(t, "first response", []string{"shop/new", "shop/old"}, names(t, c.next()))
@@ -311,7 +312,7 @@ func TestDeletedClusterKeepsItsConfiguration(t *testing.T) {
 		if ok {
 			t.Errorf("a response was sent: %v", r)
 		}
-	case <-time.After(waitTimeout):
+	case <-time.After(wait.Limit):
 		t.Fatal("the stream does not end")
 	}
 	if got := status.Code(c.err); got != codes.NotFound {

@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -32,9 +33,6 @@ const (
 
 	trafficGroup intent.Path = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g/traffic-group-intents/tg"
 )
-
-// waitTimeout is how long tests wait for anything.
-const waitTimeout = 20 * time.Second
 
 // memoryStore is the store of a testServer.
 type memoryStore struct {
@@ -203,7 +201,7 @@ func resolver(t testing.TB, m *memoryStore, byDefault string) *clusters.Resolver
 // waitUntilBuilt waits until the snapshots have the store's revision.
 func (h *testServer) waitUntilBuilt(t testing.TB) {
 	t.Helper()
-	timeout := time.After(waitTimeout)
+	timeout := time.After(wait.Limit)
 	for {
 		advanced := h.snapshots.Advanced()
 		if h.snapshots.IsComplete() && h.snapshots.Revision() >= h.store.Set().Revision() {
@@ -283,16 +281,6 @@ func (h *testServer) metric(t testing.TB, name string, labels ...string) float64
 		}
 	}
 	return sum
-}
-
-// eventually waits until a condition is true.
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(waitTimeout); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for: %s", what)
-		}
-	}
 }
 
 func diff(t testing.TB, what string, want, got any) {

@@ -2,61 +2,31 @@ package server
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
-	"encoding/pem"
-	"math/big"
 	"net"
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// writeCertificate writes a self-signed certificate and its key. It returns a pool
-// that trusts the certificate.
+// writeCertificate writes a certificate, whose first name is subject, and its key. It returns a
+// pool that trusts the certificate.
 func writeCertificate(t *testing.T, dir, subject string) *x509.CertPool {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: subject},
-		DNSNames:  []string{"*.example"},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
-		IsCA: true, BasicConstraintsValid: true,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	private, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	certPEM := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
-	write(t, filepath.Join(dir, "cert.pem"), certPEM)
-	write(t, filepath.Join(dir, "key.pem"), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}))
-	pool := x509.NewCertPool()
-	pool.AppendCertsFromPEM(certPEM)
-	return pool
-}
-
-func write(t *testing.T, file string, text []byte) {
-	t.Helper()
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles(subject, "*.example")
+	testfile.Write(t, filepath.Join(dir, "cert.pem"), testfile.Read(t, cert))
+	testfile.Write(t, filepath.Join(dir, "key.pem"), testfile.Read(t, key))
+	return authority.Pool
 }
 
 func overTLS(dir string) func(*Config) {
@@ -120,22 +90,22 @@ func TestCertificateReload(t *testing.T) {
 		if state.NegotiatedProtocol != "h2" {
 			t.Errorf("negotiated protocol %q, want h2", state.NegotiatedProtocol)
 		}
-		return state.PeerCertificates[0].Subject.CommonName
+		return state.PeerCertificates[0].DNSNames[0]
 	}
 	if got := served(); got != "one" {
 		t.Fatalf("certificate %q is served, want one", got)
 	}
-	write(t, filepath.Join(dir, "key.pem"), []byte("junk"))
-	eventually(t, "the broken pair is seen", func() bool { served(); return h.metric(t, "certificate_reloads_total", "failed") == 1 })
+	testfile.Write(t, filepath.Join(dir, "key.pem"), "junk")
+	wait.True(t, "the broken pair is seen", func() bool { served(); return h.metric(t, "certificate_reloads_total", "failed") == 1 })
 	if got := served(); got != "one" {
 		t.Errorf("certificate %q is served beside a broken file, want one", got)
 	}
 	if err := os.Remove(filepath.Join(dir, "cert.pem")); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the missing file is seen", func() bool { served(); return h.metric(t, "certificate_reloads_total", "failed") == 2 })
+	wait.True(t, "the missing file is seen", func() bool { served(); return h.metric(t, "certificate_reloads_total", "failed") == 2 })
 	writeCertificate(t, dir, "two")
-	eventually(t, "the new pair is served", func() bool { return served() == "two" })
+	wait.True(t, "the new pair is served", func() bool { return served() == "two" })
 
 	if _, err := tls.Dial("tcp", h.server.TLSAddr().String(), &tls.Config{
 		InsecureSkipVerify: true, MaxVersion: tls.VersionTLS11, MinVersion: tls.VersionTLS10,

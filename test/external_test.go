@@ -7,10 +7,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/proxy"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // TestExternalClients checks with a real istiod which connections an ingress gateway
@@ -20,7 +21,7 @@ func TestExternalClients(t *testing.T) {
 	t.Parallel()
 	h := startExample(t)
 	putCluster(t, h, 1, "gateways: ["+eastWestGateway+", {name: ingressgateway, role: ingress, namespace: istio-ingress, addresses: [203.0.113.10]}]")
-	cert, key := keyPair(t)
+	cert, key := fleettest.KeyPair().ServiceCertificate, fleettest.KeyPair().ServicePrivateKey
 	given := fmt.Sprintf("external: {externalCerts: {serviceCertificate: %s, servicePrivateKey: %s}}", cert, key)
 	mutual := fmt.Sprintf("external: {externalCerts: {serviceCertificate: %[1]s, servicePrivateKey: %[2]s, caCertificate: %[1]s}}", cert, key)
 	external := func(name, protocol string, port int, certs string) {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/proxy"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // dualGateway is the example's serving cluster with a gateway that has IPv4 and IPv6

@@ -3,9 +3,7 @@ package test
 import (
 	"flag"
 	"fmt"
-	"io"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
@@ -26,10 +24,12 @@ import (
 	readback "github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/test/istiod"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 const readbackData = "../clusters/istiod/testdata/"
@@ -87,18 +87,11 @@ func TestReadBack(t *testing.T) {
 
 func savePage(t *testing.T, url, file string) {
 	t.Helper()
-	resp, err := http.Get(url)
+	text, err := process.Get(url)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, append(text, '\n'), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, text+"\n")
 }
 
 // snapshotSource is an xDS server with one snapshot that never changes. Unlike Meshwright it

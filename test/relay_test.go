@@ -2,24 +2,24 @@ package test
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // hubFlags returns the flags of a hub, and of the relays that use it.
 func hubFlags(t testing.TB) (hub, relay []string) {
 	t.Helper()
-	dir := t.TempDir()
-	cert, key := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
-	newCertificate(t, "localhost", cert, key)
-	return []string{"--xds-cert", cert, "--xds-key", key}, []string{"--hub-ca", cert}
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	return []string{"--xds-cert", cert, "--xds-key", key}, []string{"--hub-ca", authority.CAFile}
 }
 
 // hubAddr returns the address of a hub by the name in its certificate.
@@ -148,7 +148,7 @@ func TestUnusedObjects(t *testing.T) {
 	dropped := put(gateway("canary"))
 	shadowed := put("{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: own}, spec: {workloadSelector: {labels: {a: b}}, egress: [{hosts: [./*]}]}}")
 
-	debugAddr := meshwright.FreeAddr(t)
+	debugAddr := process.FreeAddr(t)
 	r := meshwright.NewRelay(t, append(relay, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"), "--istiod", "http://"+debugAddr)...)
 	r.Launch(t)
 	r.WaitReady(t)

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -40,12 +40,9 @@ spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.ex
 		time.Sleep(time.Minute)
 		b.ReportMetric(float64(link.bytes.Load()-before), "B/min")
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", r.PID()))
-	if err != nil {
-		b.Fatal(err)
-	}
+	status := testfile.Read(b, fmt.Sprintf("/proc/%d/status", r.PID()))
 	for _, field := range []string{"VmRSS", "RssAnon"} {
-		_, rest, _ := strings.Cut(string(status), field+":")
+		_, rest, _ := strings.Cut(status, field+":")
 		var kB float64
 		if _, err := fmt.Sscan(rest, &kB); err != nil {
 			b.Fatal(err)

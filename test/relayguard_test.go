@@ -9,9 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // TestRelayKeepsConfiguration has a relay behind another one. It empties the cluster by
@@ -22,7 +23,7 @@ func TestRelayKeepsConfiguration(t *testing.T) {
 	hub, relay := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
-	regionAddr := meshwright.FreeAddr(t)
+	regionAddr := process.FreeAddr(t)
 	region := meshwright.NewRelay(t, append(relay, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"),
 		"--xds-tls-addr", regionAddr, "--xds-cert", hub[1], "--xds-key", hub[3])...)
 	region.Launch(t)

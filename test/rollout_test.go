@@ -11,10 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/faults"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // rolloutFleet is three nodes with 22 clusters. shop-1 runs the catalog, and has a real istiod. The others
@@ -45,7 +46,7 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 		f.edges = append(f.edges, e)
 	}
 	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
-	debugAddr := meshwright.FreeAddr(t)
+	debugAddr := process.FreeAddr(t)
 	r := meshwright.NewRelay(t, append(relay, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)...)
 	r.Launch(t)
 	r.WaitReady(t)

@@ -6,9 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 const noIstiod = "no istiod is connected to the relay"
@@ -41,7 +42,7 @@ func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 // that everything does once a real one runs.
 func TestRelayWithoutIstiod(t *testing.T) {
 	t.Parallel()
-	debugAddr := meshwright.FreeAddr(t)
+	debugAddr := process.FreeAddr(t)
 	h, r := startShopRelay(t, "--istiod", "http://"+debugAddr)
 	path, body := counterResource(t, 1)
 	h.Put(t, path, body)

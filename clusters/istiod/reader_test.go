@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -195,9 +196,7 @@ func TestUnreadableIstiods(t *testing.T) {
 	recorded := recordedPages(t, snap)
 	locked := recorded.with("/debug/syncz", recorded["/debug/syncz"], "Bearer secret")
 	token := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(token, []byte("secret\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, token, "secret\n")
 	withToken := func(c *istiod.Config) { c.TokenFile = token }
 	for name, test := range map[string]struct {
 		url    string

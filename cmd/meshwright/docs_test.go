@@ -11,14 +11,15 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 
 var update = flag.Bool("update", false, "write the real output of commands into the documentation")
 
 // TestDocs runs the commands of each page. The package doctest says how to write a page.
 func TestDocs(t *testing.T) {
-	repository := os.DirFS(doctest.Repository(t))
-	files, err := fs.Glob(repository, "docs/*.md")
+	root := os.DirFS(repository.Path(t, ""))
+	files, err := fs.Glob(root, "docs/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,9 +53,9 @@ type textFile struct{ path, text string }
 // test data, build results and installed packages.
 func readFiles(t *testing.T, isSelected func(file string) bool) []textFile {
 	t.Helper()
-	repository := os.DirFS(doctest.Repository(t))
+	root := os.DirFS(repository.Path(t, ""))
 	var files []textFile
-	err := fs.WalkDir(repository, ".", func(file string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(root, ".", func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -63,7 +64,7 @@ func readFiles(t *testing.T, isSelected func(file string) bool) []textFile {
 		case entry.IsDir() || !isSelected(file):
 			return nil
 		}
-		text, err := fs.ReadFile(repository, file)
+		text, err := fs.ReadFile(root, file)
 		files = append(files, textFile{file, string(text)})
 		return err
 	})

@@ -14,7 +14,6 @@ import (
 	"errors"
 	"log/slog"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -27,6 +26,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // clock is a clock that the test sets.
@@ -193,9 +193,7 @@ func TestKeysFromFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "keys.json")
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, text)
 	v := newAuthenticator(t, func(c *access.Config) { c.Issuers, c.JWKS = []string{issuer.URL}, file })
 	if got := authenticateToken(t, v, issuer.Token("alice")); got != issuer.URL+"#alice" || issuer.FetchCount() != 0 {
 		t.Errorf("%s, after %d fetches", got, issuer.FetchCount())

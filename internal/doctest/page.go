@@ -2,10 +2,12 @@ package doctest
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // Page is a Markdown file.
@@ -34,30 +36,11 @@ const (
 	newShell
 )
 
-// Repository returns the root directory of the repository.
-func Repository(t *testing.T) string {
-	t.Helper()
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, "Makefile")); err == nil {
-			return dir
-		}
-	}
-	t.Fatal("the working directory is not in the repository")
-	return ""
-}
-
 // ReadPage reads a Markdown file, whose path is relative to the repository.
 func ReadPage(t *testing.T, file string) *Page {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(Repository(t), file))
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := parsePage(file, string(text))
+	text := testfile.Read(t, repository.Path(t, file))
+	p, err := parsePage(file, text)
 	if err != nil {
 		t.Fatalf("%s:%v", file, err)
 	}
@@ -94,7 +77,7 @@ func (p *Page) Run(t *testing.T, update bool) {
 		}
 	}
 	if update {
-		if err := os.WriteFile(filepath.Join(Repository(t), p.file), []byte(p.text()), 0o644); err != nil {
+		if err := os.WriteFile(repository.Path(t, p.file), []byte(p.text()), 0o644); err != nil {
 			t.Error(err)
 		}
 	}

@@ -14,6 +14,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 const defaultTimeout = 2 * time.Minute
@@ -56,7 +59,7 @@ func NewSession(t *testing.T, cfg Config) *Session {
 	s := &Session{Dir: cfg.Dir, timeout: cmp.Or(cfg.Timeout, defaultTimeout), ids: map[string]string{}}
 	if s.Dir == "" {
 		s.Dir = t.TempDir()
-		if err := os.Symlink(filepath.Join(Repository(t), "deploy"), filepath.Join(s.Dir, "deploy")); err != nil {
+		if err := os.Symlink(repository.Path(t, "deploy"), filepath.Join(s.Dir, "deploy")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -187,9 +190,7 @@ func (s *Session) Save(t *testing.T, name, content string) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(path, []byte(s.toReal(content)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, s.toReal(content))
 }
 
 // converges matches the commands whose output may take a while to become what the page

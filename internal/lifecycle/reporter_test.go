@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,6 +25,8 @@ import (
 	"github.com/meshwright/meshwright/api/orchestratorpb"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/lifecycle"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // received is an orchestrator that refuses the first events that it gets.
@@ -92,9 +93,7 @@ func TestReports(t *testing.T) {
 	authority := accesstest.NewAuthority(t)
 	cert, key := authority.ServerFiles()
 	token := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(token, []byte("secret\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, token, "secret\n")
 
 	byHTTP := newReceived()
 	web := httptest.NewServer(byHTTP)
@@ -132,12 +131,9 @@ func TestReports(t *testing.T) {
 			t.Errorf("the orchestrator gets %v, then %v", first, again)
 		}
 	}
-	for slices.ContainsFunc(r.Reports(), func(r lifecycle.Report) bool { return !r.Taken || r.Attempts < 2 || r.Event != "ready" }) {
-		if t.Context().Err() != nil {
-			t.Fatalf("%+v", r.Reports())
-		}
-		time.Sleep(time.Millisecond)
-	}
+	wait.True(t, "all orchestrators have taken the event", func() bool {
+		return !slices.ContainsFunc(r.Reports(), func(r lifecycle.Report) bool { return !r.Taken || r.Attempts < 2 || r.Event != "ready" })
+	})
 	stop()
 	if err := <-done; err != nil {
 		t.Error(err)
@@ -162,9 +158,7 @@ func TestSilentOrchestrator(t *testing.T) {
 	ready, done := make(chan struct{}), make(chan error)
 	close(ready)
 	go func() { done <- r.Run(ctx, ready) }()
-	for r.Reports()[0].Event == "" {
-		time.Sleep(time.Millisecond)
-	}
+	wait.True(t, "the event is being sent", func() bool { return r.Reports()[0].Event != "" })
 	stop()
 	select {
 	case err := <-done:

@@ -1,7 +1,6 @@
 package metricstest
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -9,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // CheckFiles checks that the files with alerts and dashboards use only metrics that exist,
@@ -22,17 +23,14 @@ func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page strin
 	metrics := describedMetrics(registry)
 	used, suffix := regexp.MustCompile(`\bmeshwright_[a-z_]+`), regexp.MustCompile(`_(bucket|count|sum)$`)
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range used.FindAllString(string(text), -1) {
+		text := testfile.Read(t, file)
+		for _, name := range used.FindAllString(text, -1) {
 			if !slices.Contains(metrics, name) && !slices.Contains(metrics, suffix.ReplaceAllString(name, "")) {
 				t.Errorf("%s uses %s, which does not exist", file, name)
 			}
 		}
 		if filepath.Base(file) == "rules.yaml" {
-			checkRunbooks(t, file, string(text), page)
+			checkRunbooks(t, file, text, page)
 		}
 	}
 }
@@ -40,12 +38,9 @@ func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page strin
 // checkRunbooks checks the links of alerts.
 func checkRunbooks(t *testing.T, file, rules, page string) {
 	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, page)
 	var sections []string
-	for _, heading := range regexp.MustCompile(`(?m)^## (.*)$`).FindAllStringSubmatch(string(text), -1) {
+	for _, heading := range regexp.MustCompile(`(?m)^## (.*)$`).FindAllStringSubmatch(text, -1) {
 		anchor := regexp.MustCompile(`[^a-z0-9 -]`).ReplaceAllString(strings.ToLower(heading[1]), "")
 		sections = append(sections, strings.ReplaceAll(anchor, " ", "-"))
 	}

@@ -1,20 +1,18 @@
 package metricstest
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
-)
 
-var update = flag.Bool("update", false, "write the table of metrics into the documentation")
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
 
 // generatedTable matches the table in a page, with the comments around it.
 var generatedTable = regexp.MustCompile(`(?s)(<!-- The next table is generated: [^\n]* -->\n)(.*)(<!-- end of the table -->)`)
@@ -31,24 +29,12 @@ func CheckTable(t *testing.T, registry *prometheus.Registry, prefix, page string
 	for _, p := range problems {
 		t.Errorf("%s: %s", p.Metric, p.Text)
 	}
-	content, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	found := generatedTable.FindStringSubmatch(string(content))
+	content := testfile.Read(t, page)
+	found := generatedTable.FindStringSubmatch(content)
 	if found == nil {
 		t.Fatalf("%s lacks the comments around the table of metrics", page)
 	}
-	table := tableOf(t, registry, prefix)
-	if *update {
-		if err := os.WriteFile(page, []byte(strings.Replace(string(content), found[0], found[1]+table+found[3], 1)), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if diff := cmp.Diff(found[2], table); diff != "" {
-		t.Errorf("run this test with -update: the table of metrics in %s differs (-page +program):\n%s", page, diff)
-	}
+	golden.Check(t, page, strings.Replace(content, found[0], found[1]+tableOf(t, registry, prefix)+found[3], 1))
 }
 
 // tableOf returns metrics as a Markdown table.

@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -75,13 +76,7 @@ func BenchmarkRelays(b *testing.B) {
 		b.Fatal(err)
 	}
 	start := time.Now()
-	if err := cmd.Start(); err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait() // it was killed
-	})
+	process.Start(b, cmd)
 	lines := bufio.NewScanner(out)
 	wait := func() {
 		if !lines.Scan() {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestFullDisk checks that a relay which can't store an update keeps what it has, and gets
@@ -28,7 +30,7 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	putRoutes(t, f, "second", 1, 1)
-	eventually(t, "the relay can't store the update", func() bool { return strings.Contains(get(t, r, "/status"), "can't be stored") })
+	wait.True(t, "the relay can't store the update", func() bool { return strings.Contains(get(t, r, "/status"), "can't be stored") })
 	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 		t.Error("the relay serves what it has not stored")
 	}
@@ -48,9 +50,7 @@ func TestUnfinishedFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{".last-known-good1234", ".revision1234"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte("half of it"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), "half of it")
 	}
 	f.waitInSync(startRelay(t, c), h)
 	files, err := os.ReadDir(dir)

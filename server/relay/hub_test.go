@@ -25,15 +25,13 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/server/enrollment"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
-
-// waitTimeout is how long tests wait for anything.
-const waitTimeout = 20 * time.Second
 
 // testStore is the store of the test's hubs.
 type testStore struct{ *fleettest.MemoryStore }
@@ -192,7 +190,7 @@ func startRelay(t testing.TB, c Config) *Relay {
 func (f *fleet) waitInSync(r *Relay, h *hub) {
 	f.t.Helper()
 	own := r.startedLinks()[0].configuration.cluster
-	eventually(f.t, "the relay is in sync", func() bool {
+	wait.True(f.t, "the relay is in sync", func() bool {
 		want, got := h.snapshots.Build(f.store.Set(), own), r.mirror.Snapshot(own)
 		return got != nil && versions(want) == versions(got)
 	})
@@ -207,16 +205,6 @@ func versions(snap *snapshot.Snapshot) string {
 		}
 	}
 	return out
-}
-
-// eventually waits until a condition is true.
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(waitTimeout); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", what)
-		}
-	}
 }
 
 // connectIstiod subscribes to a type like a stock istiod, and returns the stream.

@@ -17,6 +17,8 @@ import (
 
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -76,23 +78,18 @@ func TestKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	last := uint64(0)
+	last, relay := uint64(0), process.New(t)
 	for i := range *kills {
-		cmd := exec.CommandContext(t.Context(), os.Args[0]) // it ends with the test, too
-		cmd.Env, cmd.Stderr = append(os.Environ(), configVariable+"="+string(text)), os.Stderr
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
+		cmd := exec.Command(os.Args[0])
+		cmd.Env = append(os.Environ(), configVariable+"="+string(text))
+		relay.Exec(t, cmd)
 		// The kill comes at any moment after the first new configuration is stored.
-		eventually(t, "the relay has stored a newer configuration", func() bool {
+		wait.True(t, "the relay has stored a newer configuration", func() bool {
 			stored, err := file.read(identity.current.Load().authorities, cluster)
 			return err == nil && stored != nil && stored.checkpoint.Revision > last
 		})
 		time.Sleep(time.Duration(rand.IntN(20_000)) * time.Microsecond)
-		if err := cmd.Process.Kill(); err != nil {
-			t.Fatal(err)
-		}
-		_ = cmd.Wait() // it was killed
+		relay.Kill()
 
 		stored, err := file.read(identity.current.Load().authorities, cluster)
 		if err != nil {

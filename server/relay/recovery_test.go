@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -76,7 +77,7 @@ func TestNewAuthority(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec))
-	eventually(t, "the first relay knows the authority without any change", func() bool {
+	wait.True(t, "the first relay knows the authority without any change", func() bool {
 		return slices.ContainsFunc(region.identity.current.Load().authorities, next.Certificates[0].Equal)
 	})
 	putRoutes(t, f, "second", 1, 1)
@@ -122,7 +123,7 @@ func TestNewStore(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(waitTimeout):
+	case <-time.After(wait.Limit):
 		t.Error("the istiod does not get the new configuration")
 	}
 }
@@ -134,7 +135,7 @@ func TestRefusedCluster(t *testing.T) {
 	f.store.MustApply(t, regionRole(t, 1))
 	h := f.startHub("")
 	r := startRelay(t, f.region([]int{1}, h))
-	eventually(t, "both clusters are connected", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
+	wait.True(t, "both clusters are connected", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
 	own := func() time.Time {
 		s := r.startedLinks()[0].status
 		s.mu.Lock()
@@ -143,9 +144,9 @@ func TestRefusedCluster(t *testing.T) {
 	}
 	since := own()
 	f.store.MustApply(t, fleettest.RemoveOp("/v2/role-bindings/region-1"))
-	eventually(t, "one cluster is refused", func() bool { return strings.Contains(get(t, r, "/status"), "the role edge") })
+	wait.True(t, "one cluster is refused", func() bool { return strings.Contains(get(t, r, "/status"), "the role edge") })
 	f.store.MustApply(t, regionRole(t, 1))
-	eventually(t, "both clusters are connected again", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
+	wait.True(t, "both clusters are connected again", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
 	if own() != since {
 		t.Error("the other cluster was interrupted")
 	}
@@ -165,7 +166,7 @@ func TestPermitWhileAway(t *testing.T) {
 		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
 	}
 	f.store.MustApply(t, ops...)
-	eventually(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
 	if err := r.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -184,7 +185,7 @@ func TestUsedPermit(t *testing.T) {
 	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
 	c := r.downstream.configurations[fleettest.ClusterPath(1)]
 	permitted := uint64(f.store.Set().Revision())
-	eventually(t, "the relay has the revision of the permit", func() bool { return c.latest().checkpoint.Revision == permitted })
+	wait.True(t, "the relay has the revision of the permit", func() bool { return c.latest().checkpoint.Revision == permitted })
 	h.stop()
 
 	described := proto.CloneOf(c.latest().checkpoint)
@@ -224,12 +225,12 @@ func TestRevertedDeletion(t *testing.T) {
 		return false
 	}
 	f.store.MustApply(t, remove...)
-	eventually(t, "the relay holds the update back", func() bool {
+	wait.True(t, "the relay holds the update back", func() bool {
 		return isRejected() && r.downstream.configurations[fleettest.ClusterPath(1)].refusal() != ""
 	})
 	f.store.MustApply(t, restore...)
-	eventually(t, "the relay holds nothing back", func() bool { return r.downstream.configurations[fleettest.ClusterPath(1)].refusal() == "" })
-	eventually(t, "the hub knows that", func() bool { return !isRejected() })
+	wait.True(t, "the relay holds nothing back", func() bool { return r.downstream.configurations[fleettest.ClusterPath(1)].refusal() == "" })
+	wait.True(t, "the hub knows that", func() bool { return !isRejected() })
 	if got := h.tracker.Status(fleettest.ClusterPath(1)).Connectivity; got != clusters.Connected {
 		t.Errorf("the cluster is %s", got)
 	}
@@ -247,7 +248,7 @@ func TestManyClusters(t *testing.T) {
 	}
 	f.store.MustApply(t, ops...)
 	r := startRelay(t, f.region(others, f.startHub("")))
-	eventually(t, "all clusters have their configuration", func() bool { return strings.Count(get(t, r, "/status"), `"revision":2`) == 11 })
+	wait.True(t, "all clusters have their configuration", func() bool { return strings.Count(get(t, r, "/status"), `"revision":2`) == 11 })
 	received := make(chan error, 1)
 	istiod := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService")
 	go func() {
@@ -259,7 +260,7 @@ func TestManyClusters(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(waitTimeout):
+	case <-time.After(wait.Limit):
 		t.Error("the istiod is not served")
 	}
 }
@@ -281,7 +282,7 @@ func TestHubBehind(t *testing.T) {
 	f.store.MustApply(t, regionRole(t, 1))
 	h, current := f.startHub(""), f.startHub("")
 	region := startRelay(t, f.region([]int{1}, h))
-	eventually(t, "both clusters have their configuration", func() bool { return strings.Count(get(t, region, "/status"), `"revision":0`) == 0 })
+	wait.True(t, "both clusters have their configuration", func() bool { return strings.Count(get(t, region, "/status"), `"revision":0`) == 0 })
 	h.stop()
 	putRoutes(t, f, "second", 1, 1)
 	c := f.config(fleettest.ClusterPath(1), current)
@@ -306,7 +307,7 @@ func TestHubCutOff(t *testing.T) {
 	r := startRelay(t, c)
 	f.waitInSync(r, cutOff)
 	cutOff.isCutOff.Store(true)
-	eventually(t, "the relay has left the hub", func() bool { return strings.Contains(get(t, r, "/status"), "may be behind") })
+	wait.True(t, "the relay has left the hub", func() bool { return strings.Contains(get(t, r, "/status"), "may be behind") })
 	if err := r.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -318,7 +319,7 @@ func TestHubCutOff(t *testing.T) {
 	}
 	c.Hubs = append(c.Hubs, f.startHub("").addr)
 	r = startRelay(t, c)
-	eventually(t, "the other hub serves the relay", func() bool { return strings.Contains(get(t, r, "/status"), `"connected":true`) })
+	wait.True(t, "the other hub serves the relay", func() bool { return strings.Contains(get(t, r, "/status"), `"connected":true`) })
 	f.waitInSync(startRelay(t, f.config(fleettest.ClusterPath(0), cutOff)), cutOff)
 }
 
@@ -352,7 +353,7 @@ func TestBundleDelivery(t *testing.T) {
 	spec := fleettest.ClusterSpec(1)
 	spec.Delivery = intent.DeliverBundle
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
-	eventually(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
 	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
 	f.waitInSync(r, h)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1), "index", "1"))

@@ -15,6 +15,8 @@ import (
 
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // route returns the operation that stores a VirtualService for cluster 1, which leads to a
@@ -135,9 +137,7 @@ func TestStoredConfiguration(t *testing.T) {
 		"an older one": {older, "an older file"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if err := os.WriteFile(path, test.data, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, path, test.data)
 			r := startRelay(t, c)
 			defer r.Stop()
 			if r.mirror.IsReady() != (test.want == "") {
@@ -188,7 +188,7 @@ func TestDeletions(t *testing.T) {
 			before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 
 			f.store.MustApply(t, remove(f)...)
-			eventually(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+			wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
 			if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 				t.Fatal("the relay has not kept what it had")
 			}
@@ -198,7 +198,7 @@ func TestDeletions(t *testing.T) {
 			}
 			f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
 			f.waitInSync(r, h)
-			eventually(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(heldBack) == 0 })
+			wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(heldBack) == 0 })
 		})
 	}
 }
@@ -259,7 +259,7 @@ func TestChain(t *testing.T) {
 
 	// The hub gets the report of a relay that it does not see.
 	reported := map[intent.Path]bool{}
-	eventually(t, "the hub has the reports of both clusters", func() bool {
+	wait.True(t, "the hub has the reports of both clusters", func() bool {
 		for _, a := range h.tracker.TakeAcknowledgments() {
 			reported[a.Cluster] = reported[a.Cluster] || a.Relay != nil
 		}
@@ -268,7 +268,7 @@ func TestChain(t *testing.T) {
 
 	// A revocation also reaches relays that the hub does not see.
 	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{CertificatesValidFrom: time.Now().Add(time.Second)}))
-	eventually(t, "the revoked relay is refused", func() bool { return strings.Contains(get(t, leaves[1], "/status"), "revoked") })
+	wait.True(t, "the revoked relay is refused", func() bool { return strings.Contains(get(t, leaves[1], "/status"), "revoked") })
 	if status := get(t, leaves[0], "/status"); !strings.Contains(status, `"connected":true`) {
 		t.Errorf("the relay of the other cluster: %s", status)
 	}
@@ -286,7 +286,7 @@ func TestEmptyHub(t *testing.T) {
 
 	empty := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
 	empty.startHub(h.addr)
-	eventually(t, "the relay knows that the hub does not know its cluster", func() bool {
+	wait.True(t, "the relay knows that the hub does not know its cluster", func() bool {
 		return strings.Contains(get(t, r, "/status"), "not registered") || strings.Contains(get(t, r, "/status"), "revoked")
 	})
 	spec, err := f.authority.Spec()
@@ -294,7 +294,7 @@ func TestEmptyHub(t *testing.T) {
 		t.Fatal(err)
 	}
 	empty.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)))
-	eventually(t, "the relay holds the empty configuration back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	wait.True(t, "the relay holds the empty configuration back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
 	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 		t.Error("the relay has not kept what it had")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // startSlowLink starts a proxy that delays everything to and from an address, as a link with a
@@ -83,7 +84,7 @@ func TestSlowLink(t *testing.T) {
 	}
 	r := startRelay(t, c)
 	f.waitInSync(r, h)
-	eventually(t, "the timeouts are short again", func() bool {
+	wait.True(t, "the timeouts are short again", func() bool {
 		r.upstream.mu.Lock()
 		defer r.upstream.mu.Unlock()
 		return r.upstream.connectTimeout() == c.connectTimeout

@@ -10,10 +10,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/report"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // TestSoak fails if an edge misses a change, or if the memory grows. Each minute is one measurement.
@@ -143,7 +144,7 @@ func TestCapacityRegion(t *testing.T) {
 			names = append(names, "edge/"+edges.Name(i))
 		}
 		cert, key := h.authority.ServerFiles("localhost")
-		p.fleet.Addrs = []string{meshwright.FreeAddr(r)}
+		p.fleet.Addrs = []string{process.FreeAddr(r)}
 		relay := meshwright.NewRelay(r, "--hub", strings.Replace(h.node.TLSAddr(), "127.0.0.1", "localhost", 1), "--hub-ca", h.authority.CAFile,
 			"--join-token", h.node.JoinToken(r, names[0]), "--clusters", strings.Join(names, ","), "--xds-tls-addr", p.fleet.Addrs[0], "--xds-cert", cert, "--xds-key", key)
 		relay.Launch(r)

@@ -23,6 +23,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -47,7 +48,7 @@ type hub struct {
 type write struct{ path, spec string }
 
 func (r row) startNode(flags ...string) *hub {
-	h := &hub{row: r, pprof: meshwright.FreeAddr(r), authority: accesstest.NewAuthority(r)}
+	h := &hub{row: r, pprof: process.FreeAddr(r), authority: accesstest.NewAuthority(r)}
 	cert, key := h.authority.ServerFiles("localhost")
 	h.node = meshwright.Start(r, append(flags, "--pprof-addr", h.pprof, "--xds-cert", cert, "--xds-key", key)...)
 	h.server = &server{pid: h.node.PID(), addr: h.node.XDSAddr(1), types: allTypes, put: h.putObjects, hub: h}

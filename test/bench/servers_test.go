@@ -11,13 +11,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/bench/peers"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/kubernetes"
-	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 const (
@@ -60,15 +60,14 @@ func (r row) startServer(clusters int, objects []object) (s *server) {
 }
 
 func (r row) startPeer(name string) *server {
-	s, control := &server{addr: meshwright.FreeAddr(r), types: allTypes}, meshwright.FreeAddr(r)
+	s, control := &server{addr: process.FreeAddr(r), types: allTypes}, process.FreeAddr(r)
 	r.part.Settings[name] = "gRPC windows and buffers as Meshwright's"
 	if name != peers.Naive {
 		s.types = []string{peers.RouteType}
 		r.part.Settings[name] += "; go-control-plane as in go.mod; one cache entry for all edges, which subscribe to one type only"
 	}
 	cmd := child(r.T, "peer", name, s.addr, control)
-	r.check(cmd.Start())
-	r.Cleanup(func() { _ = cmd.Wait() }) // it is killed
+	process.Start(r, cmd)
 	wait.Until(r, "the server to listen", func() error { _, err := send("POST", "http://"+control, "[]"); return err })
 	s.pid, s.put = cmd.Process.Pid, func(objects ...object) {
 		var manifests []string

@@ -8,6 +8,8 @@ import (
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestCheck records real runs of go test in a repository with two modules. Each way in
@@ -48,9 +50,7 @@ func TestCheck(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v: %v\n%s", cmd.Args, err, out)
 		}
-		if err := os.WriteFile(filepath.Join(results, name), out, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(results, name), out)
 	}
 
 	t.Setenv("TOOL", "")

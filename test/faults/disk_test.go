@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // TestBrokenDisk makes the disk of the leader fail, or stall. The node must exit and

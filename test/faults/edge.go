@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	mcp "istio.io/api/mcp/v1alpha1"
 
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // Edge connects to nodes like the istiod of cluster edge/shop-1. When a connection

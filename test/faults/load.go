@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // requestTimeout is how long a client waits for a node, which may be paused.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // probes is what a load balancer and a supervisor find out about a node.

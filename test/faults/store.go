@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/repository"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // Store is a group of nodes that replicate one store.

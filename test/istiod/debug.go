@@ -1,11 +1,9 @@
 package istiod
 
 import (
-	"encoding/json"
-	"fmt"
-	"net/http"
 	"testing"
-	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // Object is one configuration object as istiod holds it.
@@ -68,20 +66,7 @@ func (i *Istiod) Registryz(t testing.TB) []map[string]any {
 // pointer.
 func (i *Istiod) Debug(t testing.TB, page string, into any) {
 	t.Helper()
-	if err := i.debug(page, into); err != nil {
+	if err := process.GetJSON(i.MonitoringURL()+"/debug/"+page, into); err != nil {
 		t.Fatalf("reading istiod's /debug/%s: %v", page, err)
 	}
-}
-
-func (i *Istiod) debug(page string, into any) error {
-	client := http.Client{Timeout: 10 * time.Second}
-	resp, err := client.Get(i.MonitoringURL() + "/debug/" + page)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("answered %s", resp.Status)
-	}
-	return json.NewDecoder(resp.Body).Decode(into)
 }

@@ -14,10 +14,10 @@ import (
 
 	"github.com/meshwright/meshwright/clusters"
 	readback "github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/proxy"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // declaredCalls has what testdata/ambient.yaml declares, whatever the data plane. The pods far and

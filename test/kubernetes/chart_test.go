@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // chartCRDs are the definitions of kinds that only our Helm charts have.
@@ -94,7 +96,7 @@ func TestCharts(t *testing.T) {
 		}
 		for i, installation := range chartInstallations[name] {
 			chart, values := deployFile(t, "helm/"+name), filepath.Join(t.TempDir(), "values.yaml")
-			writeFile(t, values, installation.values)
+			testfile.Write(t, values, installation.values)
 			if out := c.Helm(t, "lint", "--strict", chart, "--values", values); strings.Contains(out, "WARN") {
 				t.Errorf("helm lint:\n%s", out)
 			}

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // connect writes the kubeconfig, and makes a client of the API server, which makes its
@@ -34,7 +36,7 @@ func (c *Cluster) connect(t testing.TB) error {
 	}
 	c.client = &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}}
 	t.Cleanup(c.client.CloseIdleConnections)
-	writeFile(t, c.Kubeconfig, fmt.Sprintf(`apiVersion: v1
+	testfile.Write(t, c.Kubeconfig, fmt.Sprintf(`apiVersion: v1
 kind: Config
 current-context: test
 contexts: [{name: test, context: {cluster: test, user: administrator}}]
@@ -138,14 +140,7 @@ func writeServiceAccountKey(t testing.TB, path string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, path, string(pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der})))
-}
-
-func writeFile(t testing.TB, path, text string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, string(pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der})))
 }
 
 // Apply creates or replaces the object at a path, by server-side apply.

@@ -5,12 +5,12 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
-	"syscall"
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // token is the credential of the administrator, who is the user of the kubeconfig.
@@ -23,7 +23,7 @@ type Cluster struct {
 
 	dir             string
 	addr            string // of the API server
-	etcd, apiServer *process
+	etcd, apiServer *process.Process
 	client          *http.Client
 }
 
@@ -32,19 +32,18 @@ type Cluster struct {
 func Start(t testing.TB) *Cluster {
 	t.Helper()
 	dir := t.TempDir()
-	c := &Cluster{dir: dir, Kubeconfig: filepath.Join(dir, "kubeconfig"), addr: meshwright.FreeAddr(t)}
+	c := &Cluster{dir: dir, Kubeconfig: filepath.Join(dir, "kubeconfig"), addr: process.FreeAddr(t)}
 	writeServiceAccountKey(t, c.file("service-accounts.key"))
-	writeFile(t, c.file("tokens.csv"), token+",administrator,administrator,system:masters\n")
-	c.etcd = startProcess(t, dir, "etcd", "--data-dir="+c.file("etcd"), "--unsafe-no-fsync", "--log-level=warn",
+	testfile.Write(t, c.file("tokens.csv"), token+",administrator,administrator,system:masters\n")
+	c.etcd = process.Start(t, c.command(binary(t, "etcd"), "--data-dir="+c.file("etcd"), "--unsafe-no-fsync", "--log-level=warn",
 		"--listen-client-urls="+etcdURL, "--advertise-client-urls="+etcdURL,
-		"--listen-peer-urls="+etcdPeerURL, "--initial-advertise-peer-urls="+etcdPeerURL, "--initial-cluster=default="+etcdPeerURL)
+		"--listen-peer-urls="+etcdPeerURL, "--initial-advertise-peer-urls="+etcdPeerURL, "--initial-cluster=default="+etcdPeerURL))
 	t.Cleanup(func() {
-		if c.etcd.hasExited() {
-			t.Errorf("etcd exited during the test: %s", c.etcd.tail())
+		if c.etcd.HasExited() {
+			t.Error("etcd exited during the test")
 		}
-		c.StopAPIServer() // before etcd, which it would wait for
-		c.etcd.stop(syscall.SIGKILL)
 	})
+	c.apiServer = process.New(t)
 	c.StartAPIServer(t)
 	c.InstallCRDs(t, bundleCRDs...)
 	return c
@@ -69,15 +68,15 @@ func (c *Cluster) StartAPIServer(t testing.TB) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.apiServer = startProcess(t, c.dir, "kube-apiserver",
+	c.apiServer.Exec(t, c.command(binary(t, "kube-apiserver"),
 		"--etcd-servers="+etcdURL, "--bind-address="+host, "--advertise-address="+host, "--secure-port="+port,
 		"--cert-dir="+c.file("certificates"), "--token-auth-file="+c.file("tokens.csv"), "--authorization-mode=RBAC",
 		"--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-key-file="+c.file("service-accounts.key"), "--service-account-signing-key-file="+c.file("service-accounts.key"),
-		"--service-cluster-ip-range=10.96.0.0/16,fd00:10:96::/112", "--endpoint-reconciler-type=none", "--profiling=false")
+		"--service-cluster-ip-range=10.96.0.0/16,fd00:10:96::/112", "--endpoint-reconciler-type=none", "--profiling=false"))
 	wait.Within(t, 2*time.Minute, "the API server to be ready", func() error {
-		if c.apiServer.hasExited() {
-			t.Fatalf("the API server exited before it was ready: %s", c.apiServer.tail())
+		if c.apiServer.HasExited() {
+			t.Fatalf("the API server exited before it was ready")
 		}
 		if c.client == nil {
 			if err := c.connect(t); err != nil {
@@ -93,8 +92,4 @@ func (c *Cluster) StartAPIServer(t testing.TB) {
 }
 
 // StopAPIServer stops the API server. It can be called again.
-func (c *Cluster) StopAPIServer() {
-	if c.apiServer != nil {
-		c.apiServer.stop(syscall.SIGKILL)
-	}
-}
+func (c *Cluster) StopAPIServer() { c.apiServer.Kill() }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -12,7 +11,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // CRDs names files with custom resource definitions in a Go module.
@@ -86,11 +86,8 @@ func (s CRDs) read(t testing.TB) (documents []string) {
 		t.Fatalf("%s has no files %s", s.Module, s.Files)
 	}
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		documents = append(documents, strings.Split(string(text), "\n---\n")...)
+		text := testfile.Read(t, file)
+		documents = append(documents, strings.Split(text, "\n---\n")...)
 	}
 	return documents
 }

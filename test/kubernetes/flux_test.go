@@ -5,14 +5,14 @@ package kubernetes
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // fluxCRDs are the definitions of Flux's own kinds.
@@ -36,13 +36,7 @@ func TestFlux(t *testing.T) {
 
 	t.Setenv("KUBECONFIG", c.Kubeconfig)
 	t.Setenv("RUNTIME_NAMESPACE", "flux-system")
-	flux := startProcess(t, c.dir, "kustomize-controller", "--metrics-addr=0", "--health-addr="+meshwright.FreeAddr(t))
-	t.Cleanup(func() {
-		flux.stop(syscall.SIGKILL)
-		if t.Failed() {
-			t.Log(flux.tail())
-		}
-	})
+	process.Start(t, c.command(binary(t, "kustomize-controller"), "--metrics-addr=0", "--health-addr="+process.FreeAddr(t)))
 	installed := &checker{cluster: c, selector: "kustomize.toolkit.fluxcd.io/name=mesh"}
 	checkFlux(t, node, installed)
 	node.Delete(t, path)
@@ -52,11 +46,8 @@ func TestFlux(t *testing.T) {
 // documentedFlux returns the objects that docs/gitops.md gives Flux.
 func documentedFlux(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile(deployFile(t, "../docs/gitops.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, _ := strings.Cut(string(page), "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
+	page := testfile.Read(t, deployFile(t, "../docs/gitops.md"))
+	_, text, _ := strings.Cut(page, "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
 	text, _, isBlock := strings.Cut("apiVersion: source.toolkit.fluxcd.io/v1\n"+text, "```")
 	if !isBlock {
 		t.Fatal("docs/gitops.md has no objects for Flux")

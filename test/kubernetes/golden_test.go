@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -43,12 +43,9 @@ func allGoldenCases(t *testing.T) (cases []goldenCase) {
 		t.Fatalf("there are no golden cases: %v", err)
 	}
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, file)
 		c := goldenCase{name: filepath.Base(filepath.Dir(file))}
-		for document := range strings.SplitSeq(string(text), "\n---\n") {
+		for document := range strings.SplitSeq(text, "\n---\n") {
 			if err := c.addWrite(document); err != nil {
 				t.Fatalf("%s: %v", file, err)
 			}

@@ -21,21 +21,19 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/grpcecho"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 	"github.com/meshwright/meshwright/test/proxy"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // bookinfo returns the objects of Bookinfo. The pods of reviews listen on a port.
 func bookinfo(t *testing.T, port uint32) string {
 	t.Helper()
-	text, err := os.ReadFile("testdata/bookinfo.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.ReplaceAll(string(text), "PORT", fmt.Sprint(port))
+	text := testfile.Read(t, "testdata/bookinfo.yaml")
+	return strings.ReplaceAll(text, "PORT", fmt.Sprint(port))
 }
 
 const meshServices = 50

@@ -12,12 +12,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // shop is the cluster into which the tests install. It gets everything in its bundle.
@@ -64,16 +65,9 @@ func (c *Cluster) install(t *testing.T, node *meshwright.Node, flags ...string) 
 }
 
 // startInstaller starts an installer that keeps running. It is killed when the test ends.
-func (c *Cluster) startInstaller(t *testing.T, node *meshwright.Node, flags ...string) *process {
+func (c *Cluster) startInstaller(t *testing.T, node *meshwright.Node, flags ...string) *process.Process {
 	t.Helper()
-	p := startCommand(t, c.dir, meshwright.Binary(t), c.installArgs(node, flags...)...)
-	t.Cleanup(func() {
-		p.stop(syscall.SIGKILL)
-		if t.Failed() {
-			t.Log(p.tail())
-		}
-	})
-	return p
+	return process.Start(t, c.command(meshwright.Binary(t), c.installArgs(node, flags...)...))
 }
 
 // waitForInstaller waits until the status of the shop shows that its current bundle is in
@@ -109,7 +103,7 @@ func TestInstaller(t *testing.T) {
 	c.StopAPIServer()
 	p := c.startInstaller(t, node)
 	wait.Until(t, "the installer to try again", func() error {
-		if text := p.tail(); !strings.Contains(text, "the installer will try again") {
+		if text := p.Logs(); !strings.Contains(text, "the installer will try again") {
 			return errors.New(text)
 		}
 		return nil
@@ -125,7 +119,7 @@ func TestInstaller(t *testing.T) {
 	}
 
 	// The installer is killed, and the next one goes on.
-	p.stop(syscall.SIGKILL)
+	p.Kill()
 	added, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, added, body)
 	c.Kubectl(t, "", "delete", "peerauthentications", "--all", "--namespace=shop") // is repaired
@@ -182,8 +176,8 @@ func writeSigningKey(t *testing.T) (private, public string) {
 	}
 	private = filepath.Join(t.TempDir(), "signing.key")
 	public = filepath.Join(filepath.Dir(private), "signing.pub")
-	writeFile(t, private, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER})))
-	writeFile(t, public, string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER})))
+	testfile.Write(t, private, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER})))
+	testfile.Write(t, public, string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER})))
 	return private, public
 }
 
@@ -337,16 +331,13 @@ func TestInstallerChart(t *testing.T) {
 		t.Fatal(err)
 	}
 	record := c.file("cluster.yaml")
-	writeFile(t, record, c.Kubectl(t, "", "get", "configmap", "installer-cluster", "--namespace=mesh", `--output=jsonpath={.data.cluster\.yaml}`))
+	testfile.Write(t, record, c.Kubectl(t, "", "get", "configmap", "installer-cluster", "--namespace=mesh", `--output=jsonpath={.data.cluster\.yaml}`))
 	for i, arg := range args {
 		args[i] = strings.Replace(arg, "/etc/meshwright/cluster/cluster.yaml", record, 1)
 	}
-	kubeconfig, err := os.ReadFile(c.Kubeconfig)
-	if err != nil {
-		t.Fatal(err)
-	}
+	kubeconfig := testfile.Read(t, c.Kubeconfig)
 	serviceAccount := strings.TrimSpace(c.Kubectl(t, "", "create", "token", "installer", "--namespace=mesh"))
-	writeFile(t, c.file("installer.kubeconfig"), strings.Replace(string(kubeconfig), "token: "+token, "token: "+serviceAccount, 1))
+	testfile.Write(t, c.file("installer.kubeconfig"), strings.Replace(kubeconfig, "token: "+token, "token: "+serviceAccount, 1))
 	install := func(args ...string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--once", "--kubeconfig", c.file("installer.kubeconfig"), "--namespace=mesh")...)

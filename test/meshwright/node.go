@@ -1,24 +1,22 @@
 package meshwright
 
 import (
-	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
 	"strings"
-	"syscall"
 	"testing"
 
-	"github.com/meshwright/meshwright/test/repository"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 
 // Node is a node at fixed addresses, running or not.
 type Node struct {
 	Dir string // data
 
-	process
+	program
 	rest, xds, tls, raft string
 	wrap                 []string // a command that runs the node, such as strace
 	flags                []string
@@ -45,31 +43,13 @@ func Start(t testing.TB, flags ...string) *Node {
 // New returns a node that is not started yet.
 func New(t testing.TB, flags ...string) *Node {
 	t.Helper()
-	node := &Node{Dir: t.TempDir(), rest: FreeAddr(t), xds: FreeAddr(t), tls: FreeAddr(t), raft: FreeAddr(t), flags: flags}
-	node.killAfter(t)
+	node := &Node{Dir: t.TempDir(), rest: process.FreeAddr(t), xds: process.FreeAddr(t), tls: process.FreeAddr(t), raft: process.FreeAddr(t), flags: flags}
+	node.Process = process.New(t)
 	return node
 }
 
 // AddFlags adds flags for the next start of the node.
 func (node *Node) AddFlags(flags ...string) { node.flags = append(node.flags, flags...) }
-
-// FreeAddr returns an address with a free port. The port is below the range that the
-// system uses for outgoing connections, where another connection could take it
-// before the node is started again.
-func FreeAddr(t testing.TB) string {
-	t.Helper()
-	for {
-		lis, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000)))
-		if errors.Is(err, syscall.EADDRINUSE) {
-			continue
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer lis.Close()
-		return lis.Addr().String()
-	}
-}
 
 // Launch starts the node's process, with the same addresses and data as before. It
 // does not wait until the node is ready.

@@ -1,17 +1,17 @@
 package meshwright
 
 import (
-	"bufio"
-	"encoding/json"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // Relay is a relay at fixed addresses, running or not.
 type Relay struct {
-	process
+	program
 	dir, xds, http string
 	flags          []string
 }
@@ -19,8 +19,8 @@ type Relay struct {
 // NewRelay returns a relay that is not started yet. The flags say how it reaches its hubs.
 func NewRelay(t testing.TB, flags ...string) *Relay {
 	t.Helper()
-	r := &Relay{dir: t.TempDir(), xds: FreeAddr(t), http: FreeAddr(t), flags: flags}
-	r.killAfter(t)
+	r := &Relay{dir: t.TempDir(), xds: process.FreeAddr(t), http: process.FreeAddr(t), flags: flags}
+	r.Process = process.New(t)
 	return r
 }
 
@@ -44,14 +44,12 @@ func (r *Relay) XDSAddr() string { return r.xds }
 // text format of Prometheus.
 func (r *Relay) Metric(t testing.TB, name string) float64 {
 	t.Helper()
-	resp, err := client.Get("http://" + r.http + "/metrics")
+	page, err := process.Get("http://" + r.http + "/metrics")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer resp.Body.Close()
-	lines := bufio.NewScanner(resp.Body)
-	for lines.Scan() {
-		if value, ok := strings.CutPrefix(lines.Text(), name+" "); ok {
+	for line := range strings.SplitSeq(page, "\n") {
+		if value, ok := strings.CutPrefix(line, name+" "); ok {
 			number, err := strconv.ParseFloat(value, 64)
 			if err != nil {
 				t.Fatal(err)
@@ -74,15 +72,10 @@ type RelayStatus struct {
 // Status returns the relay's own status.
 func (r *Relay) Status(t testing.TB) RelayStatus {
 	t.Helper()
-	resp, err := client.Get("http://" + r.http + "/status")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
 	var status struct {
 		Clusters []RelayStatus `json:"clusters"`
 	}
-	if err := json.NewDecoder(resp.Body).Decode(&status); err != nil {
+	if err := process.GetJSON("http://"+r.http+"/status", &status); err != nil {
 		t.Fatal(err)
 	}
 	return status.Clusters[0]

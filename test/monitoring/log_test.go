@@ -4,15 +4,17 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // collectedRecord is a log record as the program collector writes it.
@@ -22,14 +24,9 @@ type collectedRecord struct {
 }
 
 // readCollected returns the records of one receiver by their messages, "audit" for one.
-func readCollected(t *testing.T, file, receiver string) map[string]collectedRecord {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+func readCollected(collector *process.Process, receiver string) map[string]collectedRecord {
 	out := map[string]collectedRecord{}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(collector.Logs()) {
 		var r collectedRecord
 		if json.Unmarshal([]byte(line), &r) != nil || r.Receiver != receiver { // the collector's own log
 			continue
@@ -47,7 +44,7 @@ func readCollected(t *testing.T, file, receiver string) map[string]collectedReco
 // which acknowledges it, and lets the collector read the same log from a file. The first
 // records are sent again and again until the collector runs.
 func TestLogInCollector(t *testing.T) {
-	addr, logFile, config := meshwright.FreeAddr(t), filepath.Join(t.TempDir(), "meshwright.log"), filepath.Join(t.TempDir(), "collector.yaml")
+	addr, logFile, config := process.FreeAddr(t), filepath.Join(t.TempDir(), "meshwright.log"), filepath.Join(t.TempDir(), "collector.yaml")
 	n := meshwright.Start(t, "--fluentd-endpoint", "tcp://"+addr)
 	const traceID = "0af7651916cd43dd8448eb211c80319c"
 	header := http.Header{"Traceparent": {"00-" + traceID + "-b7ad6b7169203331-01"}}
@@ -55,7 +52,7 @@ func TestLogInCollector(t *testing.T) {
 	if err != nil || status != http.StatusCreated {
 		t.Fatalf("PUT: %d %s %v", status, answer, err)
 	}
-	if err := os.WriteFile(config, fmt.Appendf(nil, `
+	testfile.Write(t, config, fmt.Appendf(nil, `
 receivers:
   fluentforward:
     endpoint: %s
@@ -67,29 +64,25 @@ receivers:
         timestamp: {parse_from: attributes.time, layout_type: gotime, layout: "2006-01-02T15:04:05.999999999Z07:00"}
         severity: {parse_from: attributes.level}
         trace: {trace_id: {parse_from: attributes.trace_id}}
-`, addr, logFile), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	collected := startProgram(t, telemetryProgram(t, "collector"), config)
+`, addr, logFile))
+	collected := startProgram(t, repository.Binary(t, "collector", "", "build-telemetry"), config)
 	wait.Within(t, 2*wait.Limit, "the collector to have the write", func() error {
-		if _, ok := readCollected(t, collected, "fluentforward")["audit"]; !ok {
-			return fmt.Errorf("it has %v", readCollected(t, collected, "fluentforward"))
+		if _, ok := readCollected(collected, "fluentforward")["audit"]; !ok {
+			return fmt.Errorf("it has %v", readCollected(collected, "fluentforward"))
 		}
 		return nil
 	})
 	n.Stop(t) // what the node logs at its end is sent, too
-	if err := os.WriteFile(logFile, []byte(n.Logs()), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, logFile, n.Logs())
 	wait.Until(t, "the collector to read the file", func() error {
-		forwarded, read := readCollected(t, collected, "fluentforward"), readCollected(t, collected, "filelog")
+		forwarded, read := readCollected(collected, "fluentforward"), readCollected(collected, "filelog")
 		if len(forwarded) < len(read) || len(read) == 0 || read["audit"].TraceID == "" {
 			return fmt.Errorf("%d messages came from the node, and %d from the file", len(forwarded), len(read))
 		}
 		return nil
 	})
 
-	forwarded, read := readCollected(t, collected, "fluentforward")["audit"], readCollected(t, collected, "filelog")["audit"]
+	forwarded, read := readCollected(collected, "fluentforward")["audit"], readCollected(collected, "filelog")["audit"]
 	if read.TraceID != traceID || read.Severity != "Info" {
 		t.Errorf("the record of the file has the trace %s and the severity %s", read.TraceID, read.Severity)
 	}

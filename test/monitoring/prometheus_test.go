@@ -10,8 +10,10 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // TestPrometheus starts Prometheus as the documentation does. It must scrape a node, and
@@ -22,14 +24,11 @@ func TestPrometheus(t *testing.T) {
 	}
 	blocks := doctest.Blocks(t, "docs/monitoring.md")
 	s := meshwright.Start(t).NewSession(t, doctest.Config{Dir: t.TempDir()})
-	addr := meshwright.FreeAddr(t)
+	addr := process.FreeAddr(t)
 	s.Replace("127.0.0.1:9090", addr)
 	for _, name := range []string{"prometheus.yaml", "rules.yaml"} {
-		text, err := os.ReadFile(filepath.Join("../../deploy/monitoring", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.Save(t, "deploy/monitoring/"+name, strings.ReplaceAll(string(text), "_interval: 15s", "_interval: 1s"))
+		text := testfile.Read(t, filepath.Join("../../deploy/monitoring", name))
+		s.Save(t, "deploy/monitoring/"+name, strings.ReplaceAll(text, "_interval: 15s", "_interval: 1s"))
 	}
 	s.Start(t, blocks[0].Commands[0])
 
@@ -39,7 +38,7 @@ func TestPrometheus(t *testing.T) {
 				ActiveTargets []struct{ Health, LastError string }
 			}
 		}
-		if err := getJSON("http://"+addr+"/api/v1/targets", &targets); err != nil {
+		if err := process.GetJSON("http://"+addr+"/api/v1/targets", &targets); err != nil {
 			return err
 		}
 		if active := targets.Data.ActiveTargets; len(active) != 1 || active[0].Health != "up" {
@@ -55,7 +54,7 @@ func TestPrometheus(t *testing.T) {
 				}
 			}
 		}
-		if err := getJSON("http://"+addr+"/api/v1/rules", &rules); err != nil {
+		if err := process.GetJSON("http://"+addr+"/api/v1/rules", &rules); err != nil {
 			return err
 		}
 		evaluated := 0
@@ -76,9 +75,9 @@ func TestPrometheus(t *testing.T) {
 
 // TestRolloutMetric has a real Prometheus judge rollouts.
 func TestRolloutMetric(t *testing.T) {
-	addr := meshwright.FreeAddr(t)
+	addr := process.FreeAddr(t)
 	startProgram(t, "prometheus", "--config.file="+os.DevNull, "--storage.tsdb.path="+t.TempDir(), "--web.listen-address="+addr)
-	wait.Until(t, "Prometheus to answer", func() error { return getJSON("http://"+addr+"/api/v1/query?query=1", new(any)) })
+	wait.Until(t, "Prometheus to answer", func() error { return process.GetJSON("http://"+addr+"/api/v1/query?query=1", new(any)) })
 	n := meshwright.Start(t, "--prometheus-url", "http://"+addr)
 	n.Run(t, "", "apply", "-f", "../../deploy/example/fleet.yaml")
 	(&meshwright.Edge{Authority: "shop-1.edge.example", Addrs: []string{n.XDSAddr(1)}}).Connect(t)

@@ -10,16 +10,18 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/faults"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 // startJaeger starts a Jaeger and returns the URLs of its collector and of its API.
 func startJaeger(t *testing.T) (otlp, api string) {
 	t.Helper()
-	otlp, api = meshwright.FreeAddr(t), meshwright.FreeAddr(t)
+	otlp, api = process.FreeAddr(t), process.FreeAddr(t)
 	args := []string{"--collector.otlp.enabled=true", "--collector.otlp.grpc.host-port=" + otlp, "--query.http-server.host-port=" + api}
 	for _, unused := range []string{
 		"admin.http", "collector.grpc-server", "collector.http-server", "collector.otlp.http", "http-server", "query.grpc-server",
@@ -29,8 +31,8 @@ func startJaeger(t *testing.T) (otlp, api string) {
 	for _, unused := range []string{"jaeger-binary", "jaeger-compact", "zipkin-compact"} {
 		args = append(args, "--processor."+unused+".server-host-port=127.0.0.1:0")
 	}
-	startProgram(t, telemetryProgram(t, "jaeger"), args...)
-	wait.Within(t, 2*time.Minute, "Jaeger to start", func() error { return getJSON("http://"+api+"/api/services", new(any)) })
+	startProgram(t, repository.Binary(t, "jaeger", "", "build-telemetry"), args...)
+	wait.Within(t, 2*time.Minute, "Jaeger to start", func() error { return process.GetJSON("http://"+api+"/api/services", new(any)) })
 	return "http://" + otlp, "http://" + api
 }
 
@@ -121,7 +123,7 @@ spec: {hosts: [traced.example], resolution: DNS, ports: [{number: 80, name: http
 	}
 	wait.Within(t, time.Minute, "the whole trace to be in Jaeger", func() error {
 		var found struct{ Data []jaegerTrace }
-		if err := getJSON(api+"/api/traces/"+traceID, &found); err != nil {
+		if err := process.GetJSON(api+"/api/traces/"+traceID, &found); err != nil {
 			return err
 		}
 		if len(found.Data) != 1 {

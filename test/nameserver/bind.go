@@ -1,9 +1,7 @@
 package nameserver
 
 import (
-	"bytes"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -12,7 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // Zone is the zone that the name server has.
@@ -25,8 +25,7 @@ type Bind struct {
 	KeyFile string // as tsig-keygen writes it
 
 	dir, program string
-	cmd          *exec.Cmd
-	log          bytes.Buffer // may be read after a stop
+	*process.Process
 }
 
 const options = `
@@ -64,9 +63,7 @@ func Start(t testing.TB) *Bind {
 	t.Helper()
 	install(t)
 	keyFile := filepath.Join(t.TempDir(), "key")
-	if err := os.WriteFile(keyFile, []byte(NewKey(t, "meshwright")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, keyFile, NewKey(t, "meshwright"))
 	b := startWithZone(t, fmt.Sprintf(zoneConfiguration, keyFile))
 	b.KeyFile = keyFile
 	return b
@@ -76,18 +73,15 @@ func Start(t testing.TB) *Bind {
 func startWithZone(t testing.TB, zone string) *Bind {
 	t.Helper()
 	dir := t.TempDir()
-	b := &Bind{Addr: freeAddr(t), dir: dir, program: filepath.Join(dir, "named")}
+	b := &Bind{Addr: process.FreeAddr(t), dir: dir, program: filepath.Join(dir, "named")}
 	// AppArmor keeps /usr/sbin/named from reading other directories, and knows it by its path.
-	program, err := os.ReadFile(lookPath("named"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	program := testfile.Read(t, lookPath("named"))
 	_, port, _ := net.SplitHostPort(b.Addr)
 	for name, file := range map[string]struct {
 		content string
 		mode    os.FileMode
 	}{
-		"named":      {string(program), 0o755},
+		"named":      {program, 0o755},
 		"named.conf": {fmt.Sprintf(options, dir, port) + zone, 0o600},
 		"zone":       {emptyZone, 0o600},
 	} {
@@ -95,12 +89,7 @@ func startWithZone(t testing.TB, zone string) *Bind {
 			t.Fatal(err)
 		}
 	}
-	t.Cleanup(func() {
-		b.Stop()
-		if t.Failed() {
-			t.Logf("BIND's log:\n%s", b.log.String())
-		}
-	})
+	b.Process = process.New(t)
 	b.Launch(t)
 	return b
 }
@@ -108,27 +97,13 @@ func startWithZone(t testing.TB, zone string) *Bind {
 // Launch starts the name server again, with the content that it had.
 func (b *Bind) Launch(t testing.TB) {
 	t.Helper()
-	b.cmd = exec.Command(b.program, "-g", "-n", "1", "-c", filepath.Join(b.dir, "named.conf"))
-	b.cmd.Stdout, b.cmd.Stderr = &b.log, &b.log
-	if err := b.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	b.Exec(t, exec.Command(b.program, "-g", "-n", "1", "-c", filepath.Join(b.dir, "named.conf")))
 	wait.Until(t, "the name server to answer", func() error {
 		if records := b.Lookup(t, Zone, "NS"); len(records) == 0 {
 			return fmt.Errorf("it does not answer")
 		}
 		return nil
 	})
-}
-
-// Stop kills the name server and waits until it has ended.
-func (b *Bind) Stop() {
-	if b.cmd == nil {
-		return
-	}
-	_ = b.cmd.Process.Kill() // fails only if it has ended
-	_ = b.cmd.Wait()         // says that it was killed
-	b.cmd = nil
 }
 
 // Lookup returns the values of the records of a name and type, in order. It returns none
@@ -197,28 +172,5 @@ func lookPath(name string) string {
 			return found
 		}
 	}
-	return ""
-}
-
-// freeAddr returns an address whose port is free for UDP and TCP. The port is below the
-// range that the system uses for outgoing connections, so that it is still free when
-// the name server is started again.
-func freeAddr(t testing.TB) string {
-	t.Helper()
-	for range 1000 {
-		addr := fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000))
-		tcp, err := net.Listen("tcp", addr)
-		if err != nil {
-			continue
-		}
-		udp, err := net.ListenPacket("udp", addr)
-		_ = tcp.Close()
-		if err != nil {
-			continue
-		}
-		_ = udp.Close()
-		return addr
-	}
-	t.Fatal("no port is free")
 	return ""
 }

@@ -11,8 +11,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/wait"
 )
 
 const (
@@ -26,9 +27,7 @@ func writeSettings(t testing.TB, b *Bind, keyFile string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "dns.yaml")
 	text := fmt.Sprintf("zones:\n- name: %s\n  server: %s\n  keyFile: %s\n  ttl: 30\n  checkInterval: 1s\n", Zone, b.Addr, keyFile)
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, text)
 	return file
 }
 
@@ -183,7 +182,7 @@ func TestUpdates(t *testing.T) {
 
 	// What changes while the name server is down is there soon after it is back, even if
 	// another member leads the store by then.
-	b.Stop()
+	b.Kill()
 	putCluster(t, node, "b", "203.0.113.21")
 	waitForState(t, node, "web", "Pending", "connection refused")
 	node.Delete(t, servicePath("old"))
@@ -215,9 +214,7 @@ func TestUpdates(t *testing.T) {
 func TestWrongKey(t *testing.T) {
 	b := Start(t)
 	keyFile := filepath.Join(t.TempDir(), "key")
-	if err := os.WriteFile(keyFile, []byte(NewKey(t, "meshwright")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, keyFile, NewKey(t, "meshwright"))
 	node := meshwright.Start(t, "--dns-config", writeSettings(t, b, keyFile))
 	putCluster(t, node, "a", "203.0.113.10")
 	putGroup(t, node, map[string]string{"web": "a"})
@@ -235,14 +232,12 @@ func TestWrongKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(keyFile, right, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, keyFile, right)
 	waitForRecords(t, b, "web.example.com", "A", "203.0.113.10")
 	waitForState(t, node, "web", "Published", "")
 	limit := 10 + int(time.Since(started)/time.Second)
-	b.Stop()
-	if n := strings.Count(b.log.String(), "tsig verify failure"); n == 0 || n > limit {
+	b.Kill()
+	if n := strings.Count(b.Logs(), "tsig verify failure"); n == 0 || n > limit {
 		t.Errorf("the name server refused %d messages with the wrong key, want from 1 to %d", n, limit)
 	}
 }

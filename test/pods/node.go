@@ -14,7 +14,7 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 const (

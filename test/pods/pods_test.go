@@ -12,7 +12,8 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/internal/doctest"
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 func TestMain(m *testing.M) { os.Exit(Main(m)) }
@@ -55,7 +56,7 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{repository: doctest.Repository(t)}
+	s := &site{repository: repository.Path(t, "")}
 	for _, page := range []string{"deployment", "relay", "installer", "import", "gitops"} {
 		s.blocks = append(s.blocks, doctest.Blocks(t, "docs/"+page+".md")...)
 	}

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/test/wait"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 const groupsURL = "https://meshwright.example:9018/v2/projects/load/composite-apps/load/v1/deployment-intent-groups"

@@ -4,7 +4,6 @@ package istiodtest
 
 import (
 	"encoding/json"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -20,12 +20,9 @@ import (
 // ReadSnapshot returns a snapshot with the objects in a file of manifests.
 func ReadSnapshot(t testing.TB, file string) *snapshot.Snapshot {
 	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, file)
 	updates := map[resource.TypeID]snapshot.TypeUpdate{}
-	for _, manifest := range strings.Split(string(text), "\n---\n") {
+	for _, manifest := range strings.Split(text, "\n---\n") {
 		o := readResource(t, manifest)
 		update := updates[o.Type.ID]
 		update.Changed = append(update.Changed, o)

@@ -10,10 +10,11 @@ import (
 	"math/big"
 	"net"
 	"net/url"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // Authority is a certificate authority for servers and clients on this machine.
@@ -77,9 +78,7 @@ func (a *Authority) WriteFiles(pair tls.Certificate) (certFile, keyFile string) 
 
 func (a *Authority) write(file, kind string, der []byte) {
 	a.t.Helper()
-	if err := os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), 0o600); err != nil {
-		a.t.Fatal(err)
-	}
+	testfile.Write(a.t, file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 }
 
 // sign signs a certificate with a new key. The first certificate, the authority's

@@ -24,7 +24,7 @@ func Path(t testing.TB, name string) string {
 	return ""
 }
 
-// Binary returns the absolute path of a program: the value of an environment variable, or
+// Binary returns the absolute path of a program: the value of an environment variable, if any, or
 // else the file in bin. If the program is missing, the test fails and names the target of
 // make that builds it.
 func Binary(t testing.TB, name, variable, target string) string {

@@ -1,0 +1,110 @@
+package process
+
+import (
+	"os/exec"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// Process runs a program, and can run it again after it has ended.
+type Process struct {
+	cmd    *exec.Cmd // nil before the first run
+	pid    atomic.Int64
+	exited chan struct{}
+	log    Log // of all runs
+}
+
+// New returns a Process that does not run yet. When the test ends, the process is killed, and
+// the end of its log is shown if the test has failed.
+func New(t testing.TB) *Process {
+	p := &Process{}
+	t.Cleanup(func() {
+		p.Kill()
+		if t.Failed() && p.cmd != nil {
+			t.Logf("the end of the log of %s:\n%s", p.cmd, p.log.tail(40))
+		}
+	})
+	return p
+}
+
+// Start returns a [New] Process that runs cmd.
+func Start(t testing.TB, cmd *exec.Cmd) *Process {
+	t.Helper()
+	p := New(t)
+	p.Exec(t, cmd)
+	return p
+}
+
+// Exec starts cmd. Its output goes to the log, except to the writers that cmd already has.
+func (p *Process) Exec(t testing.TB, cmd *exec.Cmd) {
+	t.Helper()
+	if cmd.Stdout == nil {
+		cmd.Stdout = &p.log
+	}
+	if cmd.Stderr == nil {
+		cmd.Stderr = &p.log
+	}
+	cmd.WaitDelay = 5 * time.Second // a child of a wrapper may hold the pipe
+	cmd.SysProcAttr = attributes()
+	if err := cmd.Start(); err != nil {
+		t.Fatalf("start %s: %v", cmd, err)
+	}
+	exited := make(chan struct{})
+	p.cmd, p.exited = cmd, exited
+	p.pid.Store(int64(cmd.Process.Pid))
+	go func() {
+		_ = cmd.Wait() // ExitCode and the log tell how it ended
+		close(exited)
+	}()
+}
+
+// PID returns the id of the process.
+func (p *Process) PID() int { return int(p.pid.Load()) }
+
+// Logs returns the output of all runs so far.
+func (p *Process) Logs() string { return p.log.String() }
+
+// Exited returns a channel that is closed when the process has ended.
+func (p *Process) Exited() <-chan struct{} { return p.exited }
+
+// HasExited reports whether the process has ended.
+func (p *Process) HasExited() bool {
+	select {
+	case <-p.exited:
+		return true
+	default:
+		return false
+	}
+}
+
+// ExitCode returns the exit code of a process that has ended, or -1 if a signal ended it.
+func (p *Process) ExitCode() int { return p.cmd.ProcessState.ExitCode() }
+
+// Signal sends a signal to the process.
+func (p *Process) Signal(t testing.TB, s syscall.Signal) {
+	t.Helper()
+	if err := signal(p.cmd.Process, s); err != nil {
+		t.Fatalf("signal %s: %v", p.cmd, err)
+	}
+}
+
+// Kill sends SIGKILL if the process runs, and waits until it has ended.
+func (p *Process) Kill() { p.end(syscall.SIGKILL) }
+
+// Stop sends SIGTERM, waits until the process has ended, and expects the exit code 0.
+func (p *Process) Stop(t testing.TB) {
+	t.Helper()
+	p.end(syscall.SIGTERM)
+	if code := p.ExitCode(); code != 0 {
+		t.Errorf("the process stopped with exit code %d, want 0", code)
+	}
+}
+
+func (p *Process) end(s syscall.Signal) {
+	if p.cmd != nil && !p.HasExited() { // else the pid may be another's by now
+		_ = signal(p.cmd.Process, s) // fails only if it has gone meanwhile
+		<-p.exited
+	}
+}

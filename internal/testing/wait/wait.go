@@ -1,0 +1,74 @@
+// Package wait waits for a condition, with a deadline.
+package wait
+
+import (
+	"testing"
+	"time"
+)
+
+// Limit is how long Until waits. It is long, so that tests also pass on a busy
+// machine with two cores.
+const Limit = 30 * time.Second
+
+// interval is the time between two checks.
+const interval = 10 * time.Millisecond
+
+// Until calls check until it returns nil. It fails the test with the last
+// error when Limit has passed. The subject completes "waiting for ...".
+func Until(t testing.TB, subject string, check func() error) {
+	t.Helper()
+	Within(t, Limit, subject, check)
+}
+
+// True waits until a condition holds, and fails the test after a minute. The condition must be
+// cheap to check.
+func True(t testing.TB, condition string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(2 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("not within a minute: %s", condition)
+		}
+	}
+}
+
+// Within is like Until, with another limit.
+func Within(t testing.TB, limit time.Duration, subject string, check func() error) {
+	t.Helper()
+	Every(t, interval, limit, subject, check)
+}
+
+// Every is like Within, with a pause between two checks. It is for checks that cost much.
+func Every(t testing.TB, pause, limit time.Duration, subject string, check func() error) {
+	t.Helper()
+	end := time.After(limit)
+	tick := time.NewTicker(pause)
+	defer tick.Stop()
+	for err := check(); err != nil; err = check() {
+		select {
+		case <-tick.C:
+			continue
+		case <-end:
+		case <-t.Context().Done():
+		}
+		t.Fatalf("waiting %v for %s: %v", limit, subject, err)
+	}
+}
+
+// Holds calls check again and again for the time d, and fails the test at the first
+// error. It checks that something does not happen.
+func Holds(t testing.TB, d time.Duration, subject string, check func() error) {
+	t.Helper()
+	end := time.After(d)
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	for {
+		if err := check(); err != nil {
+			t.Fatalf("%s did not hold for %v: %v", subject, d, err)
+		}
+		select {
+		case <-end:
+			return
+		case <-tick.C:
+		}
+	}
+}
