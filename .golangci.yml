@@ -1,5 +1,6 @@
 version: "2"
 linters:
+  disable: [govet, staticcheck, unused] # `make check` runs these.
   enable:
     - bodyclose
     - copyloopvar
@@ -24,8 +25,6 @@ linters:
         - name: package-comments
         - name: var-naming
         - name: context-as-argument
-    staticcheck:
-      checks: ["all", "-ST1000", "-ST1003", "-QF1002", "-SA1019"] # make check runs staticcheck itself
   exclusions:
     presets:
       - std-error-handling

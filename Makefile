@@ -14,6 +14,7 @@ export PATH := $(PATH):$(BIN):$(BIN)/conda/bin
 
 IMAGE   ?= localhost/meshwright:$(shell sed -n 's/^appVersion: //p' deploy/helm/meshwright/Chart.yaml)
 GOBUILD := go build -ldflags='-s -w -X main.version=$(VERSION)'
+BUF     := go tool -modfile=proto.mod buf generate --path api --path internal
 PACK    := GOOS= GOARCH= go run ./deploy/image
 
 # With TEST_RESULTS, a folder, the targets that CI calls record their results there for check-results.
@@ -72,12 +73,25 @@ run-istiods: build-istiod ## Connect two real istiods to the node of make run, o
 ##@ Before you commit
 
 .PHONY: check
-check: ## Run gofumpt, go vet and staticcheck.
+check: check-tidy check-generated ## Run gofumpt, go vet and staticcheck, and check go.mod and the generated code.
 	@unformatted=$$(go tool gofumpt -l . ); test -z "$$unformatted" || { echo "run gofumpt on: $$unformatted"; exit 1; }
 	go vet ./...
 	go tool staticcheck ./...
 	cd test && go vet $(MANUAL) ./...
 	cd test/bench && go vet $(MANUAL) ./...
+
+.PHONY: check-tidy
+check-tidy:
+	for module in . test test/bench; do go -C $$module mod tidy -diff || { echo "run go mod tidy in $$module"; exit 1; }; done
+
+.PHONY: check-generated
+check-generated:
+	rm -rf $(BIN)/generated && $(BUF) --output $(BIN)/generated
+	@cd $(BIN)/generated && for file in $$(find . -type f); do diff -u $(CURDIR)/$$file $$file || { echo 'run make generate'; exit 1; }; done
+
+.PHONY: generate
+generate: ## Generate the Go code of the .proto files. The first build of the tools takes minutes.
+	$(BUF)
 
 .PHONY: test
 test: ## Run the unit and integration tests, and the commands in the documentation.

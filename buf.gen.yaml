@@ -1,4 +1,4 @@
-# How buf makes Go code of the .proto files. The packages that have any run it by go generate,
+# How buf makes Go code of the .proto files. `make generate` runs it,
 # with the tools that proto.mod pins.
 version: v2
 plugins:
