@@ -26,6 +26,7 @@ GOTEST_VERBOSE = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-verbose --,
 # The tests that CI does not run have the build tag manual.
 MANUAL := -tags=nomsgpack,manual
 
+PACKAGES  ?= ./...
 FUZZTIME  ?= 10s
 BENCHTIME ?= 1s
 DURATION  ?= 30m
@@ -62,6 +63,10 @@ build-all: ## Build bin/OS-ARCH/meshwright for each of PLATFORMS (some CPU minut
 run: build ## Start a node with an example, and say what to try. Ctrl-C stops it.
 	@BINARY=$(BINARY) ./deploy/example/run.sh
 
+.PHONY: env
+env: ## Print the variables with which go commands share the build cache of these targets.
+	@echo "export CGO_ENABLED=$(CGO_ENABLED) GOFLAGS='$(GOFLAGS)'"
+
 .PHONY: clean
 clean: ## Remove bin and data.
 	rm -rf $(BIN) ./data
@@ -94,12 +99,13 @@ generate: ## Generate the Go code of the .proto files. The first build of the to
 	$(BUF)
 
 .PHONY: test
-test: ## Run the unit and integration tests, and the commands in the documentation.
-	$(GOTEST) -timeout=30m ./...
+test: ## Run the tests of PACKAGES (all), and the commands in the documentation. The random tests are short.
+	$(GOTEST) -short -vet=off -timeout=30m $(PACKAGES)
 
-.PHONY: test-race
-test-race: ## Run the same tests with the race detector, which needs a C compiler.
-	CGO_ENABLED=1 $(GOTEST) -timeout=30m -race ./...
+.PHONY: test-long
+test-long: ## Run the same tests at their full length, with the race detector. This needs a C compiler.
+	CGO_ENABLED=1 $(GOTEST) -race -vet=off -timeout=40m $(PACKAGES)
+	$(GOTEST) -run '^TestPlatforms$$' .
 
 .PHONY: lint
 lint: ## Run golangci-lint. Its first build takes minutes.

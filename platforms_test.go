@@ -23,6 +23,9 @@ import (
 // That takes seconds for each platform, and compiling takes minutes. Only `make build-all`
 // finds errors of the assembler and the linker.
 func TestPlatforms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	for _, platform := range []string{"linux/arm64", "darwin/arm64", "windows/amd64"} {
 		t.Run(platform, func(t *testing.T) {
 			goos, goarch, _ := strings.Cut(platform, "/")
