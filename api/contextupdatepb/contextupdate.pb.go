@@ -7,7 +7,7 @@
 // versions:
 // 	protoc-gen-go v1.36.11
 // 	protoc        (unknown)
-// source: orchestrator/emco/contextupdatepb/contextupdate.proto
+// source: api/contextupdatepb/contextupdate.proto
 
 package contextupdatepb
 
@@ -59,11 +59,11 @@ func (x EventType) String() string {
 }
 
 func (EventType) Descriptor() protoreflect.EnumDescriptor {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_enumTypes[0].Descriptor()
+	return file_api_contextupdatepb_contextupdate_proto_enumTypes[0].Descriptor()
 }
 
 func (EventType) Type() protoreflect.EnumType {
-	return &file_orchestrator_emco_contextupdatepb_contextupdate_proto_enumTypes[0]
+	return &file_api_contextupdatepb_contextupdate_proto_enumTypes[0]
 }
 
 func (x EventType) Number() protoreflect.EnumNumber {
@@ -72,7 +72,7 @@ func (x EventType) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use EventType.Descriptor instead.
 func (EventType) EnumDescriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{0}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{0}
 }
 
 type ContextUpdateRequest struct {
@@ -89,7 +89,7 @@ type ContextUpdateRequest struct {
 
 func (x *ContextUpdateRequest) Reset() {
 	*x = ContextUpdateRequest{}
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[0]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -101,7 +101,7 @@ func (x *ContextUpdateRequest) String() string {
 func (*ContextUpdateRequest) ProtoMessage() {}
 
 func (x *ContextUpdateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[0]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -114,7 +114,7 @@ func (x *ContextUpdateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContextUpdateRequest.ProtoReflect.Descriptor instead.
 func (*ContextUpdateRequest) Descriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{0}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *ContextUpdateRequest) GetAppContext() string {
@@ -148,7 +148,7 @@ type ContextUpdateResponse struct {
 
 func (x *ContextUpdateResponse) Reset() {
 	*x = ContextUpdateResponse{}
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[1]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -160,7 +160,7 @@ func (x *ContextUpdateResponse) String() string {
 func (*ContextUpdateResponse) ProtoMessage() {}
 
 func (x *ContextUpdateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[1]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -173,7 +173,7 @@ func (x *ContextUpdateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContextUpdateResponse.ProtoReflect.Descriptor instead.
 func (*ContextUpdateResponse) Descriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{1}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *ContextUpdateResponse) GetAppContextUpdated() bool {
@@ -199,7 +199,7 @@ type TerminateRequest struct {
 
 func (x *TerminateRequest) Reset() {
 	*x = TerminateRequest{}
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[2]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -211,7 +211,7 @@ func (x *TerminateRequest) String() string {
 func (*TerminateRequest) ProtoMessage() {}
 
 func (x *TerminateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[2]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -224,7 +224,7 @@ func (x *TerminateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TerminateRequest.ProtoReflect.Descriptor instead.
 func (*TerminateRequest) Descriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{2}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *TerminateRequest) GetAppContext() string {
@@ -244,7 +244,7 @@ type TerminateResponse struct {
 
 func (x *TerminateResponse) Reset() {
 	*x = TerminateResponse{}
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[3]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -256,7 +256,7 @@ func (x *TerminateResponse) String() string {
 func (*TerminateResponse) ProtoMessage() {}
 
 func (x *TerminateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[3]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -269,7 +269,7 @@ func (x *TerminateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TerminateResponse.ProtoReflect.Descriptor instead.
 func (*TerminateResponse) Descriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{3}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *TerminateResponse) GetAppContextTerminated() bool {
@@ -296,7 +296,7 @@ type PostEventRequest struct {
 
 func (x *PostEventRequest) Reset() {
 	*x = PostEventRequest{}
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[4]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -308,7 +308,7 @@ func (x *PostEventRequest) String() string {
 func (*PostEventRequest) ProtoMessage() {}
 
 func (x *PostEventRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[4]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -321,7 +321,7 @@ func (x *PostEventRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostEventRequest.ProtoReflect.Descriptor instead.
 func (*PostEventRequest) Descriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{4}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *PostEventRequest) GetAppContext() string {
@@ -348,7 +348,7 @@ type PostEventResponse struct {
 
 func (x *PostEventResponse) Reset() {
 	*x = PostEventResponse{}
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[5]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -360,7 +360,7 @@ func (x *PostEventResponse) String() string {
 func (*PostEventResponse) ProtoMessage() {}
 
 func (x *PostEventResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes[5]
+	mi := &file_api_contextupdatepb_contextupdate_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -373,7 +373,7 @@ func (x *PostEventResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostEventResponse.ProtoReflect.Descriptor instead.
 func (*PostEventResponse) Descriptor() ([]byte, []int) {
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{5}
+	return file_api_contextupdatepb_contextupdate_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *PostEventResponse) GetSuccess() bool {
@@ -390,11 +390,11 @@ func (x *PostEventResponse) GetPostEventMessage() string {
 	return ""
 }
 
-var File_orchestrator_emco_contextupdatepb_contextupdate_proto protoreflect.FileDescriptor
+var File_api_contextupdatepb_contextupdate_proto protoreflect.FileDescriptor
 
-const file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDesc = "" +
+const file_api_contextupdatepb_contextupdate_proto_rawDesc = "" +
 	"\n" +
-	"5orchestrator/emco/contextupdatepb/contextupdate.proto\"\x8e\x01\n" +
+	"'api/contextupdatepb/contextupdate.proto\"\x8e\x01\n" +
 	"\x14ContextUpdateRequest\x12\x1f\n" +
 	"\vapp_context\x18\x01 \x01(\tR\n" +
 	"appContext\x12\x1f\n" +
@@ -427,23 +427,23 @@ const file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDesc = "" +
 	"\rcontextupdate\x12A\n" +
 	"\x10UpdateAppContext\x12\x15.ContextUpdateRequest\x1a\x16.ContextUpdateResponse\x12<\n" +
 	"\x13TerminateAppContext\x12\x11.TerminateRequest\x1a\x12.TerminateResponse\x122\n" +
-	"\tPostEvent\x12\x11.PostEventRequest\x1a\x12.PostEventResponseBDZBgithub.com/meshwright/meshwright/orchestrator/emco/contextupdatepbb\x06proto3"
+	"\tPostEvent\x12\x11.PostEventRequest\x1a\x12.PostEventResponseB6Z4github.com/meshwright/meshwright/api/contextupdatepbb\x06proto3"
 
 var (
-	file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescOnce sync.Once
-	file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescData []byte
+	file_api_contextupdatepb_contextupdate_proto_rawDescOnce sync.Once
+	file_api_contextupdatepb_contextupdate_proto_rawDescData []byte
 )
 
-func file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescGZIP() []byte {
-	file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescOnce.Do(func() {
-		file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDesc), len(file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDesc)))
+func file_api_contextupdatepb_contextupdate_proto_rawDescGZIP() []byte {
+	file_api_contextupdatepb_contextupdate_proto_rawDescOnce.Do(func() {
+		file_api_contextupdatepb_contextupdate_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_api_contextupdatepb_contextupdate_proto_rawDesc), len(file_api_contextupdatepb_contextupdate_proto_rawDesc)))
 	})
-	return file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDescData
+	return file_api_contextupdatepb_contextupdate_proto_rawDescData
 }
 
-var file_orchestrator_emco_contextupdatepb_contextupdate_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
-var file_orchestrator_emco_contextupdatepb_contextupdate_proto_goTypes = []any{
+var file_api_contextupdatepb_contextupdate_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_contextupdatepb_contextupdate_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_api_contextupdatepb_contextupdate_proto_goTypes = []any{
 	(EventType)(0),                // 0: EventType
 	(*ContextUpdateRequest)(nil),  // 1: ContextUpdateRequest
 	(*ContextUpdateResponse)(nil), // 2: ContextUpdateResponse
@@ -452,7 +452,7 @@ var file_orchestrator_emco_contextupdatepb_contextupdate_proto_goTypes = []any{
 	(*PostEventRequest)(nil),      // 5: PostEventRequest
 	(*PostEventResponse)(nil),     // 6: PostEventResponse
 }
-var file_orchestrator_emco_contextupdatepb_contextupdate_proto_depIdxs = []int32{
+var file_api_contextupdatepb_contextupdate_proto_depIdxs = []int32{
 	0, // 0: PostEventRequest.event_type:type_name -> EventType
 	1, // 1: contextupdate.UpdateAppContext:input_type -> ContextUpdateRequest
 	3, // 2: contextupdate.TerminateAppContext:input_type -> TerminateRequest
@@ -467,27 +467,27 @@ var file_orchestrator_emco_contextupdatepb_contextupdate_proto_depIdxs = []int32
 	0, // [0:1] is the sub-list for field type_name
 }
 
-func init() { file_orchestrator_emco_contextupdatepb_contextupdate_proto_init() }
-func file_orchestrator_emco_contextupdatepb_contextupdate_proto_init() {
-	if File_orchestrator_emco_contextupdatepb_contextupdate_proto != nil {
+func init() { file_api_contextupdatepb_contextupdate_proto_init() }
+func file_api_contextupdatepb_contextupdate_proto_init() {
+	if File_api_contextupdatepb_contextupdate_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDesc), len(file_orchestrator_emco_contextupdatepb_contextupdate_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_contextupdatepb_contextupdate_proto_rawDesc), len(file_api_contextupdatepb_contextupdate_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_orchestrator_emco_contextupdatepb_contextupdate_proto_goTypes,
-		DependencyIndexes: file_orchestrator_emco_contextupdatepb_contextupdate_proto_depIdxs,
-		EnumInfos:         file_orchestrator_emco_contextupdatepb_contextupdate_proto_enumTypes,
-		MessageInfos:      file_orchestrator_emco_contextupdatepb_contextupdate_proto_msgTypes,
+		GoTypes:           file_api_contextupdatepb_contextupdate_proto_goTypes,
+		DependencyIndexes: file_api_contextupdatepb_contextupdate_proto_depIdxs,
+		EnumInfos:         file_api_contextupdatepb_contextupdate_proto_enumTypes,
+		MessageInfos:      file_api_contextupdatepb_contextupdate_proto_msgTypes,
 	}.Build()
-	File_orchestrator_emco_contextupdatepb_contextupdate_proto = out.File
-	file_orchestrator_emco_contextupdatepb_contextupdate_proto_goTypes = nil
-	file_orchestrator_emco_contextupdatepb_contextupdate_proto_depIdxs = nil
+	File_api_contextupdatepb_contextupdate_proto = out.File
+	file_api_contextupdatepb_contextupdate_proto_goTypes = nil
+	file_api_contextupdatepb_contextupdate_proto_depIdxs = nil
 }

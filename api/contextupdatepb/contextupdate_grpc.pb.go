@@ -7,7 +7,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.0
 // - protoc             (unknown)
-// source: orchestrator/emco/contextupdatepb/contextupdate.proto
+// source: api/contextupdatepb/contextupdate.proto
 
 package contextupdatepb
 
@@ -208,5 +208,5 @@ var Contextupdate_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "orchestrator/emco/contextupdatepb/contextupdate.proto",
+	Metadata: "api/contextupdatepb/contextupdate.proto",
 }

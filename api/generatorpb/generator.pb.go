@@ -9,7 +9,7 @@
 // versions:
 // 	protoc-gen-go v1.36.11
 // 	protoc        (unknown)
-// source: generators/generatorpb/generator.proto
+// source: api/generatorpb/generator.proto
 
 package generatorpb
 
@@ -44,7 +44,7 @@ type GenerateRequest struct {
 
 func (x *GenerateRequest) Reset() {
 	*x = GenerateRequest{}
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[0]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -56,7 +56,7 @@ func (x *GenerateRequest) String() string {
 func (*GenerateRequest) ProtoMessage() {}
 
 func (x *GenerateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[0]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -69,7 +69,7 @@ func (x *GenerateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GenerateRequest.ProtoReflect.Descriptor instead.
 func (*GenerateRequest) Descriptor() ([]byte, []int) {
-	return file_generators_generatorpb_generator_proto_rawDescGZIP(), []int{0}
+	return file_api_generatorpb_generator_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *GenerateRequest) GetGenerator() string {
@@ -109,7 +109,7 @@ type Intent struct {
 
 func (x *Intent) Reset() {
 	*x = Intent{}
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[1]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -121,7 +121,7 @@ func (x *Intent) String() string {
 func (*Intent) ProtoMessage() {}
 
 func (x *Intent) ProtoReflect() protoreflect.Message {
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[1]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -134,7 +134,7 @@ func (x *Intent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Intent.ProtoReflect.Descriptor instead.
 func (*Intent) Descriptor() ([]byte, []int) {
-	return file_generators_generatorpb_generator_proto_rawDescGZIP(), []int{1}
+	return file_api_generatorpb_generator_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *Intent) GetPath() string {
@@ -169,7 +169,7 @@ type GenerateResponse struct {
 
 func (x *GenerateResponse) Reset() {
 	*x = GenerateResponse{}
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[2]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -181,7 +181,7 @@ func (x *GenerateResponse) String() string {
 func (*GenerateResponse) ProtoMessage() {}
 
 func (x *GenerateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[2]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -194,7 +194,7 @@ func (x *GenerateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GenerateResponse.ProtoReflect.Descriptor instead.
 func (*GenerateResponse) Descriptor() ([]byte, []int) {
-	return file_generators_generatorpb_generator_proto_rawDescGZIP(), []int{2}
+	return file_api_generatorpb_generator_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *GenerateResponse) GetObjects() []*GeneratedObject {
@@ -219,7 +219,7 @@ type GeneratedObject struct {
 
 func (x *GeneratedObject) Reset() {
 	*x = GeneratedObject{}
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[3]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -231,7 +231,7 @@ func (x *GeneratedObject) String() string {
 func (*GeneratedObject) ProtoMessage() {}
 
 func (x *GeneratedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_generators_generatorpb_generator_proto_msgTypes[3]
+	mi := &file_api_generatorpb_generator_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -244,7 +244,7 @@ func (x *GeneratedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GeneratedObject.ProtoReflect.Descriptor instead.
 func (*GeneratedObject) Descriptor() ([]byte, []int) {
-	return file_generators_generatorpb_generator_proto_rawDescGZIP(), []int{3}
+	return file_api_generatorpb_generator_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *GeneratedObject) GetManifest() string {
@@ -261,11 +261,11 @@ func (x *GeneratedObject) GetIntents() []string {
 	return nil
 }
 
-var File_generators_generatorpb_generator_proto protoreflect.FileDescriptor
+var File_api_generatorpb_generator_proto protoreflect.FileDescriptor
 
-const file_generators_generatorpb_generator_proto_rawDesc = "" +
+const file_api_generatorpb_generator_proto_rawDesc = "" +
 	"\n" +
-	"&generators/generatorpb/generator.proto\x12\x17meshwright.generator.v1\"\xa5\x01\n" +
+	"\x1fapi/generatorpb/generator.proto\x12\x17meshwright.generator.v1\"\xa5\x01\n" +
 	"\x0fGenerateRequest\x12\x1c\n" +
 	"\tgenerator\x18\x01 \x01(\tR\tgenerator\x129\n" +
 	"\acluster\x18\x02 \x01(\v2\x1f.meshwright.generator.v1.IntentR\acluster\x129\n" +
@@ -280,28 +280,28 @@ const file_generators_generatorpb_generator_proto_rawDesc = "" +
 	"\bmanifest\x18\x01 \x01(\tR\bmanifest\x12\x18\n" +
 	"\aintents\x18\x02 \x03(\tR\aintents2l\n" +
 	"\tGenerator\x12_\n" +
-	"\bGenerate\x12(.meshwright.generator.v1.GenerateRequest\x1a).meshwright.generator.v1.GenerateResponseB9Z7github.com/meshwright/meshwright/generators/generatorpbb\x06proto3"
+	"\bGenerate\x12(.meshwright.generator.v1.GenerateRequest\x1a).meshwright.generator.v1.GenerateResponseB2Z0github.com/meshwright/meshwright/api/generatorpbb\x06proto3"
 
 var (
-	file_generators_generatorpb_generator_proto_rawDescOnce sync.Once
-	file_generators_generatorpb_generator_proto_rawDescData []byte
+	file_api_generatorpb_generator_proto_rawDescOnce sync.Once
+	file_api_generatorpb_generator_proto_rawDescData []byte
 )
 
-func file_generators_generatorpb_generator_proto_rawDescGZIP() []byte {
-	file_generators_generatorpb_generator_proto_rawDescOnce.Do(func() {
-		file_generators_generatorpb_generator_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_generators_generatorpb_generator_proto_rawDesc), len(file_generators_generatorpb_generator_proto_rawDesc)))
+func file_api_generatorpb_generator_proto_rawDescGZIP() []byte {
+	file_api_generatorpb_generator_proto_rawDescOnce.Do(func() {
+		file_api_generatorpb_generator_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_api_generatorpb_generator_proto_rawDesc), len(file_api_generatorpb_generator_proto_rawDesc)))
 	})
-	return file_generators_generatorpb_generator_proto_rawDescData
+	return file_api_generatorpb_generator_proto_rawDescData
 }
 
-var file_generators_generatorpb_generator_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
-var file_generators_generatorpb_generator_proto_goTypes = []any{
+var file_api_generatorpb_generator_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_api_generatorpb_generator_proto_goTypes = []any{
 	(*GenerateRequest)(nil),  // 0: meshwright.generator.v1.GenerateRequest
 	(*Intent)(nil),           // 1: meshwright.generator.v1.Intent
 	(*GenerateResponse)(nil), // 2: meshwright.generator.v1.GenerateResponse
 	(*GeneratedObject)(nil),  // 3: meshwright.generator.v1.GeneratedObject
 }
-var file_generators_generatorpb_generator_proto_depIdxs = []int32{
+var file_api_generatorpb_generator_proto_depIdxs = []int32{
 	1, // 0: meshwright.generator.v1.GenerateRequest.cluster:type_name -> meshwright.generator.v1.Intent
 	1, // 1: meshwright.generator.v1.GenerateRequest.intents:type_name -> meshwright.generator.v1.Intent
 	3, // 2: meshwright.generator.v1.GenerateResponse.objects:type_name -> meshwright.generator.v1.GeneratedObject
@@ -314,26 +314,26 @@ var file_generators_generatorpb_generator_proto_depIdxs = []int32{
 	0, // [0:3] is the sub-list for field type_name
 }
 
-func init() { file_generators_generatorpb_generator_proto_init() }
-func file_generators_generatorpb_generator_proto_init() {
-	if File_generators_generatorpb_generator_proto != nil {
+func init() { file_api_generatorpb_generator_proto_init() }
+func file_api_generatorpb_generator_proto_init() {
+	if File_api_generatorpb_generator_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_generators_generatorpb_generator_proto_rawDesc), len(file_generators_generatorpb_generator_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_generatorpb_generator_proto_rawDesc), len(file_api_generatorpb_generator_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_generators_generatorpb_generator_proto_goTypes,
-		DependencyIndexes: file_generators_generatorpb_generator_proto_depIdxs,
-		MessageInfos:      file_generators_generatorpb_generator_proto_msgTypes,
+		GoTypes:           file_api_generatorpb_generator_proto_goTypes,
+		DependencyIndexes: file_api_generatorpb_generator_proto_depIdxs,
+		MessageInfos:      file_api_generatorpb_generator_proto_msgTypes,
 	}.Build()
-	File_generators_generatorpb_generator_proto = out.File
-	file_generators_generatorpb_generator_proto_goTypes = nil
-	file_generators_generatorpb_generator_proto_depIdxs = nil
+	File_api_generatorpb_generator_proto = out.File
+	file_api_generatorpb_generator_proto_goTypes = nil
+	file_api_generatorpb_generator_proto_depIdxs = nil
 }

@@ -9,7 +9,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.0
 // - protoc             (unknown)
-// source: generators/generatorpb/generator.proto
+// source: api/generatorpb/generator.proto
 
 package generatorpb
 
@@ -138,5 +138,5 @@ var Generator_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "generators/generatorpb/generator.proto",
+	Metadata: "api/generatorpb/generator.proto",
 }

@@ -7,7 +7,7 @@
 // versions:
 // 	protoc-gen-go v1.36.11
 // 	protoc        (unknown)
-// source: orchestrator/orchestratorpb/lifecycle.proto
+// source: api/orchestratorpb/lifecycle.proto
 
 package orchestratorpb
 
@@ -63,11 +63,11 @@ func (x LifecycleEvent_State) String() string {
 }
 
 func (LifecycleEvent_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_orchestrator_orchestratorpb_lifecycle_proto_enumTypes[0].Descriptor()
+	return file_api_orchestratorpb_lifecycle_proto_enumTypes[0].Descriptor()
 }
 
 func (LifecycleEvent_State) Type() protoreflect.EnumType {
-	return &file_orchestrator_orchestratorpb_lifecycle_proto_enumTypes[0]
+	return &file_api_orchestratorpb_lifecycle_proto_enumTypes[0]
 }
 
 func (x LifecycleEvent_State) Number() protoreflect.EnumNumber {
@@ -76,7 +76,7 @@ func (x LifecycleEvent_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use LifecycleEvent_State.Descriptor instead.
 func (LifecycleEvent_State) EnumDescriptor() ([]byte, []int) {
-	return file_orchestrator_orchestratorpb_lifecycle_proto_rawDescGZIP(), []int{0, 0}
+	return file_api_orchestratorpb_lifecycle_proto_rawDescGZIP(), []int{0, 0}
 }
 
 type LifecycleEvent struct {
@@ -99,7 +99,7 @@ type LifecycleEvent struct {
 
 func (x *LifecycleEvent) Reset() {
 	*x = LifecycleEvent{}
-	mi := &file_orchestrator_orchestratorpb_lifecycle_proto_msgTypes[0]
+	mi := &file_api_orchestratorpb_lifecycle_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -111,7 +111,7 @@ func (x *LifecycleEvent) String() string {
 func (*LifecycleEvent) ProtoMessage() {}
 
 func (x *LifecycleEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_orchestratorpb_lifecycle_proto_msgTypes[0]
+	mi := &file_api_orchestratorpb_lifecycle_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -124,7 +124,7 @@ func (x *LifecycleEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LifecycleEvent.ProtoReflect.Descriptor instead.
 func (*LifecycleEvent) Descriptor() ([]byte, []int) {
-	return file_orchestrator_orchestratorpb_lifecycle_proto_rawDescGZIP(), []int{0}
+	return file_api_orchestratorpb_lifecycle_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *LifecycleEvent) GetId() string {
@@ -177,7 +177,7 @@ type LifecycleResponse struct {
 
 func (x *LifecycleResponse) Reset() {
 	*x = LifecycleResponse{}
-	mi := &file_orchestrator_orchestratorpb_lifecycle_proto_msgTypes[1]
+	mi := &file_api_orchestratorpb_lifecycle_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -189,7 +189,7 @@ func (x *LifecycleResponse) String() string {
 func (*LifecycleResponse) ProtoMessage() {}
 
 func (x *LifecycleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_orchestrator_orchestratorpb_lifecycle_proto_msgTypes[1]
+	mi := &file_api_orchestratorpb_lifecycle_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -202,14 +202,14 @@ func (x *LifecycleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LifecycleResponse.ProtoReflect.Descriptor instead.
 func (*LifecycleResponse) Descriptor() ([]byte, []int) {
-	return file_orchestrator_orchestratorpb_lifecycle_proto_rawDescGZIP(), []int{1}
+	return file_api_orchestratorpb_lifecycle_proto_rawDescGZIP(), []int{1}
 }
 
-var File_orchestrator_orchestratorpb_lifecycle_proto protoreflect.FileDescriptor
+var File_api_orchestratorpb_lifecycle_proto protoreflect.FileDescriptor
 
-const file_orchestrator_orchestratorpb_lifecycle_proto_rawDesc = "" +
+const file_api_orchestratorpb_lifecycle_proto_rawDesc = "" +
 	"\n" +
-	"+orchestrator/orchestratorpb/lifecycle.proto\x12\x1ameshwright.orchestrator.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\x9b\x02\n" +
+	"\"api/orchestratorpb/lifecycle.proto\x12\x1ameshwright.orchestrator.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\x9b\x02\n" +
 	"\x0eLifecycleEvent\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12F\n" +
 	"\x05state\x18\x02 \x01(\x0e20.meshwright.orchestrator.v1.LifecycleEvent.StateR\x05state\x12.\n" +
@@ -225,29 +225,29 @@ const file_orchestrator_orchestratorpb_lifecycle_proto_rawDesc = "" +
 	"\bSTOPPING\x10\x02\"\x13\n" +
 	"\x11LifecycleResponse2\x81\x01\n" +
 	"\x11LifecycleObserver\x12l\n" +
-	"\x0fReportLifecycle\x12*.meshwright.orchestrator.v1.LifecycleEvent\x1a-.meshwright.orchestrator.v1.LifecycleResponseB>Z<github.com/meshwright/meshwright/orchestrator/orchestratorpbb\x06proto3"
+	"\x0fReportLifecycle\x12*.meshwright.orchestrator.v1.LifecycleEvent\x1a-.meshwright.orchestrator.v1.LifecycleResponseB5Z3github.com/meshwright/meshwright/api/orchestratorpbb\x06proto3"
 
 var (
-	file_orchestrator_orchestratorpb_lifecycle_proto_rawDescOnce sync.Once
-	file_orchestrator_orchestratorpb_lifecycle_proto_rawDescData []byte
+	file_api_orchestratorpb_lifecycle_proto_rawDescOnce sync.Once
+	file_api_orchestratorpb_lifecycle_proto_rawDescData []byte
 )
 
-func file_orchestrator_orchestratorpb_lifecycle_proto_rawDescGZIP() []byte {
-	file_orchestrator_orchestratorpb_lifecycle_proto_rawDescOnce.Do(func() {
-		file_orchestrator_orchestratorpb_lifecycle_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_orchestrator_orchestratorpb_lifecycle_proto_rawDesc), len(file_orchestrator_orchestratorpb_lifecycle_proto_rawDesc)))
+func file_api_orchestratorpb_lifecycle_proto_rawDescGZIP() []byte {
+	file_api_orchestratorpb_lifecycle_proto_rawDescOnce.Do(func() {
+		file_api_orchestratorpb_lifecycle_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_api_orchestratorpb_lifecycle_proto_rawDesc), len(file_api_orchestratorpb_lifecycle_proto_rawDesc)))
 	})
-	return file_orchestrator_orchestratorpb_lifecycle_proto_rawDescData
+	return file_api_orchestratorpb_lifecycle_proto_rawDescData
 }
 
-var file_orchestrator_orchestratorpb_lifecycle_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_orchestrator_orchestratorpb_lifecycle_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
-var file_orchestrator_orchestratorpb_lifecycle_proto_goTypes = []any{
+var file_api_orchestratorpb_lifecycle_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_orchestratorpb_lifecycle_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_api_orchestratorpb_lifecycle_proto_goTypes = []any{
 	(LifecycleEvent_State)(0),     // 0: meshwright.orchestrator.v1.LifecycleEvent.State
 	(*LifecycleEvent)(nil),        // 1: meshwright.orchestrator.v1.LifecycleEvent
 	(*LifecycleResponse)(nil),     // 2: meshwright.orchestrator.v1.LifecycleResponse
 	(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
 }
-var file_orchestrator_orchestratorpb_lifecycle_proto_depIdxs = []int32{
+var file_api_orchestratorpb_lifecycle_proto_depIdxs = []int32{
 	0, // 0: meshwright.orchestrator.v1.LifecycleEvent.state:type_name -> meshwright.orchestrator.v1.LifecycleEvent.State
 	3, // 1: meshwright.orchestrator.v1.LifecycleEvent.time:type_name -> google.protobuf.Timestamp
 	1, // 2: meshwright.orchestrator.v1.LifecycleObserver.ReportLifecycle:input_type -> meshwright.orchestrator.v1.LifecycleEvent
@@ -259,27 +259,27 @@ var file_orchestrator_orchestratorpb_lifecycle_proto_depIdxs = []int32{
 	0, // [0:2] is the sub-list for field type_name
 }
 
-func init() { file_orchestrator_orchestratorpb_lifecycle_proto_init() }
-func file_orchestrator_orchestratorpb_lifecycle_proto_init() {
-	if File_orchestrator_orchestratorpb_lifecycle_proto != nil {
+func init() { file_api_orchestratorpb_lifecycle_proto_init() }
+func file_api_orchestratorpb_lifecycle_proto_init() {
+	if File_api_orchestratorpb_lifecycle_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_orchestrator_orchestratorpb_lifecycle_proto_rawDesc), len(file_orchestrator_orchestratorpb_lifecycle_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_orchestratorpb_lifecycle_proto_rawDesc), len(file_api_orchestratorpb_lifecycle_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   2,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_orchestrator_orchestratorpb_lifecycle_proto_goTypes,
-		DependencyIndexes: file_orchestrator_orchestratorpb_lifecycle_proto_depIdxs,
-		EnumInfos:         file_orchestrator_orchestratorpb_lifecycle_proto_enumTypes,
-		MessageInfos:      file_orchestrator_orchestratorpb_lifecycle_proto_msgTypes,
+		GoTypes:           file_api_orchestratorpb_lifecycle_proto_goTypes,
+		DependencyIndexes: file_api_orchestratorpb_lifecycle_proto_depIdxs,
+		EnumInfos:         file_api_orchestratorpb_lifecycle_proto_enumTypes,
+		MessageInfos:      file_api_orchestratorpb_lifecycle_proto_msgTypes,
 	}.Build()
-	File_orchestrator_orchestratorpb_lifecycle_proto = out.File
-	file_orchestrator_orchestratorpb_lifecycle_proto_goTypes = nil
-	file_orchestrator_orchestratorpb_lifecycle_proto_depIdxs = nil
+	File_api_orchestratorpb_lifecycle_proto = out.File
+	file_api_orchestratorpb_lifecycle_proto_goTypes = nil
+	file_api_orchestratorpb_lifecycle_proto_depIdxs = nil
 }

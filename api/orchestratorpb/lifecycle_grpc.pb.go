@@ -7,7 +7,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.0
 // - protoc             (unknown)
-// source: orchestrator/orchestratorpb/lifecycle.proto
+// source: api/orchestratorpb/lifecycle.proto
 
 package orchestratorpb
 
@@ -128,5 +128,5 @@ var LifecycleObserver_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "orchestrator/orchestratorpb/lifecycle.proto",
+	Metadata: "api/orchestratorpb/lifecycle.proto",
 }

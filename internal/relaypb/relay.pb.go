@@ -15,7 +15,7 @@
 // versions:
 // 	protoc-gen-go v1.36.11
 // 	protoc        (unknown)
-// source: relay/relaypb/relay.proto
+// source: internal/relaypb/relay.proto
 
 package relaypb
 
@@ -70,11 +70,11 @@ func (x UnusedResource_State) String() string {
 }
 
 func (UnusedResource_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_relay_relaypb_relay_proto_enumTypes[0].Descriptor()
+	return file_internal_relaypb_relay_proto_enumTypes[0].Descriptor()
 }
 
 func (UnusedResource_State) Type() protoreflect.EnumType {
-	return &file_relay_relaypb_relay_proto_enumTypes[0]
+	return &file_internal_relaypb_relay_proto_enumTypes[0]
 }
 
 func (x UnusedResource_State) Number() protoreflect.EnumNumber {
@@ -83,7 +83,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{10, 0}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{10, 0}
 }
 
 type JoinRequest struct {
@@ -97,7 +97,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[0]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -109,7 +109,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[0]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -122,7 +122,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{0}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *JoinRequest) GetToken() string {
@@ -155,7 +155,7 @@ type RenewRequest struct {
 
 func (x *RenewRequest) Reset() {
 	*x = RenewRequest{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[1]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -167,7 +167,7 @@ func (x *RenewRequest) String() string {
 func (*RenewRequest) ProtoMessage() {}
 
 func (x *RenewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[1]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -180,7 +180,7 @@ func (x *RenewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewRequest.ProtoReflect.Descriptor instead.
 func (*RenewRequest) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{1}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *RenewRequest) GetCertificate() []byte {
@@ -218,7 +218,7 @@ type Credentials struct {
 
 func (x *Credentials) Reset() {
 	*x = Credentials{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[2]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -230,7 +230,7 @@ func (x *Credentials) String() string {
 func (*Credentials) ProtoMessage() {}
 
 func (x *Credentials) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[2]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -243,7 +243,7 @@ func (x *Credentials) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credentials.ProtoReflect.Descriptor instead.
 func (*Credentials) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{2}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Credentials) GetCluster() string {
@@ -289,7 +289,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[3]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -301,7 +301,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[3]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -314,7 +314,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{3}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Checkpoint) GetCluster() string {
@@ -383,7 +383,7 @@ type TypeVersion struct {
 
 func (x *TypeVersion) Reset() {
 	*x = TypeVersion{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[4]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -395,7 +395,7 @@ func (x *TypeVersion) String() string {
 func (*TypeVersion) ProtoMessage() {}
 
 func (x *TypeVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[4]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -408,7 +408,7 @@ func (x *TypeVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypeVersion.ProtoReflect.Descriptor instead.
 func (*TypeVersion) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{4}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *TypeVersion) GetType() string {
@@ -436,7 +436,7 @@ type SignedCheckpoint struct {
 
 func (x *SignedCheckpoint) Reset() {
 	*x = SignedCheckpoint{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[5]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -448,7 +448,7 @@ func (x *SignedCheckpoint) String() string {
 func (*SignedCheckpoint) ProtoMessage() {}
 
 func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[5]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -461,7 +461,7 @@ func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedCheckpoint.ProtoReflect.Descriptor instead.
 func (*SignedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{5}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SignedCheckpoint) GetCheckpoint() []byte {
@@ -490,7 +490,7 @@ type LastKnownGood struct {
 
 func (x *LastKnownGood) Reset() {
 	*x = LastKnownGood{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[6]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -502,7 +502,7 @@ func (x *LastKnownGood) String() string {
 func (*LastKnownGood) ProtoMessage() {}
 
 func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[6]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -515,7 +515,7 @@ func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastKnownGood.ProtoReflect.Descriptor instead.
 func (*LastKnownGood) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{6}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *LastKnownGood) GetCheckpoint() *SignedCheckpoint {
@@ -542,7 +542,7 @@ type StoredType struct {
 
 func (x *StoredType) Reset() {
 	*x = StoredType{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[7]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -554,7 +554,7 @@ func (x *StoredType) String() string {
 func (*StoredType) ProtoMessage() {}
 
 func (x *StoredType) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[7]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -567,7 +567,7 @@ func (x *StoredType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredType.ProtoReflect.Descriptor instead.
 func (*StoredType) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{7}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *StoredType) GetType() string {
@@ -613,7 +613,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[8]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -625,7 +625,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[8]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -638,7 +638,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{8}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ReportRequest) GetCluster() string {
@@ -732,7 +732,7 @@ type Istiod struct {
 
 func (x *Istiod) Reset() {
 	*x = Istiod{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[9]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -744,7 +744,7 @@ func (x *Istiod) String() string {
 func (*Istiod) ProtoMessage() {}
 
 func (x *Istiod) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[9]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -757,7 +757,7 @@ func (x *Istiod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Istiod.ProtoReflect.Descriptor instead.
 func (*Istiod) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{9}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Istiod) GetName() string {
@@ -815,7 +815,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[10]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -827,7 +827,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[10]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -840,7 +840,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{10}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -886,7 +886,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_relay_relaypb_relay_proto_msgTypes[11]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -898,7 +898,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_relay_relaypb_relay_proto_msgTypes[11]
+	mi := &file_internal_relaypb_relay_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -911,14 +911,14 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_relay_relaypb_relay_proto_rawDescGZIP(), []int{11}
+	return file_internal_relaypb_relay_proto_rawDescGZIP(), []int{11}
 }
 
-var File_relay_relaypb_relay_proto protoreflect.FileDescriptor
+var File_internal_relaypb_relay_proto protoreflect.FileDescriptor
 
-const file_relay_relaypb_relay_proto_rawDesc = "" +
+const file_internal_relaypb_relay_proto_rawDesc = "" +
 	"\n" +
-	"\x19relay/relaypb/relay.proto\x12\x13meshwright.relay.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"T\n" +
+	"\x1cinternal/relaypb/relay.proto\x12\x13meshwright.relay.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"T\n" +
 	"\vJoinRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12/\n" +
 	"\x13certificate_request\x18\x02 \x01(\fR\x12certificateRequest\"\x7f\n" +
@@ -994,23 +994,23 @@ const file_relay_relaypb_relay_proto_rawDesc = "" +
 	"\x04Join\x12 .meshwright.relay.v1.JoinRequest\x1a .meshwright.relay.v1.Credentials\x12L\n" +
 	"\x05Renew\x12!.meshwright.relay.v1.RenewRequest\x1a .meshwright.relay.v1.Credentials2\\\n" +
 	"\aReports\x12Q\n" +
-	"\x06Report\x12\".meshwright.relay.v1.ReportRequest\x1a#.meshwright.relay.v1.ReportResponseB0Z.github.com/meshwright/meshwright/relay/relaypbb\x06proto3"
+	"\x06Report\x12\".meshwright.relay.v1.ReportRequest\x1a#.meshwright.relay.v1.ReportResponseB3Z1github.com/meshwright/meshwright/internal/relaypbb\x06proto3"
 
 var (
-	file_relay_relaypb_relay_proto_rawDescOnce sync.Once
-	file_relay_relaypb_relay_proto_rawDescData []byte
+	file_internal_relaypb_relay_proto_rawDescOnce sync.Once
+	file_internal_relaypb_relay_proto_rawDescData []byte
 )
 
-func file_relay_relaypb_relay_proto_rawDescGZIP() []byte {
-	file_relay_relaypb_relay_proto_rawDescOnce.Do(func() {
-		file_relay_relaypb_relay_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_relay_relaypb_relay_proto_rawDesc), len(file_relay_relaypb_relay_proto_rawDesc)))
+func file_internal_relaypb_relay_proto_rawDescGZIP() []byte {
+	file_internal_relaypb_relay_proto_rawDescOnce.Do(func() {
+		file_internal_relaypb_relay_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_internal_relaypb_relay_proto_rawDesc), len(file_internal_relaypb_relay_proto_rawDesc)))
 	})
-	return file_relay_relaypb_relay_proto_rawDescData
+	return file_internal_relaypb_relay_proto_rawDescData
 }
 
-var file_relay_relaypb_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_relay_relaypb_relay_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
-var file_relay_relaypb_relay_proto_goTypes = []any{
+var file_internal_relaypb_relay_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_internal_relaypb_relay_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_internal_relaypb_relay_proto_goTypes = []any{
 	(UnusedResource_State)(0),     // 0: meshwright.relay.v1.UnusedResource.State
 	(*JoinRequest)(nil),           // 1: meshwright.relay.v1.JoinRequest
 	(*RenewRequest)(nil),          // 2: meshwright.relay.v1.RenewRequest
@@ -1026,7 +1026,7 @@ var file_relay_relaypb_relay_proto_goTypes = []any{
 	(*ReportResponse)(nil),        // 12: meshwright.relay.v1.ReportResponse
 	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
 }
-var file_relay_relaypb_relay_proto_depIdxs = []int32{
+var file_internal_relaypb_relay_proto_depIdxs = []int32{
 	13, // 0: meshwright.relay.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
 	5,  // 1: meshwright.relay.v1.Checkpoint.types:type_name -> meshwright.relay.v1.TypeVersion
 	13, // 2: meshwright.relay.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
@@ -1048,27 +1048,27 @@ var file_relay_relaypb_relay_proto_depIdxs = []int32{
 	0,  // [0:8] is the sub-list for field type_name
 }
 
-func init() { file_relay_relaypb_relay_proto_init() }
-func file_relay_relaypb_relay_proto_init() {
-	if File_relay_relaypb_relay_proto != nil {
+func init() { file_internal_relaypb_relay_proto_init() }
+func file_internal_relaypb_relay_proto_init() {
+	if File_internal_relaypb_relay_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_relay_relaypb_relay_proto_rawDesc), len(file_relay_relaypb_relay_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_relaypb_relay_proto_rawDesc), len(file_internal_relaypb_relay_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
-		GoTypes:           file_relay_relaypb_relay_proto_goTypes,
-		DependencyIndexes: file_relay_relaypb_relay_proto_depIdxs,
-		EnumInfos:         file_relay_relaypb_relay_proto_enumTypes,
-		MessageInfos:      file_relay_relaypb_relay_proto_msgTypes,
+		GoTypes:           file_internal_relaypb_relay_proto_goTypes,
+		DependencyIndexes: file_internal_relaypb_relay_proto_depIdxs,
+		EnumInfos:         file_internal_relaypb_relay_proto_enumTypes,
+		MessageInfos:      file_internal_relaypb_relay_proto_msgTypes,
 	}.Build()
-	File_relay_relaypb_relay_proto = out.File
-	file_relay_relaypb_relay_proto_goTypes = nil
-	file_relay_relaypb_relay_proto_depIdxs = nil
+	File_internal_relaypb_relay_proto = out.File
+	file_internal_relaypb_relay_proto_goTypes = nil
+	file_internal_relaypb_relay_proto_depIdxs = nil
 }

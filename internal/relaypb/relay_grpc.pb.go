@@ -15,7 +15,7 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.0
 // - protoc             (unknown)
-// source: relay/relaypb/relay.proto
+// source: internal/relaypb/relay.proto
 
 package relaypb
 
@@ -176,7 +176,7 @@ var Enrollment_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "relay/relaypb/relay.proto",
+	Metadata: "internal/relaypb/relay.proto",
 }
 
 const (
@@ -286,5 +286,5 @@ var Reports_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "relay/relaypb/relay.proto",
+	Metadata: "internal/relaypb/relay.proto",
 }
