@@ -77,6 +77,9 @@ func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 // TestFlippedBits flips random bits in random files. A start must serve exactly what
 // was stored, or refuse and name the file.
 func TestFlippedBits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	served, refused := 0, 0
 	for name, test := range map[string]struct{ reachesBack, encrypted bool }{
 		"log reaches back": {true, false}, "log is cut": {false, false}, "encrypted": {true, true},

@@ -313,6 +313,9 @@ func memoryDir() string {
 // network. All operations must have an order that agrees with every client's results. A
 // failure names its seed: repeat it with -history-seed.
 func TestHistories(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	if *historySeed != 0 {
 		checkHistory(t, *historySeed)
 		return
@@ -352,6 +355,9 @@ func checkHistory(t *testing.T, seed uint64) int {
 // TestHistoriesFindFaults breaks the store on purpose, to see that TestHistories would
 // notice.
 func TestHistoriesFindFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	for _, broken := range []fault{staleReads, earlyAnswers, noConditions, doubledRepeats} {
 		t.Run(string(broken), func(t *testing.T) {
 			const most = 1000

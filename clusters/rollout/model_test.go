@@ -131,6 +131,9 @@ func (m *explorer) checkEnd(w world, policy waves.AbsencePolicy) {
 // TestModel checks every interleaving of edges that pull, refuse, leave and return, of an operator,
 // and of leaders that die or whose decisions arrive late.
 func TestModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
 	for _, policy := range []waves.AbsencePolicy{waves.Wait, waves.Skip, waves.Late} {
 		store := fleettest.Fleet(t, modelClusters)
 		store.MustApply(t, place(t, []int{oldServer}, []int{1, 2}))

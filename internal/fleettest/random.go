@@ -32,10 +32,13 @@ func SeededDice(seed uint64) Dice {
 
 var fleetSeed = flag.Uint64("fleet-seed", 0, "the one seed for random fleets, to repeat a failure")
 
-// FleetSeeds returns three random seeds, or the one of the flag -fleet-seed.
+// FleetSeeds returns three random seeds, one with -short, or that of the flag -fleet-seed.
 func FleetSeeds() []uint64 {
 	if *fleetSeed != 0 {
 		return []uint64{*fleetSeed}
+	}
+	if testing.Short() {
+		return []uint64{rand.Uint64()}
 	}
 	return []uint64{rand.Uint64(), rand.Uint64(), rand.Uint64()}
 }
