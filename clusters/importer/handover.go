@@ -14,6 +14,7 @@ import (
 
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/internal/backoff"
 )
 
 // HandOver deletes objects from a cluster's API server that all of its istiods get from Meshwright.
@@ -45,8 +46,8 @@ func (h *HandOver) Run(ctx context.Context, items []Item) error {
 	for step := range slices.Chunk(items, (len(items)+steps-1)/steps) {
 		err := h.deleteObjects(ctx, step)
 		if err == nil {
-			if err = sleep(ctx, h.SettleTime); err != nil {
-				return err
+			if !backoff.Sleep(ctx, h.SettleTime) {
+				return ctx.Err()
 			}
 			err = h.checkIstiods(ctx, step)
 		}
@@ -87,8 +88,8 @@ func (h *HandOver) waitForIstiods(ctx context.Context, items []Item) error {
 		if err == nil || time.Now().After(end) || errors.As(err, new(*releaseError)) {
 			return err
 		}
-		if err := sleep(ctx, h.SettleTime); err != nil {
-			return err
+		if !backoff.Sleep(ctx, h.SettleTime) {
+			return ctx.Err()
 		}
 	}
 }
@@ -150,13 +151,4 @@ func checkRelease(i istiod.Inventory) error {
 		return &releaseError{i}
 	}
 	return nil // the release of a private build is unknown
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }

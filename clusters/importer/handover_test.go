@@ -50,7 +50,7 @@ func TestHandOver(t *testing.T) {
 					fmt.Fprintf(w, `[{"kind":"DestinationRule","apiVersion":"networking.istio.io/v1","metadata":{"namespace":"shop","name":"reviews","resourceVersion":%q},"spec":%s}]`, c.version, c.spec)
 				case r.Method != http.MethodGet:
 					changes = append(changes, r.Method)
-					fmt.Fprint(w, "{}")
+					fmt.Fprint(w, `{"apiVersion":"networking.istio.io/v1","kind":"DestinationRule"}`)
 				default:
 					fmt.Fprint(w, `{"resources":[{"name":"destinationrules","kind":"DestinationRule","namespaced":true}]}`)
 				}

@@ -1,11 +1,12 @@
 package installer
 
 import (
-	"net/http"
 	"strings"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/meshwright/meshwright/internal/intent"
 )
@@ -50,8 +51,7 @@ func TestSecretsAreHidden(t *testing.T) {
 	if want := `{"data":{"old":null,"tls.key":"(changed)"}}`; err != nil || string(patch) != want {
 		t.Errorf("the patch is %s, %v, want %s", patch, err, want)
 	}
-	refused := new(APIServer).refusal(http.StatusUnprocessableEntity, []byte(`{"kind":"Status","reason":"Invalid","message":"data: Invalid value: \"bmV3\"",
-		"details":{"causes":[{"reason":"FieldValueInvalid","message":"Invalid value: \"bmV3\"","field":"data[tls.key]"}]}}`))
+	refused := apierrors.NewInvalid(schema.GroupKind{Kind: "Secret"}, "tls", field.ErrorList{field.Invalid(field.NewPath("data").Key("tls.key"), "bmV3", "is no key")})
 	if got := describeFailure(secret, refused); strings.Contains(got, "bmV3") || !strings.Contains(got, "data[tls.key]") {
 		t.Errorf("the error is %q", got)
 	}

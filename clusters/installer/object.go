@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
@@ -34,12 +33,8 @@ func (a *application) applyObject(ctx context.Context, o *unstructured.Unstructu
 	}
 	live, isKnown := a.applied[keyOf(o)]
 	if !isKnown || a.dryRun {
-		accept := fmt.Sprintf(metadataOnly, "")
-		if a.dryRun {
-			accept = ""
-		}
 		var err error
-		if live, err = a.api.get(ctx, o, accept); err != nil {
+		if live, err = a.api.get(ctx, o); err != nil {
 			return "", nil, err
 		}
 	}
@@ -267,7 +262,7 @@ func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructure
 		if !apierrors.IsConflict(refusal) || attempt == maxAttempts {
 			return refusal
 		}
-		live, err := a.api.get(ctx, o, "")
+		live, err := a.api.get(ctx, o)
 		if live == nil || err != nil {
 			return err
 		}

@@ -68,7 +68,7 @@ func (r *record) object() *unstructured.Unstructured {
 // loadRecord reads the record. Before the first round it is empty.
 func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record, error) {
 	r := &record{namespace: namespace, kinds: map[schema.GroupKind]bool{}, namespaces: map[string]bool{}}
-	live, err := api.get(ctx, r.object(), "")
+	live, err := api.get(ctx, r.object())
 	if err != nil {
 		return nil, fmt.Errorf("read the ConfigMap %s/%s, which says what is installed: %w", namespace, RecordName, err)
 	}

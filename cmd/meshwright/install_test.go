@@ -22,11 +22,12 @@ func kubeconfigFor(url string) string {
 func startRestrictedAPIServer(t *testing.T) string {
 	t.Helper()
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
 		switch {
 		case r.URL.Path == "/api/v1":
 			fmt.Fprint(w, `{"resources":[{"name":"configmaps","kind":"ConfigMap","namespaced":true},{"name":"namespaces","kind":"Namespace"}]}`)
 		case r.URL.Query().Has("labelSelector"):
-			fmt.Fprint(w, `{"items":[]}`)
+			fmt.Fprint(w, `{"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList","items":[]}`)
 		case r.Method == http.MethodGet:
 			w.WriteHeader(http.StatusNotFound)
 		case strings.Contains(r.URL.Path, "/configmaps/"):
@@ -34,7 +35,7 @@ func startRestrictedAPIServer(t *testing.T) string {
 			_, _ = w.Write(applied)
 		default:
 			w.WriteHeader(http.StatusForbidden)
-			fmt.Fprint(w, `{"kind":"Status","reason":"Forbidden","message":"namespaces \"shop\" is forbidden"}`)
+			fmt.Fprint(w, `{"apiVersion":"v1","kind":"Status","status":"Failure","code":403,"reason":"Forbidden","message":"namespaces \"shop\" is forbidden"}`)
 		}
 	}))
 	t.Cleanup(srv.Close)
