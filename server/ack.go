@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// handleRequest records what a request says: a new subscription, an ACK or a NACK.
+// handleRequest handles a request: a new subscription, an ACK or a NACK.
 // It sends nothing. The push that follows each request does.
 func (s *stream) handleRequest(r request) error {
 	if !s.nodeKnown {

@@ -2,19 +2,14 @@ package server
 
 import (
 	"context"
-	"crypto/tls"
-	"errors"
 	"time"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/internal/backoff"
 )
 
 // These are the reasons why a stream is refused or ended. The client gets them
@@ -34,109 +29,6 @@ var (
 	errRevoked           = status.Error(codes.Unauthenticated, access.ErrRevoked.Error())
 	errNotAnEdge         = status.Error(codes.PermissionDenied, "the credential has the role edge for no cluster, or for several clusters but not for the dialed one")
 )
-
-// client is what is known of a client when it opens a stream.
-type client struct {
-	address, sni, authority string
-
-	isRelay          bool
-	requestedCluster string // provider/cluster that a relay asks for, "" for that of its credential
-
-	identity *access.Identity // nil without a credential
-	refusal  error            // set when the client must have a credential and has none
-}
-
-// identifyClient finds out who opened a stream. It returns an error when the
-// client has a credential that is not valid.
-func (s *Server) identifyClient(ctx context.Context) (client, error) {
-	var c client
-	var connection *tls.ConnectionState
-	if p, ok := peer.FromContext(ctx); ok {
-		c.address = p.Addr.String()
-		if info, ok := p.AuthInfo.(credentials.TLSInfo); ok {
-			c.sni, connection = info.State.ServerName, &info.State
-		}
-	}
-	if names := metadata.ValueFromIncomingContext(ctx, ":authority"); len(names) > 0 {
-		c.authority = names[0]
-	}
-	relays := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
-	if c.isRelay = len(relays) > 0; c.isRelay {
-		c.refusal = errRelayUnidentified // unless it has a credential
-		if names := metadata.ValueFromIncomingContext(ctx, checkpoint.ClusterKey); len(names) > 0 {
-			c.requestedCluster = names[0]
-		}
-	}
-	if s.config.Authenticator == nil {
-		return c, nil
-	}
-	var err error
-	c.identity, err = s.authenticate(ctx, connection, metadata.ValueFromIncomingContext(ctx, "authorization"))
-	switch {
-	case err == access.ErrNoCredential:
-		if connection != nil && s.config.RequireCredentials && c.refusal == nil {
-			c.refusal = errNoCredential
-		}
-		return c, nil
-	case errors.Is(err, access.ErrKeysUnavailable):
-		return c, status.Error(codes.Unavailable, err.Error())
-	case err != nil:
-		return c, status.Error(codes.Unauthenticated, err.Error())
-	}
-	c.refusal = nil
-	return c, nil
-}
-
-// resolveCluster returns the cluster whose configuration a client gets. The
-// client's credential decides. The dialed name decides only without a credential,
-// or between several clusters that the credential is good for.
-func (s *Server) resolveCluster(c client) (intent.Path, error) {
-	if c.refusal != nil {
-		return "", c.refusal
-	}
-	cluster, known := s.config.Resolver.Resolve(c.sni, c.authority)
-	if c.identity == nil {
-		if !known {
-			return "", errUnknownCluster
-		}
-		return cluster, nil
-	}
-	if !time.Now().Before(c.identity.ExpiresAt) {
-		return "", errCredentialExpired
-	}
-	set := s.config.Store.Set()
-	if c.identity.IsRevoked(set, s.relayAuthority()) {
-		return "", errRevoked
-	}
-	if c.requestedCluster != "" {
-		cluster = intent.ParseClusterName(c.requestedCluster)
-	} else if edges := c.identity.EdgeClusters(set); len(edges) == 1 {
-		cluster = intent.ParseClusterName(edges[0])
-	}
-	if !c.identity.IsEdge(set, cluster) {
-		return "", errNotAnEdge
-	}
-	if set.Get(cluster) == nil {
-		return "", errUnknownCluster
-	}
-	return cluster, nil
-}
-
-// dialedName is the name by which the client found this server.
-func (c client) dialedName() string {
-	if c.sni != "" {
-		return c.sni
-	}
-	return c.authority
-}
-
-// identityName is the client's name by its credential, or "".
-func (c client) identityName() string {
-	if c.identity == nil {
-		return ""
-	}
-	return truncate(c.identity.Name)
-}
 
 // A waiting stream is checked again when the store changes, though not more often
 // than every minAdmissionInterval, and in any case every maxAdmissionInterval.
@@ -196,7 +88,7 @@ func (s *Server) waitForAdmission(ctx context.Context, c client, reason error) (
 		case <-s.stopping:
 			return "", errStopping
 		case <-changed:
-			sleep(waiting, minAdmissionInterval)
+			backoff.Sleep(waiting, minAdmissionInterval)
 		case <-time.After(maxAdmissionInterval):
 		}
 		if ctx.Err() != nil {
@@ -213,13 +105,6 @@ func (s *Server) waitForAdmission(ctx context.Context, c client, reason error) (
 // credentials get these errors, and they do not retry as fast as a stock istiod.
 func isFinal(err error) bool {
 	return err == errNotAnEdge || err == errCredentialExpired || err == errRelayUnidentified || err == errRevoked
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // waitUntilCurrent waits until the snapshots contain everything that was committed

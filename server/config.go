@@ -12,10 +12,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -38,7 +39,7 @@ type SnapshotCache interface {
 // Store provides the current intents. The Raft store implements it.
 type Store interface {
 	// Set returns the current Set.
-	Set() *intent.Set
+	Set() *state.Set
 	// Changed returns a channel that is closed when the Set changes.
 	Changed() <-chan struct{}
 	// WaitCurrent returns once the Set has everything that was committed before the
@@ -46,7 +47,7 @@ type Store interface {
 	WaitCurrent(context.Context) error
 }
 
-// Config is what a Server needs, and its limits.
+// Config holds the dependencies and limits of a Server.
 type Config struct {
 	Snapshots SnapshotCache
 	Store     Store

@@ -125,7 +125,7 @@ func TestDeltaAfterRefusal(t *testing.T) {
 	m.apply(t, route(t, "r3", "one", "a"))
 	third := c.expect("response after a refusal", resource.VirtualService, []string{"shop/r2", "shop/r3"}, nil)
 	c.nack(third)
-	// The resources are back to what the client has, so no response is due.
+	// The resources equal the client's again, so no response is due.
 	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("r3")))
 	h.waitUntilBuilt(t)
 	m.apply(t, route(t, "r1", "two", "a"))
@@ -151,7 +151,7 @@ func TestDeltaResume(t *testing.T) {
 	c.ask(virtualServices, have)
 	first := c.expect("net change", resource.VirtualService, []string{"shop/r3"}, []string{"shop/old", "shop/r1"})
 
-	// After a NACK, the client still has what it said.
+	// After a NACK, the client still has the versions that it named.
 	c.nack(first)
 	m.apply(t, route(t, "r4", "one", "a"))
 	second := c.expect("net change after a refusal", resource.VirtualService, []string{"shop/r3", "shop/r4"}, []string{"shop/old", "shop/r1"})

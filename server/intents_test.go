@@ -10,8 +10,8 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // checkIntents checks that each route leads to a host, port and subset that its
@@ -73,7 +73,7 @@ func checkForwarded(t *testing.T, clients []*checkedClient) (endpoints int) {
 // TestMakeBeforeBreakWithIntents writes random intents for three clusters. It checks
 // the configuration of each client after each response with checkIntents. The clients
 // use either protocol, answer slowly and reconnect. Whenever all are up to date, it
-// also checks that gateways forward what clients in other clusters send.
+// also checks that gateways forward the calls of clients in other clusters.
 func TestMakeBeforeBreakWithIntents(t *testing.T) {
 	accepted := map[intent.Kind]int{}
 	endpoints := 0

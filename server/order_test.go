@@ -178,7 +178,7 @@ func specs[T any, P interface {
 	return out
 }
 
-// failFunc reports what is wrong with a client's configuration.
+// failFunc reports an error in a client's configuration.
 type failFunc func(format string, args ...any)
 
 // check calls judge, once the client has its first responses.

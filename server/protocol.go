@@ -56,7 +56,7 @@ var stateOfTheWorld = &protocol{
 	},
 }
 
-// delta sends the difference to what the client last acknowledged, or to what it
+// delta sends the difference to the resources that the client last acknowledged, or that it
 // says it has when it reconnects.
 var delta = &protocol{
 	name: "delta",

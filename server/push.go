@@ -3,14 +3,14 @@ package server
 import (
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // push sends a response for every subscription whose resources have changed. It
-// sends nothing until snapshots are ready, and nothing older than what the client
-// has. published says that a new snapshot caused the push.
+// sends nothing until snapshots are ready, and nothing older than the client's
+// configuration. published says that a new snapshot caused the push.
 func (s *stream) push(published bool) error {
 	var snap *snapshot.Snapshot
 	var err error
@@ -42,9 +42,9 @@ func (s *stream) push(published bool) error {
 	return nil
 }
 
-// currentSnapshot returns what a cluster should have. It returns nil while that is not
+// currentSnapshot returns the desired state of a cluster. It returns nil while that is not
 // known. While no snapshot is ready, it also returns a channel that is closed when that may
-// have changed. The error says that the cluster was deleted: its edges keep what they have,
+// have changed. The error says that the cluster was deleted: its edges keep their configuration,
 // and are never sent an empty configuration.
 func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, changed <-chan struct{}, err error) {
 	cache := s.config.Snapshots
@@ -80,7 +80,7 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 	if sub.sent == next || !s.canSend(sub, snap) { // a response that the client has, or has refused, is not sent again
 		return nil
 	}
-	// What the response makes the client use is recorded before it is sent: the end
+	// The resources that the response puts in use are recorded before it is sent: the end
 	// of a stream is often noticed late.
 	switch {
 	case sub.order() == orderPolicies:
@@ -91,7 +91,7 @@ func (s *stream) pushType(sub *subscription, snap *snapshot.Snapshot, span *push
 		s.recordSentHosts(snap)
 	}
 	response := s.protocol.encodeResponse(sub, next)
-	if response == nil { // the resources are back to what the client has
+	if response == nil { // the resources equal the client's again
 		sub.sent, sub.rejected = next, false
 		s.pushAgain = true // for types that wait for this one
 		return nil
@@ -139,7 +139,7 @@ func (s *stream) hasExactly(snap *snapshot.Snapshot) bool {
 // sendResponse gives a response to gRPC. It blocks while the client reads slowly.
 // Changes are not queued meanwhile: the next push sends the newest resources.
 func (s *stream) sendResponse(sub *subscription, response encoded, span *pushSpan) error {
-	if sub.sent != nil { // the first response brings what was there before, too
+	if sub.sent != nil { // the first response brings older resources, too
 		span.start(s.session)
 	}
 	if err := s.send(response); err != nil {

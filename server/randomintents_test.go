@@ -5,9 +5,9 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // fleetClusters are the clusters of a random fleet. Each may run servers and
@@ -25,7 +25,7 @@ type randomIntents struct {
 	store  *memoryStore
 
 	accepted map[intent.Kind]int
-	writes   []string // what was written, for who reads a failure
+	writes   []string // all writes, for the message of a failure
 }
 
 func newRandomIntents(t *testing.T, random *rand.Rand) *randomIntents {

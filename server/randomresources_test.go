@@ -8,15 +8,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // randomResources is a random configuration without dangling references: each route
 // refers to an existing host, subset and gateway, and each host has a policy.
 type randomResources struct {
 	random *rand.Rand
-	docs   map[string]string // spec by kind/name: what is stored
+	docs   map[string]string // the stored specs by kind/name
 
 	entries    map[string][]string // hosts
 	rules      map[string][]string // subsets, by host

@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 )
 
@@ -16,8 +16,8 @@ import (
 const maxHashLength = 64
 
 // Report implements relaypb.ReportsServer, which the owner of the Server registers. It records
-// what the istiods of a cluster use of their configuration. The caller needs a credential with
-// the role edge for the cluster, as it does to get that configuration.
+// which of their objects the istiods of a cluster use. The caller needs a credential with
+// the role edge for the cluster, as it does to get its configuration.
 func (s *Server) Report(ctx context.Context, in *relaypb.ReportRequest) (*relaypb.ReportResponse, error) {
 	c, err := s.identifyClient(ctx)
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
@@ -26,7 +26,7 @@ import (
 
 // CheckpointSource provides the signed checkpoints that relays need.
 type CheckpointSource interface {
-	// Terms returns what an operator has decided about the relays of a snapshot's cluster. A
+	// Terms returns the operator's settings for the relays of a snapshot's cluster. A
 	// relay gets a new checkpoint when that changes.
 	Terms(snap *snapshot.Snapshot) checkpoint.Terms
 	// Checkpoint returns the checkpoint of a snapshot, which is built from a revision of the
@@ -156,7 +156,7 @@ func (s *relayStream) handleRequest(r request) error {
 	return nil
 }
 
-// handleRefusal records that the relay keeps what it has. It gets the same update again only
+// handleRefusal records that the relay keeps its configuration. It gets the same update again only
 // after an operator has changed the terms.
 func (s *relayStream) handleRefusal(message string) {
 	s.server.metrics.acks.WithLabelValues("checkpoint", "nack").Inc()
@@ -169,7 +169,7 @@ func (s *relayStream) handleRefusal(message string) {
 	s.sent, s.refused = nil, s.sent
 }
 
-// push sends the relay what it lacks, if it has answered the last checkpoint.
+// push sends the relay an update, if it has answered the last checkpoint.
 func (s *relayStream) push() error {
 	if !s.subscribed || s.sent != nil {
 		return nil
@@ -183,7 +183,7 @@ func (s *relayStream) push() error {
 	terms := s.server.config.Checkpoints.Terms(snap)
 	last := s.acked
 	if s.refused != nil {
-		last = s.refused // when the cluster should have again what it has, the relay has to hear that
+		last = s.refused // the relay must hear when the snapshot equals its configuration again
 	}
 	next := &sentCheckpoint{revision: max(revision, snap.Revision), terms: terms, snap: snap}
 	isAnswered := last != nil && last.terms == terms && last.reachesPermit() == next.reachesPermit() && hasSameResources(last.snap, snap)
@@ -213,7 +213,7 @@ func hasSameResources(a, b *snapshot.Snapshot) bool {
 	return !slices.ContainsFunc(resource.XDSTypes, func(t *resource.Type) bool { return a.XDSResources(t.ID) != b.XDSResources(t.ID) })
 }
 
-// sendUpdate sends the difference between what the relay has and a snapshot, and the
+// sendUpdate sends the difference between the relay's resources and a snapshot, and the
 // checkpoint.
 func (s *relayStream) sendUpdate(update *sentCheckpoint) error {
 	snap, revision := update.snap, update.revision

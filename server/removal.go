@@ -31,7 +31,7 @@ func (u *inUse) all() *snapshot.ResourceSet {
 	return all
 }
 
-// removalWindow is the time during which a client keeps what only its older routes
+// removalWindow is the time during which a client keeps resources that only its older routes
 // refer to. It opens when new routes are sent. It closes Config.RemovalDelay after the
 // client has acknowledged them, because istiod takes a while to tell its proxies,
 // and they drop clusters before they change routes.
@@ -71,7 +71,7 @@ func (s *stream) hasResourcesForOldRoutes() bool {
 	return false
 }
 
-// releaseForRoutes stops keeping what no route of the client refers to any more.
+// releaseForRoutes releases the resources that no route of the client refers to any more.
 // Each push starts with it.
 func (s *stream) releaseForRoutes(snap *snapshot.Snapshot) {
 	if !s.awaitsSubscriptions(orderEnd) {

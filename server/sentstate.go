@@ -4,7 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -12,7 +12,7 @@ import (
 // sentStateTTL is how long a sentState is kept after its client's last stream.
 const sentStateTTL = 10 * time.Minute
 
-// nodeKey identifies a client by what it says of itself. A client that lies gets,
+// nodeKey identifies a client by the node id that it claims. A client that lies gets,
 // for a moment, some resources that its cluster had before.
 type nodeKey struct {
 	cluster intent.Path
@@ -77,7 +77,7 @@ func (s *stream) setUsedByRoutes(sub *subscription, set *snapshot.ResourceSet) {
 	s.saveInUse(sub)
 }
 
-// saveInUse copies what is in use of a type to the sentState.
+// saveInUse copies the resources of a type that are in use to the sentState.
 func (s *stream) saveInUse(sub *subscription) {
 	if s.sentState != nil {
 		s.sentState.resources[sub.resourceType.ID].Store(sub.inUse.all())

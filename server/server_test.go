@@ -126,7 +126,7 @@ func TestSlowReaderGetsTheLatest(t *testing.T) {
 			break
 		}
 	}
-	// It got what was in the transport when it stopped reading, and the latest.
+	// It got the responses that were in the transport when it stopped reading, and the latest.
 	if received > 10 {
 		t.Errorf("%d responses for %d changes", received, changes)
 	}

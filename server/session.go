@@ -9,12 +9,12 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
-// session is what the server knows of a stream, whatever its protocol.
+// session is the state of a stream, whatever its protocol.
 type session struct {
 	protocol   *protocol
 	cluster    intent.Path

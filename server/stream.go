@@ -3,13 +3,13 @@ package server
 import (
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
 // stream serves one client. One goroutine receives requests. Another one runs run,
 // owns all fields, and sends responses. There is no queue: when something changes,
-// the stream compares what it sent last with what the client should have now.
+// the stream compares the resources that it sent last with the desired ones.
 type stream struct {
 	*session
 	server *Server

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// These limit what a client can make a stream remember.
+// These limit the memory that a client can make a stream use.
 const (
 	maxSubscriptions = 64
 	maxTypeURLLength = 256

@@ -47,7 +47,7 @@ type sentResponse struct {
 	at   time.Time
 }
 
-// response returns what to keep of a response until the client answers it, nil without
+// response returns the trace data to keep for a response until the client answers it, nil without
 // a trace.
 func (p *pushSpan) response() *sentResponse {
 	if p.span == nil {

@@ -20,8 +20,8 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// TestCallPlan compares what package traffic says of a random fleet with what real istiods tell the proxies:
-// what each client may call, and to which clusters its calls go.
+// TestCallPlan compares the call graph of a random fleet with the proxy configuration of real istiods:
+// which services each client may call, and to which clusters its calls go.
 func TestCallPlan(t *testing.T) {
 	t.Parallel()
 	seed := fleettest.FleetSeeds()[0]
@@ -71,7 +71,7 @@ func TestCallPlan(t *testing.T) {
 	}
 }
 
-// callPlan compares a graph with what istiods tell proxies.
+// callPlan compares a graph with the configuration of proxies.
 type callPlan struct {
 	set      *intent.Set
 	graph    *traffic.Graph

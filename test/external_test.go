@@ -57,13 +57,13 @@ spec: {app: catalog, appLabel: app=%[1]s, serviceName: %[1]s, port: %[3]d, proto
 		{Port: 443, ServerNames: "vault.example.com", Clusters: []string{"outbound|8443||vault.shop.svc.cluster.local"}},
 		{Port: 5432, Clusters: []string{"outbound|5432||stock.shop.svc.cluster.local"}},
 	}
-	wait.Until(t, "the ingress gateway to take what the intents expose", func() error {
+	wait.Until(t, "the ingress gateway to accept the exposed services", func() error {
 		got, err := proxy.Fetch(t.Context(), i.XDSAddr(), gateway)
 		if err != nil {
 			return err
 		}
 		if diff := cmp.Diff(want, got.FilterChains()); diff != "" {
-			return fmt.Errorf("what the gateway accepts (-want +got):\n%s", diff)
+			return fmt.Errorf("the gateway's filter chains (-want +got):\n%s", diff)
 		}
 		// From the gateway to the service, calls use mutual TLS.
 		if diff := cmp.Diff([]string{"outbound_.8000_._.pages.shop.svc.cluster.local"}, got.OutboundSNIs("pages.shop.svc.cluster.local")); diff != "" {

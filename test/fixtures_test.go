@@ -151,7 +151,7 @@ func waitForBundle(t *testing.T, h *meshwright.Node, i *istiod.Istiod, cluster s
 	})
 }
 
-// equateJSON makes equal what bundles and istiod write differently. An object that has only
+// equateJSON equates the different spellings of bundles and istiod. An object that has only
 // defaults has one of them in a bundle, such as the mode DISABLE, and none in istiod's
 // output. A 64-bit number is a text in istiod's.
 var equateJSON = cmp.Options{

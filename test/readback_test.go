@@ -34,7 +34,7 @@ import (
 
 const readbackData = "../clusters/istiod/testdata/"
 
-var record = flag.Bool("record", false, "TestReadBack writes the debug pages of istiod to "+readbackData+", for the tests of package relay/istiod")
+var record = flag.Bool("record", false, "TestReadBack writes the debug pages of istiod to "+readbackData+", for the tests of package clusters/istiod")
 
 // TestReadBack sends a real istiod some objects that it does not use, and checks that the
 // reader of its debug pages finds out why.
@@ -95,7 +95,7 @@ func savePage(t *testing.T, url, file string) {
 }
 
 // snapshotSource is an xDS server with one snapshot that never changes. Unlike Meshwright it
-// also sends what Istio refuses.
+// also sends objects that Istio refuses.
 type snapshotSource struct {
 	discovery.UnimplementedAggregatedDiscoveryServiceServer
 	snap *snapshot.Snapshot

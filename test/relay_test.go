@@ -28,7 +28,7 @@ func hubAddr(h *meshwright.Node) string {
 }
 
 // TestRelayWithoutHub checks that an istiod becomes ready while no hub runs, and that the
-// relay then gets only what has changed meanwhile.
+// relay then gets only the changes that it has missed.
 func TestRelayWithoutHub(t *testing.T) {
 	t.Parallel()
 	hub, relay := hubFlags(t)

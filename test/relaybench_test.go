@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// BenchmarkRelay measures what a relay with 1,000 resources takes while nothing changes: its
+// BenchmarkRelay measures the cost of a relay with 1,000 resources while nothing changes: its
 // memory, and the bytes on the link to its hub in a minute, TLS included.
 func BenchmarkRelay(b *testing.B) {
 	hub, relay := hubFlags(b)

@@ -16,7 +16,7 @@ import (
 )
 
 // TestRelayKeepsConfiguration has a relay behind another one. It empties the cluster by
-// mistake, and then loses the hub's disk. The istiod at the end keeps what it has, unless an
+// mistake, and then loses the hub's disk. The istiod at the end keeps its configuration, unless an
 // operator permits the deletion.
 func TestRelayKeepsConfiguration(t *testing.T) {
 	t.Parallel()

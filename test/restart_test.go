@@ -87,7 +87,7 @@ func counterOf(objects map[string]configObject) float64 {
 	return 0
 }
 
-// stopAndReport stops the watcher, and reports what it saw.
+// stopAndReport stops the watcher, and reports its findings.
 func (g *configWatcher) stopAndReport(t *testing.T) {
 	t.Helper()
 	g.stop()

@@ -57,7 +57,7 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 	return f
 }
 
-// hashes waits until all clusters have what they should, and returns what that is.
+// hashes waits until all clusters are in sync, and returns their hashes.
 func (f *rolloutFleet) hashes(t *testing.T) map[string]any {
 	t.Helper()
 	wait.Within(t, 4*wait.Limit, "all clusters to be in sync", func() error {
@@ -73,7 +73,7 @@ func (f *rolloutFleet) hashes(t *testing.T) map[string]any {
 	return f.held(t)
 }
 
-// held returns what the clusters have now, by their own account.
+// held returns the hashes that the clusters have now, by their own account.
 func (f *rolloutFleet) held(t *testing.T) map[string]any {
 	out := map[string]any{}
 	for _, e := range f.edges {
@@ -88,7 +88,7 @@ func (f *rolloutFleet) held(t *testing.T) map[string]any {
 
 func (f *rolloutFleet) waitForHashes(t *testing.T, want map[string]any) {
 	t.Helper()
-	wait.Until(t, "all clusters to have what they had", func() error {
+	wait.Until(t, "all clusters to have their earlier hashes", func() error {
 		if diff := cmp.Diff(want, f.hashes(t)); diff != "" {
 			return fmt.Errorf("(-before +now):\n%s", diff)
 		}

@@ -211,7 +211,7 @@ func (r *routedProxies) checkIngress(t *testing.T) {
 		{Port: 5432, Clusters: []string{to("stock")}},
 	}
 	if diff := cmp.Diff(want, r.ingress.FilterChains()); diff != "" {
-		t.Errorf("what the ingress gateway accepts (-want +got):\n%s", diff)
+		t.Errorf("the ingress gateway's filter chains (-want +got):\n%s", diff)
 	}
 }
 

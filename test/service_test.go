@@ -45,13 +45,13 @@ func TestSeveralIntentsForOneService(t *testing.T) {
 		{Port: 80, Clusters: []string{pages}},
 		{Port: 443, ServerNames: "pages.example.com", Secret: "kubernetes://pages-cert", Clusters: []string{pages}},
 	}
-	wait.Until(t, "the ingress gateway to take what both intents expose", func() error {
+	wait.Until(t, "the ingress gateway to accept the services of both intents", func() error {
 		got, err := proxy.Fetch(t.Context(), server.XDSAddr(), ingress)
 		if err != nil {
 			return err
 		}
 		if diff := cmp.Diff(want, got.FilterChains()); diff != "" {
-			return fmt.Errorf("what the gateway accepts (-want +got):\n%s", diff)
+			return fmt.Errorf("the gateway's filter chains (-want +got):\n%s", diff)
 		}
 		return nil
 	})
@@ -76,7 +76,7 @@ func TestSeveralIntentsForOneService(t *testing.T) {
 		return nil
 	})
 
-	// What the service has once gets other names when an intent comes that is the first in the
+	// The objects that the service has only once get other names when an intent comes that is the first in the
 	// order of their names, and when it goes. Calls must always find their way.
 	first := webIntents + "/inbound-intents/a-pages"
 	done, result := make(chan struct{}), make(chan error)

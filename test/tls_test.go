@@ -42,7 +42,7 @@ func TestTLS(t *testing.T) {
 	waitForBundle(t, h, istiod.Start(t, config), "edge/shop-1")
 }
 
-// TestUnreachableConfigSource shows what a stock istiod does when its configuration source is
+// TestUnreachableConfigSource shows how a stock istiod behaves when its configuration source is
 // down. This is why a store needs more than one node.
 func TestUnreachableConfigSource(t *testing.T) {
 	t.Parallel()

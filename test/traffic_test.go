@@ -114,8 +114,8 @@ const (
 
 func httpPolicy(of string) string { return httpPort + ", trafficPolicy: {" + of + "}" }
 
-// TestTraffic checks with real istiods what traffic policies, localities and TLS
-// modes become, for the sidecar of a client and for an east-west gateway.
+// TestTraffic checks with real istiods the effect of traffic policies, localities and TLS
+// modes on the sidecar of a client and on an east-west gateway.
 func TestTraffic(t *testing.T) {
 	t.Parallel()
 	h := meshwright.Start(t)

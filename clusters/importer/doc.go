@@ -5,7 +5,7 @@
 // Once istiod gets the new copies over xDS, a [HandOver] deletes the old ones from the API server
 // (handover.go), and [TakeBack] creates them again (backup.go).
 //
-// # What istiod does with two copies
+// # Duplicate objects in istiod
 //
 // istiod merges its configuration sources by kind, namespace and name: of two copies it uses that
 // of the first source, and when one goes it goes on with the other. So the copies can be

@@ -60,7 +60,7 @@ func (c *Cluster) findNoWorkload(o *unstructured.Unstructured) string {
 // objectID identifies an object in the findings of Istio's analyzers.
 type objectID struct{ kind, namespace, name string }
 
-// findMissingHosts returns what Istio's analyzers say of objects that refer to a Service which
+// findMissingHosts returns the findings of Istio's analyzers for objects that refer to a Service which
 // the cluster does not have. The server can't say that, because it does not know the Services.
 func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[objectID]string {
 	if c.Services == nil {
@@ -69,7 +69,7 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	var known []resource.Config
 	add := func(manifests []unstructured.Unstructured) {
 		for i := range manifests {
-			if o, err := resource.ParseManifest(manifests[i].Object); err == nil && o != nil { // the server says what is wrong with others
+			if o, err := resource.ParseManifest(manifests[i].Object); err == nil && o != nil { // the server reports the errors of others
 				known = append(known, *o)
 			}
 		}

@@ -10,7 +10,8 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // guess is a set of intents that may generate some objects. [Cluster.match] finds out whether they
@@ -92,7 +93,7 @@ func guessInbound(service, label string, entry *networking.ServiceEntry, address
 
 // pairedAddress returns an IPv6 address for an IPv4 address. A service has one of each family.
 func pairedAddress(v4 netip.Addr) netip.Addr {
-	bytes := intent.NewSet().Settings().VIPv6.Addr().As16()
+	bytes := state.NewSet().Settings().VIPv6.Addr().As16()
 	low := v4.As4()
 	copy(bytes[12:], low[:])
 	return netip.AddrFrom16(bytes)

@@ -24,7 +24,7 @@ type HandOver struct {
 	Istiods    *istiod.Reader
 	// Patience is how long istiods may take to get the objects from Meshwright.
 	Patience time.Duration
-	// SettleTime is what istiods get to hear of deletions, before they are asked whether they
+	// SettleTime is the time for istiods to hear of deletions, before they are asked whether they
 	// still have the objects.
 	SettleTime time.Duration
 	// OnDeleted is called with the objects that were deleted, once the istiods have been asked.

@@ -13,23 +13,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Cluster is what Meshwright knows of the cluster that has the objects.
+// Cluster is Meshwright's view of the cluster that has the objects.
 type Cluster struct {
 	Path   intent.Path
 	Spec   *intent.ClusterSpec
-	Bundle []unstructured.Unstructured // what Meshwright gives it now
+	Bundle []unstructured.Unstructured // its current bundle
 
-	// The following say what objects have an effect in the cluster. Each is nil if it is unknown.
+	// The following decide which objects have an effect in the cluster. Each is nil if it is unknown.
 	Ambient   map[string]bool // the namespaces in ambient mode
 	Workloads []Workload
 	Services  []unstructured.Unstructured
 }
 
-// Decision says what becomes of an object.
+// Decision is the outcome of the import for an object.
 type Decision string
 
 // The decisions.
@@ -45,14 +45,14 @@ const (
 type Item struct {
 	Object   *unstructured.Unstructured
 	Decision Decision
-	Reason   string      // why it is left or refused, or what to know about one that is taken
+	Reason   string      // why it is left or refused, or a remark on one that is taken
 	Intent   intent.Path // the Istio resource that it becomes, or "" for none
 	IsXDS    bool        // istiod gets it over xDS, so that the API server's copy can go
 
-	delivered *unstructured.Unstructured // what the cluster gets instead, or nil; an intent may give it another name
+	delivered *unstructured.Unstructured // its replacement in the bundle, or nil; an intent may give it another name
 }
 
-// Plan says what becomes of each object, in the order of their kinds and names.
+// Plan has the decision for each object, in the order of their kinds and names.
 type Plan []Item
 
 // NewPlan plans the import of objects. It changes nothing.
@@ -91,7 +91,7 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 	return plan
 }
 
-// addRemark adds what to know about an object that is taken.
+// addRemark adds a remark on an object that is taken.
 func (i *Item) addRemark(text string) {
 	if i.Reason != "" && text != "" {
 		i.Reason += "; "
@@ -124,7 +124,7 @@ func typeOrder(o *unstructured.Unstructured) resource.TypeID {
 // intentsAnnotation has the intents of the objects that Meshwright delivers.
 const intentsAnnotation = "meshwright.io/intents"
 
-// plan decides what becomes of an object. delivered is what the cluster gets under the same
+// plan makes the decision for an object. delivered is the bundle's object of the same
 // name, or nil.
 func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 	item := Item{Object: o, Decision: Leave}
@@ -206,7 +206,7 @@ var reasonsToLeave = map[resource.TypeID]string{
 // ztunnelTypes are those that istiod reads from the API server for namespaces in ambient mode.
 var ztunnelTypes = []resource.TypeID{resource.ServiceEntry, resource.WorkloadEntry, resource.PeerAuthentication, resource.AuthorizationPolicy}
 
-// managers are the marks of programs that create what is missing.
+// managers are the marks of programs that recreate deleted objects.
 var managers = []struct{ mark, name string }{
 	{"meta.helm.sh/release-name", "the Helm release"},
 	{"argocd.argoproj.io/tracking-id", "the Argo CD application"},
@@ -214,7 +214,7 @@ var managers = []struct{ mark, name string }{
 	{"kustomize.toolkit.fluxcd.io/name", "the Flux Kustomization"},
 }
 
-// remark returns what to know about an object that is taken, or "".
+// remark returns the remark on an object that is taken, or "".
 func (c *Cluster) remark(t *resource.Type, o *unstructured.Unstructured) string {
 	var remarks []string
 	labels := o.GetLabels()
@@ -282,7 +282,7 @@ func (c *Cluster) isSame(t *resource.Type, a, b *unstructured.Unstructured) bool
 	return equalSpecs(t, a.GetNamespace(), c.Spec.ClusterDomain, specOf(a), specOf(b))
 }
 
-// lastApplied is the annotation in which kubectl keeps what was applied last.
+// lastApplied is the annotation in which kubectl keeps the last applied manifest.
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
 // State returns the state of the Istio resource for the object, which says how old the object is:

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // parseObjects reads objects that are separated by lines with three dashes.
@@ -31,7 +31,7 @@ func testCluster() Cluster {
 	return Cluster{Path: "/v2/cluster-providers/edge/clusters/shop-1", Spec: &intent.ClusterSpec{ClusterDomain: "cluster.local"}}
 }
 
-// TestPlan checks what becomes of an object, next to what the cluster gets from Meshwright.
+// TestPlan checks the decision for an object, given the cluster's bundle.
 func TestPlan(t *testing.T) {
 	cluster := testCluster()
 	cluster.Ambient = map[string]bool{"ambient": true}
@@ -98,7 +98,7 @@ func TestRepeatedObjects(t *testing.T) {
 	}
 }
 
-// TestBody checks that an Istio resource has what its author wrote, and the age of the object.
+// TestBody checks that an Istio resource has its author's fields, and the age of the object.
 func TestBody(t *testing.T) {
 	cluster := testCluster()
 	item := NewPlan(parseObjects(t, `

@@ -8,7 +8,8 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -89,7 +90,7 @@ func (c *Cluster) proposeFor(namespace string, known map[string][]*candidate) (P
 
 // match generates the objects of some intents, and finds each among those that the cluster has.
 func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate) (used map[*candidate]bool, ok bool) {
-	set := intent.NewSet()
+	set := state.NewSet()
 	record := &intent.Object{Path: c.Path, Metadata: intent.Metadata{Name: c.Path.Name()}, Spec: c.Spec}
 	var ops []intent.Op
 	for _, d := range append([]Document{{Object: record}}, c.documents(namespace, g)...) {
@@ -100,7 +101,7 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 		}
 		ops = append(ops, intent.Op{Method: intent.Put, Path: object.Path, Object: &object, State: d.State})
 	}
-	set, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: ops})
+	set, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: ops})
 	if err != nil {
 		return nil, false
 	}

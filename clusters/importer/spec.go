@@ -32,7 +32,7 @@ func equalSpecs(t *resource.Type, namespace, clusterDomain string, a, b json.Raw
 	return x != nil && y != nil && proto.Equal(x, y)
 }
 
-// decodeSpec reads a spec, and writes what has several spellings in one way. It returns nil if the
+// decodeSpec reads a spec, and normalizes values that have several spellings. It returns nil if the
 // spec is not one of the type.
 func decodeSpec(t *resource.Type, namespace, clusterDomain string, text json.RawMessage) proto.Message {
 	spec := t.NewSpec()

@@ -1,15 +1,12 @@
 package installer
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -40,12 +37,6 @@ type APIServer struct {
 
 	mu        sync.Mutex // guards resources
 	resources map[schema.GroupVersionKind]apiResource
-}
-
-// apiResource is the resource that serves the objects of a kind.
-type apiResource struct {
-	schema.GroupVersionResource
-	isNamespaced bool
 }
 
 // NewAPIServer returns a client of an API server. It sends nothing yet.
@@ -86,6 +77,7 @@ func (c creationRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 type UnavailableError struct{ err error }
 
 func (e *UnavailableError) Error() string { return e.err.Error() }
+
 func (e *UnavailableError) Unwrap() error { return e.err }
 
 // classify turns an error of client-go that concerns all requests into an [UnavailableError].
@@ -107,63 +99,6 @@ func (a *APIServer) classify(ctx context.Context, err error) error {
 		err = wrapped.Err
 	}
 	return &UnavailableError{fmt.Errorf("no answer from the Kubernetes API server %s: %w", a.host, err)}
-}
-
-// errNoKind says that the API server does not know a kind.
-var errNoKind = errors.New("the cluster does not have this kind: install its custom resource definition")
-
-// discover decodes a discovery document.
-func (a *APIServer) discover(ctx context.Context, path string, into any) error {
-	text, err := a.rest.Get().AbsPath(path).Do(ctx).Raw()
-	if apierrors.IsNotFound(err) {
-		return errNoKind
-	}
-	if err == nil {
-		err = json.Unmarshal(text, into)
-	}
-	return a.classify(ctx, err)
-}
-
-// resource finds the resource of a kind. Without a version it takes the one that the API server
-// prefers.
-func (a *APIServer) resource(ctx context.Context, kind schema.GroupVersionKind) (apiResource, error) {
-	a.mu.Lock()
-	found, ok := a.resources[kind]
-	a.mu.Unlock()
-	if ok {
-		return found, nil
-	}
-	if kind.Version == "" && kind.Group != "" {
-		return a.resourceInAnyVersion(ctx, kind.GroupKind())
-	}
-	version := schema.GroupVersion{Group: kind.Group, Version: cmp.Or(kind.Version, "v1")}
-	var list metav1.APIResourceList
-	if err := a.discover(ctx, dynamic.LegacyAPIPathResolverFunc(kind)+"/"+version.String(), &list); err != nil {
-		return found, err
-	}
-	i := slices.IndexFunc(list.APIResources, func(r metav1.APIResource) bool { return r.Kind == kind.Kind && !strings.Contains(r.Name, "/") })
-	if i < 0 {
-		return found, errNoKind
-	}
-	found = apiResource{version.WithResource(list.APIResources[i].Name), list.APIResources[i].Namespaced}
-	a.mu.Lock()
-	a.resources[kind] = found
-	a.mu.Unlock()
-	return found, nil
-}
-
-// resourceInAnyVersion tries the versions of a group, the preferred one first: EnvoyFilter, for one, is not in that.
-func (a *APIServer) resourceInAnyVersion(ctx context.Context, kind schema.GroupKind) (apiResource, error) {
-	var group metav1.APIGroup
-	if err := a.discover(ctx, "/apis/"+kind.Group, &group); err != nil {
-		return apiResource{}, err
-	}
-	for _, v := range slices.Compact(slices.Insert(group.Versions, 0, group.PreferredVersion)) {
-		if found, err := a.resource(ctx, kind.WithVersion(cmp.Or(v.Version, "v1"))); !errors.Is(err, errNoKind) {
-			return found, err
-		}
-	}
-	return apiResource{}, errNoKind
 }
 
 // call passes the client for the kind and namespace of an object to a request.

@@ -11,48 +11,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
-
-// Effect is what became of an object.
-type Effect string
-
-// The effects.
-const (
-	Created   Effect = "created"
-	Updated   Effect = "updated"
-	Unchanged Effect = "unchanged"
-	Replaced  Effect = "replaced" // deleted and created again, because a field that can't change has changed
-	Deleted   Effect = "deleted"
-	Released  Effect = "released" // the object stays, without what the installer had set
-	Failed    Effect = "failed"
-)
-
-// Result says what became of one object.
-type Result struct {
-	Kind      string
-	Namespace string
-	Name      string
-	Effect    Effect
-	Message   string // why it failed
-	Patch     []byte // of a dry run: the JSON merge patch from the live object
-}
-
-// String names the object.
-func (r Result) String() string {
-	if r.Namespace == "" {
-		return r.Kind + " " + r.Name
-	}
-	return r.Kind + " " + r.Namespace + "/" + r.Name
-}
-
-func hasFailed(results []Result) bool {
-	return slices.ContainsFunc(results, func(r Result) bool { return r.Effect == Failed })
-}
 
 // maxRequests bounds the requests to the API server at one time.
 const maxRequests = 8
@@ -79,15 +42,15 @@ type application struct {
 	record *record
 	dryRun bool
 
-	applied    map[objectKey]*unstructured.Unstructured // the metadata of what the installer has applied before
-	unreadable map[schema.GroupKind]error               // why it is not known what there is of a kind
+	applied    map[objectKey]*unstructured.Unstructured // the metadata of the objects of earlier rounds
+	unreadable map[schema.GroupKind]error               // why the objects of a kind can't be listed
 
 	mu      sync.Mutex // guards results
 	total   int
 	results []Result
 }
 
-// apply makes the cluster like a bundle, or finds out what that would change. The error
+// apply makes the cluster like a bundle, or previews the changes. The error
 // says why it stopped before the end.
 func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result, error) {
 	last, err := loadRecord(ctx, i.api, i.Namespace)
@@ -147,7 +110,7 @@ func (i *Installer) checkSource(last *record, b *Bundle) error {
 	return nil
 }
 
-// listApplied finds out what the installer has applied before.
+// listApplied lists the objects of earlier rounds.
 func (a *application) listApplied(ctx context.Context) error {
 	a.applied, a.unreadable = map[objectKey]*unstructured.Unstructured{}, map[schema.GroupKind]error{}
 	versions := map[schema.GroupKind]string{}
@@ -209,31 +172,6 @@ func (a *application) add(o *unstructured.Unstructured, effect Effect, patch []b
 	return nil
 }
 
-// describeFailure returns a message that tells the reason. It has no values of a Secret.
-func describeFailure(o *unstructured.Unstructured, err error) string {
-	var refused *apierrors.StatusError
-	if !errors.As(err, &refused) || refused.ErrStatus.Details == nil {
-		return err.Error()
-	}
-	var managers, fields []string
-	for _, cause := range refused.ErrStatus.Details.Causes {
-		fields = append(fields, cause.Field)
-		if cause.Type == metav1.CauseTypeFieldManagerConflict { // conflict with "kubectl" using v1
-			_, rest, _ := strings.Cut(cause.Message, `"`)
-			manager, _, _ := strings.Cut(rest, `"`)
-			managers = append(managers, manager)
-		}
-	}
-	slices.Sort(managers)
-	switch {
-	case len(managers) > 0:
-		return fmt.Sprintf("%s has other values in %s: remove them there, or install with --force-conflicts", strings.Join(slices.Compact(managers), " and "), strings.Join(fields, ", "))
-	case isSecret(o) && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
-		return strings.TrimSpace(fmt.Sprintf("%s %s", refused.ErrStatus.Reason, strings.Join(fields, ", ")))
-	}
-	return err.Error()
-}
-
 // byOrder groups objects of one kind, in the order in which a bundle lists the kinds.
 func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructured {
 	order := func(o *unstructured.Unstructured) resource.TypeID {
@@ -275,4 +213,122 @@ func (a *application) forEach(ctx context.Context, objects []*unstructured.Unstr
 	err := group.Wait()
 	slices.SortFunc(a.results[first:], func(a, b Result) int { return strings.Compare(a.String(), b.String()) })
 	return err
+}
+
+// applyObjects applies the bundle, one kind after the other.
+func (a *application) applyObjects(ctx context.Context) error {
+	for _, group := range byOrder(a.bundle.Objects) {
+		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
+			effect, patch, err := a.applyObject(ctx, o)
+			return a.add(o, effect, patch, err)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// applyObject applies one object of the bundle.
+func (a *application) applyObject(ctx context.Context, o *unstructured.Unstructured) (Effect, []byte, error) {
+	if err := a.unreadable[o.GroupVersionKind().GroupKind()]; err != nil {
+		return "", nil, err
+	}
+	live, isKnown := a.applied[keyOf(o)]
+	if !isKnown || a.dryRun {
+		var err error
+		if live, err = a.api.get(ctx, o); err != nil {
+			return "", nil, err
+		}
+	}
+	isOurs := live == nil || live.GetLabels()[partOfLabel] == a.record.id()
+	if live != nil && !isOurs && live.GetLabels()[partOfLabel] != "" {
+		return "", nil, errors.New("belongs to another ApplySet: remove it there first, or install with the --namespace of the installer that has created it")
+	}
+	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), applyOptions{force: a.ForceConflicts, dryRun: a.dryRun})
+	if a.dryRun && live == nil && apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace()) {
+		return Created, nil, nil // the API server can't check it yet
+	}
+	if apierrors.IsInvalid(err) && live != nil && isOurs {
+		return a.replaceObject(ctx, o, live, err)
+	}
+	if err != nil {
+		return "", nil, err
+	}
+	if live == nil && !isNew { // somebody else has created it since
+		_, _, err = a.api.apply(ctx, a.withLabels(o, after, false), applyOptions{force: a.ForceConflicts})
+		return Updated, nil, err
+	}
+	switch {
+	case live == nil:
+		return Created, nil, nil
+	case a.dryRun:
+		patch, err := diff(live, after)
+		if err != nil || patch == nil {
+			return Unchanged, nil, err
+		}
+		return Updated, patch, nil
+	case live.GetResourceVersion() == after.GetResourceVersion():
+		return Unchanged, nil, nil
+	}
+	return Updated, nil, nil
+}
+
+// replaceObject deletes an object that the installer has created, and creates it again. That
+// is for fields that can't change, such as the clusterIP of a Service. It does so only if the
+// API server would take the new object.
+func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, refusal error) (Effect, []byte, error) {
+	sample := o.DeepCopy()
+	sample.SetName(sampleName)
+	if _, _, err := a.api.apply(ctx, sample, applyOptions{dryRun: true}); err != nil {
+		return "", nil, refusal
+	}
+	if a.dryRun {
+		return Replaced, nil, nil
+	}
+	if err := a.api.Delete(ctx, live); err != nil {
+		return "", nil, err
+	}
+	_, isNew, err := a.api.apply(ctx, a.withLabels(o, nil, true), applyOptions{force: a.ForceConflicts})
+	if err == nil && !isNew {
+		err = errors.New("has to be created again, and is still being deleted")
+	}
+	return Replaced, nil, err
+}
+
+// sampleName is the name of an object that is never created, but only checked.
+const sampleName = "meshwright-installer-check"
+
+// withLabels returns an object of the bundle with the labels that mark it. Only objects that the
+// installer has created may be deleted later. That never holds for a Namespace, because
+// apps of others live in it.
+func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool) *unstructured.Unstructured {
+	o = o.DeepCopy()
+	labels := o.GetLabels()
+	if labels == nil {
+		labels = map[string]string{}
+	}
+	labels[appliedByLabel] = a.record.id()
+	delete(labels, partOfLabel) // bundles have it to keep kubectl from owning an object
+	if isOurs && !isNamespace(o) {
+		labels[partOfLabel] = a.record.id()
+	}
+	o.SetLabels(labels)
+	if live != nil {
+		o.SetUID(live.GetUID()) // so that it is not created again with the wrong labels if it is deleted meanwhile
+	}
+	return o
+}
+
+func isNamespace(o *unstructured.Unstructured) bool {
+	return o.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Namespace"}
+}
+
+func isSecret(o *unstructured.Unstructured) bool {
+	return o.GroupVersionKind().GroupKind() == schema.GroupKind{Kind: "Secret"}
+}
+
+// createsNamespace reports whether the bundle has a namespace.
+func (a *application) createsNamespace(name string) bool {
+	return slices.ContainsFunc(a.bundle.Objects, func(o *unstructured.Unstructured) bool { return isNamespace(o) && o.GetName() == name })
 }

@@ -1,12 +1,12 @@
 // Package installer installs the bundle of one cluster in that cluster's Kubernetes, keeps
-// it installed, and reports what has become of each object.
+// it installed, and reports the result for each object.
 //
-// An [Installer] repeats a round (apply.go): it compares the bundle with what it has
-// applied before, applies every object with server-side apply, and deletes what is no
+// An [Installer] repeats a round (apply.go): it compares the bundle with the objects of
+// earlier rounds, applies every object with server-side apply, and deletes those that are no
 // longer in the bundle. All that it remembers is in the cluster itself, so a round can be
 // cut off anywhere, and the next one goes on.
 //
-// # What belongs to the installer
+// # Ownership
 //
 // The installer marks its objects by the ApplySet specification (KEP-3659): a ConfigMap
 // is the parent, and the objects that the installer has created have the label
@@ -14,7 +14,7 @@
 // before, and every Namespace, gets the label meshwright.io/applied-by alone: when it is no
 // longer in the bundle, the installer gives up its fields and leaves the object.
 //
-// # What prevents a mass deletion
+// # Protection against mass deletion
 //
 // The ConfigMap also says which cluster and which store the last bundle came from, and its
 // revision. The revisions of a store only grow, also when it is restored from a backup. So

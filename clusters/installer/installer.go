@@ -11,11 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/backoff"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
-// Bundle is what a cluster should have.
+// Bundle is the desired state of a cluster.
 type Bundle struct {
 	ETag     string
 	Store    string          // the id of the store that it comes from
@@ -29,21 +29,21 @@ type Source interface {
 	// ETag of a known one, it waits until there is another one, and returns nil if there is
 	// none for a while.
 	Fetch(ctx context.Context, etag string) (*Bundle, error)
-	// Report tells what was applied of a bundle.
+	// Report sends the results of applying a bundle.
 	Report(ctx context.Context, b *Bundle, results []Result) error
 }
 
-// Config says what to install, and where. All fields are required, except the last four.
+// Config names the source and the target of an installation. All fields are required, except the last four.
 type Config struct {
 	Cluster    string // provider/cluster
 	Source     Source
 	Kubernetes *rest.Config
-	Namespace  string        // of the ConfigMap that says what is installed
+	Namespace  string        // of the installer's ConfigMap
 	Interval   time.Duration // after which everything is applied again, which repairs changes by others
 	Logger     *slog.Logger
 
 	ForceConflicts  bool // take fields that other managers own
-	AcceptNewSource bool // delete what is missing in a bundle of another cluster or store than the last one
+	AcceptNewSource bool // delete objects that are missing in a bundle of another cluster or store than the last one
 
 	OnProgress func(done, total int) // is called after each object, one call at a time
 }
@@ -68,7 +68,7 @@ func New(c Config) (*Installer, error) {
 }
 
 // Install installs the current bundle once, and reports the results. The error says why it
-// stopped before the end; what is wrong with single objects is in the results.
+// stopped before the end; failures of single objects are in the results.
 func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	b, err := i.Source.Fetch(ctx, "")
 	if err != nil {
@@ -81,7 +81,7 @@ func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	return results, err
 }
 
-// Preview returns what Install would do. The API server checks each object.
+// Preview returns the results that Install would have. The API server checks each object.
 func (i *Installer) Preview(ctx context.Context) ([]Result, error) {
 	b, err := i.Source.Fetch(ctx, "")
 	if err != nil {
@@ -183,7 +183,7 @@ func (i *Installer) fetch(ctx context.Context, last *round) (*Bundle, error) {
 	return i.Source.Fetch(ctx, last.bundle.ETag)
 }
 
-// logRound logs what has changed and what has failed.
+// logRound logs the changes and failures of a round.
 func (i *Installer) logRound(r *round) {
 	if r.err != nil {
 		i.Logger.Warn("the bundle could not be applied, the installer will try again", "error", r.err.Error(), "retry_in", time.Until(r.due).Round(time.Millisecond).String())

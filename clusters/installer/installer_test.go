@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestSource checks which bundles may follow the last one, and which of them may delete
@@ -27,7 +27,7 @@ func TestSource(t *testing.T) {
 		"from a node that is late":  {last, Bundle{Store: "a", Revision: 99}, false, true},
 		"lost store":                {last, Bundle{Store: "b", Revision: 1}, true, false},
 		"lost store, many writes":   {last, Bundle{Store: "b", Revision: 1_000_000}, true, false},
-		"restored from a backup":    {last, Bundle{Store: "b", Revision: 80 + intent.RevisionGap}, true, true},
+		"restored from a backup":    {last, Bundle{Store: "b", Revision: 80 + state.RevisionGap}, true, true},
 		"another cluster":           {record{cluster: "edge/other", store: "a", revision: 1}, Bundle{Store: "a", Revision: 2}, false, true},
 		"another cluster and store": {record{cluster: "edge/other", store: "b", revision: 1}, Bundle{Store: "a", Revision: 2}, false, false},
 	} {
@@ -41,7 +41,7 @@ func TestSource(t *testing.T) {
 	}
 }
 
-// TestSecretsAreHidden checks that neither a dry run nor an error shows what is in a Secret.
+// TestSecretsAreHidden checks that neither a dry run nor an error shows the values of a Secret.
 func TestSecretsAreHidden(t *testing.T) {
 	secret := newObject(schema.GroupVersionKind{Version: "v1", Kind: "Secret"}, "shop", "tls")
 	after := secret.DeepCopy()

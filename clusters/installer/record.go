@@ -13,11 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // The labels and annotations of the ApplySet specification, by which kubectl and others
-// know what belongs together:
+// know which objects belong together:
 // https://github.com/kubernetes/enhancements/tree/master/keps/sig-cli/3659-kubectl-apply-prune
 const (
 	idLabel              = "applyset.kubernetes.io/id"
@@ -35,10 +36,10 @@ const (
 	revisionAnnotation = "meshwright.io/revision"
 )
 
-// RecordName is the name of the ConfigMap that says what is installed.
+// RecordName is the name of the ConfigMap that records the installation.
 const RecordName = "meshwright-installer"
 
-// record is what the installer remembers from one round to the next. It is in the
+// record is the state that the installer keeps from one round to the next. It is in the
 // annotations of a ConfigMap, which is the parent of the ApplySet. The ConfigMap has no
 // data.
 type record struct {
@@ -132,5 +133,5 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 // with a leap, so that they differ from all that were there before. The backup may be
 // older than the last bundle, and so the leap may look a little shorter.
 func (r *record) isPredecessorOf(b *Bundle) bool {
-	return r.store == "" || r.store == b.Store || b.Revision >= r.revision+intent.RevisionGap/2
+	return r.store == "" || r.store == b.Store || b.Revision >= r.revision+state.RevisionGap/2
 }

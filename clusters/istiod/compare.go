@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// maxReads is how often an istiod's objects are read before what it lacks is reported.
+// maxReads is how often an istiod's objects are read before missing ones are reported.
 const maxReads = 3
 
 // idleFactor keeps istiods idle: reading the objects takes at most one part in this many of
@@ -28,7 +28,7 @@ const idleFactor = 50
 // maxPause is how long an istiod is left alone at most after it has failed to list its objects.
 const maxPause = 5 * time.Minute
 
-// compare updates what is known of an istiod.
+// compare updates the findings for an istiod.
 func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot, c Config) error {
 	release, err := p.readRelease(ctx)
 	if err != nil {
@@ -115,7 +115,7 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 }
 
 // compareObject compares a resource with istiod's object of the same name. The finding is
-// empty if istiod uses the resource. The function keeps in fields what it has found out about
+// empty if istiod uses the resource. The function caches in fields its findings about
 // the resource's fields, so that this is done once.
 func (i *istiod) compareObject(sent *resource.Resource, o *Object, fields map[*resource.Resource]string) finding {
 	switch {
@@ -214,8 +214,8 @@ func ignoredField(m protoreflect.Message, shown map[string]any) string {
 	return ""
 }
 
-// ignoredValue is findIgnoredField for the value of one field. The path starts with what
-// follows the field's name.
+// ignoredValue is findIgnoredField for the value of one field. The path starts after
+// the field's name.
 func ignoredValue(f protoreflect.FieldDescriptor, value protoreflect.Value, shown any) (path string, isIgnored bool) {
 	switch {
 	case f.IsMap():

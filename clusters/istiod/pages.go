@@ -62,7 +62,7 @@ type pages struct {
 	timeout time.Duration
 }
 
-// maxPageBytes limits what is read of a page. 10,000 objects are some 10 MB.
+// maxPageBytes limits the size of a page. 10,000 objects are some 10 MB.
 const maxPageBytes = 1 << 30
 
 // read passes a page to a function.

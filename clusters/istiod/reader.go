@@ -1,5 +1,5 @@
-// Package istiod finds out what istiods use of the configuration that they were sent. An
-// istiod acknowledges whatever it gets, even what it drops. So a relay reads istiod's debug
+// Package istiod finds out which of the objects that istiods were sent are in use. An
+// istiod acknowledges every response, even if it drops objects. So a relay reads istiod's debug
 // pages, and compares them with the snapshot that it serves.
 package istiod
 
@@ -33,7 +33,7 @@ type Config struct {
 
 	// Timeout is for each page of an istiod.
 	Timeout time.Duration
-	// SettleTime is what an istiod gets to use what it was just sent.
+	// SettleTime is the time for an istiod to process a response.
 	SettleTime time.Duration
 	// ReadInterval is how often an istiod's objects are read while nothing new is sent: other
 	// sources may change. It is longer for an istiod that needs long to list its objects.
@@ -66,7 +66,7 @@ type Reader struct {
 	istiods map[string]*istiod // by address
 }
 
-// istiod is what is known of one of them.
+// istiod holds the findings for one of them.
 type istiod struct {
 	address string // host:port
 	release string
@@ -99,7 +99,7 @@ func New(config Config) (*Reader, error) {
 // maxUnused is how many unused resources a report names.
 const maxUnused = 20
 
-// Compare asks all istiods what they use of a snapshot. It may be called as often as every few
+// Compare asks all istiods which objects of a snapshot they use. It may be called as often as every few
 // seconds. After a change it gives istiods some time, so it can take seconds itself. The
 // report is never nil. It is about the istiods that have answered, and the error about the
 // others.
@@ -126,7 +126,7 @@ func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*relaypb
 	return r.report(snap, asked), errors.Join(errs...)
 }
 
-// report sums up what the istiods use.
+// report sums up the findings for all istiods.
 func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *relaypb.ReportRequest {
 	out := &relaypb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), RelayVersion: r.config.RelayVersion}
 	for _, i := range asked {

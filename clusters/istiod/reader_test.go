@@ -117,7 +117,7 @@ func readReport(t *testing.T) *relaypb.ReportRequest {
 	return report
 }
 
-// TestRecordedPages compares what a real istiod was sent with what it has shown.
+// TestRecordedPages compares the snapshot of a real istiod with its recorded pages.
 func TestRecordedPages(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
 	got, err := compare(t, snap, nil, serve(t, recordedPages(t, snap)))
@@ -126,7 +126,7 @@ func TestRecordedPages(t *testing.T) {
 	}
 }
 
-// TestReasons changes the pages of the real istiod, and checks what the report then says of
+// TestReasons changes the pages of the real istiod, and checks the reported reason for
 // one object that the istiod used.
 func TestReasons(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
@@ -189,7 +189,7 @@ func TestIstiodOfOtherRevision(t *testing.T) {
 	}
 }
 
-// TestUnreadableIstiods checks what the error says of istiods that can't be asked, and that the
+// TestUnreadableIstiods checks the error for istiods that can't be asked, and that the
 // report is about the others.
 func TestUnreadableIstiods(t *testing.T) {
 	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")

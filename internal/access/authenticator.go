@@ -15,7 +15,7 @@ import (
 )
 
 // CredentialError is the error for a credential that is missing or not valid. Its text
-// is shown to the caller, and reveals nothing of what the credential contains.
+// is shown to the caller, and reveals nothing of the credential's content.
 type CredentialError string
 
 // Error returns the text.

@@ -23,9 +23,10 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -298,12 +299,12 @@ func TestAuthorization(t *testing.T) {
 	for name, test := range map[string]struct {
 		certificate x509.Certificate
 		required    intent.RoleRequirement
-		want        *intent.Authorization
+		want        *state.Authorization
 	}{
 		"admin":        {x509.Certificate{Subject: pkix.Name{CommonName: "root"}}, bundle, nil},
 		"edge":         {x509.Certificate{URIs: []*url.URL{edge}}, bundle, nil},
-		"another edge": {x509.Certificate{URIs: []*url.URL{edge}}, intent.RoleRequirement{Roles: bundle.Roles, Cluster: "acme/b"}, &intent.Authorization{Required: []intent.RoleRequirement{{Roles: bundle.Roles, Cluster: "acme/b"}}}},
-		"user":         {x509.Certificate{Subject: pkix.Name{CommonName: "alice", Organization: []string{"ops"}}}, bundle, &intent.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{bundle}}},
+		"another edge": {x509.Certificate{URIs: []*url.URL{edge}}, intent.RoleRequirement{Roles: bundle.Roles, Cluster: "acme/b"}, &state.Authorization{Required: []intent.RoleRequirement{{Roles: bundle.Roles, Cluster: "acme/b"}}}},
+		"user":         {x509.Certificate{Subject: pkix.Name{CommonName: "alice", Organization: []string{"ops"}}}, bundle, &state.Authorization{Groups: []string{"ops"}, Required: []intent.RoleRequirement{bundle}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			id, err := v.Authenticate(t.Context(), connection(authority.ClientCertificate(&test.certificate)), nil)
@@ -378,7 +379,7 @@ func FuzzCertificate(f *testing.F) {
 				t.Errorf("the certificate with %q, %q, %q has the name %q", common, organization, id, name)
 			}
 		}
-		for _, cluster := range who.EdgeClusters(intent.NewSet()) {
+		for _, cluster := range who.EdgeClusters(state.NewSet()) {
 			if intent.ParseClusterName(cluster) == "" || !strings.HasSuffix(id, "/edge/"+cluster) {
 				t.Errorf("%q is the edge of %q", id, cluster)
 			}

@@ -15,7 +15,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 const (
@@ -28,7 +29,7 @@ const (
 const edgeTrustDomain = "meshwright"
 
 // Authority is the relay authority of a store. It issues the client certificates of
-// relays, and signs what relays keep and pass on.
+// relays, and signs the checkpoints that relays keep and pass on.
 type Authority struct {
 	// Certificates are the authorities whose certificates and signatures count. The first
 	// one has the key. The others had it earlier.
@@ -46,7 +47,7 @@ func NewAuthority(now time.Time) (*Authority, error) {
 	template := &x509.Certificate{
 		// All authorities have the same name. A relay would otherwise not even show its
 		// certificate to a server that has another authority, and the server could not tell
-		// it what is wrong.
+		// it the reason.
 		Subject:   pkix.Name{CommonName: "Meshwright relay authority"},
 		NotBefore: now.Add(-time.Hour), // the clocks of other nodes may be behind
 		NotAfter:  now.Add(authorityLifetime),
@@ -93,7 +94,7 @@ type parsedAuthority struct {
 }
 
 // Authority returns the relay authority in a Set, or nil if there is none.
-func (c *AuthorityCache) Authority(set *intent.Set) (*Authority, error) {
+func (c *AuthorityCache) Authority(set *state.Set) (*Authority, error) {
 	stored := set.Get(intent.RelayAuthorityPath)
 	if stored == nil {
 		return nil, nil
@@ -146,7 +147,7 @@ func createCertificate(template, issuer *x509.Certificate, publicKey any, key *e
 	return x509.ParseCertificate(der)
 }
 
-// Purpose says what a signature is for. It is signed together with the message, so that
+// Purpose is the use of a signature. It is signed together with the message, so that
 // nobody can use the signature for anything else.
 type Purpose string
 
@@ -156,7 +157,7 @@ const (
 	RenewalSignature    Purpose = "meshwright relay renewal"    // by a relay that asks for its next certificate
 )
 
-// digest returns what is signed for a message.
+// digest returns the bytes that are signed for a message.
 func (p Purpose) digest(message []byte) []byte {
 	sum := sha256.Sum256(append([]byte(string(p)+"\x00"), message...))
 	return sum[:]

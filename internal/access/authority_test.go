@@ -14,8 +14,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 func newRelayAuthority(t *testing.T, now time.Time) *access.Authority {
@@ -79,7 +80,7 @@ func TestEdgeCertificate(t *testing.T) {
 	if id.Name != "spiffe://meshwright/edge/acme/shop-1" || certificate.Subject.String() != "" {
 		t.Errorf("the certificate names %q and %q", id.Name, certificate.Subject)
 	}
-	if diff := cmp.Diff([]string{"acme/shop-1"}, id.EdgeClusters(intent.NewSet())); diff != "" {
+	if diff := cmp.Diff([]string{"acme/shop-1"}, id.EdgeClusters(state.NewSet())); diff != "" {
 		t.Errorf("clusters of the certificate (-want +got):\n%s", diff)
 	}
 	if got := certificate.NotAfter.Sub(certificate.NotBefore); got != 90*24*time.Hour {
@@ -120,7 +121,7 @@ func TestEdgeCertificateRefuses(t *testing.T) {
 	}
 }
 
-// TestParseAuthority reads an authority with an earlier one, and refuses what can't issue
+// TestParseAuthority reads an authority with an earlier one, and refuses those that can't issue
 // certificates.
 func TestParseAuthority(t *testing.T) {
 	now := time.Now()
@@ -187,16 +188,16 @@ func TestRevocation(t *testing.T) {
 	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
 	authority, next := newRelayAuthority(t, now), newRelayAuthority(t, now)
 	cluster := intent.ClusterPath("acme", "a")
-	apply := func(set *intent.Set, at time.Time, ops ...intent.Op) *intent.Set {
+	apply := func(set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
 		t.Helper()
-		changed, _, err := set.Apply(intent.Command{Kind: intent.Transact, At: at, Ops: ops})
+		changed, _, err := set.Apply(state.Command{Kind: state.Transact, At: at, Ops: ops})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return changed
 	}
 	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}}
-	created := apply(intent.NewSet(), now, putCluster)
+	created := apply(state.NewSet(), now, putCluster)
 	revoked := apply(created, now.Add(time.Hour), created.PutRelay(cluster, intent.RelaySpec{CertificatesValidFrom: now.Add(time.Hour)}))
 	deleted := apply(revoked, now.Add(2*time.Hour), intent.Op{Method: intent.Delete, Path: cluster})
 	recreated := apply(deleted, now.Add(2*time.Hour), putCluster)
@@ -227,7 +228,7 @@ func TestRevocation(t *testing.T) {
 		var counts [2][]string
 		for _, set := range []struct {
 			name string
-			*intent.Set
+			*state.Set
 		}{{"created", created}, {"revoked", revoked}, {"recreated", recreated}} {
 			if !relay.IsRevoked(set.Set, authority) {
 				counts[0] = append(counts[0], set.name)

@@ -1,3 +1,3 @@
-// Package access authenticates callers by client certificate or token, and tells
-// what their roles allow. It also keeps the certificates of the listeners current.
+// Package access authenticates callers by client certificate or token, and resolves
+// their roles. It also sets up TLS for clients and listeners, and reloads their certificates.
 package access

@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Identity is an authenticated caller.
@@ -31,7 +32,7 @@ var Unrestricted = &Identity{isAdmin: true}
 
 // HasRole reports whether the identity meets a requirement: by its credential, by
 // the server's configuration, or by the role bindings in a Set.
-func (i *Identity) HasRole(set *intent.Set, q intent.RoleRequirement) bool {
+func (i *Identity) HasRole(set *state.Set, q intent.RoleRequirement) bool {
 	return i.hasOwnRole(q) || set.HasRole(i.Name, i.Groups, q)
 }
 
@@ -45,7 +46,7 @@ func (i *Identity) hasOwnRole(q intent.RoleRequirement) bool {
 
 // Roles returns the roles of the identity, without their subjects: by its credential, by
 // the server's configuration, and by the role bindings in a Set.
-func (i *Identity) Roles(set *intent.Set) []intent.RoleBindingSpec {
+func (i *Identity) Roles(set *state.Set) []intent.RoleBindingSpec {
 	var out []intent.RoleBindingSpec
 	add := func(b intent.RoleBindingSpec) {
 		b.Subjects = nil
@@ -65,9 +66,9 @@ func (i *Identity) Roles(set *intent.Set) []intent.RoleBindingSpec {
 	return out
 }
 
-// Authorization is what the store has to judge when it applies a command that
+// Authorization returns the claim that the store checks when it applies a command that
 // takes some roles. It is nil when the identity has them whatever the store says.
-func (i *Identity) Authorization(required ...intent.RoleRequirement) *intent.Authorization {
+func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Authorization {
 	var left []intent.RoleRequirement
 	for _, q := range required {
 		if !i.hasOwnRole(q) && !slices.ContainsFunc(left, func(r intent.RoleRequirement) bool { return reflect.DeepEqual(q, r) }) {
@@ -77,17 +78,17 @@ func (i *Identity) Authorization(required ...intent.RoleRequirement) *intent.Aut
 	if left == nil {
 		return nil
 	}
-	return &intent.Authorization{Groups: i.Groups, Required: left}
+	return &state.Authorization{Groups: i.Groups, Required: left}
 }
 
 // IsEdge reports whether a cluster is among the EdgeClusters, without listing them: a relay may have hundreds.
-func (i *Identity) IsEdge(set *intent.Set, cluster intent.Path) bool {
+func (i *Identity) IsEdge(set *state.Set, cluster intent.Path) bool {
 	return i.edgeCluster != "" && i.edgeCluster == cluster.ClusterName() || set.IsEdge(i.Name, i.Groups, cluster)
 }
 
 // EdgeClusters returns the clusters, as provider/cluster, for which the identity has
 // the role edge.
-func (i *Identity) EdgeClusters(set *intent.Set) []string {
+func (i *Identity) EdgeClusters(set *state.Set) []string {
 	var out []string
 	if i.edgeCluster != "" {
 		out = append(out, i.edgeCluster)

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // MaxRelayClockSkew is how much the clocks of hubs may differ. A certificate that is valid
@@ -59,7 +60,7 @@ func (a *Authority) IdentifyRelay(certificate *x509.Certificate, now time.Time) 
 // by the content of a store: its cluster's relays were revoked after it was issued. The
 // certificate of a relay is also revoked when its cluster is deleted, and when it is not of
 // the current authority, which is nil if there is none.
-func (i *Identity) IsRevoked(set *intent.Set, authority *Authority) bool {
+func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
 	cluster := intent.ParseClusterName(i.edgeCluster)
 	switch {
 	case i.edgeCluster == "":

@@ -23,8 +23,8 @@
 //     digits, or age recipients. A later command that names an identifier of the page
 //     gets the real one.
 //   - The space between the columns of a table may differ.
-//   - What `meshwright status` and `meshwright members` print may take some seconds to
-//     become what the page shows.
+//   - The output of `meshwright status` and `meshwright members` may take some seconds to
+//     match the page.
 //
 // To have -update fill in an output, write a line "?" under the command. A block
 // that shows no output at all is run too, and each of its commands must succeed.

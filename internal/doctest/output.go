@@ -11,7 +11,7 @@ const (
 	anyLines          = `(?:.*\n)*?`
 )
 
-// varying matches what may differ from the page: a time, an identifier, one of the
+// varying matches the parts that may differ from the page: a time, an identifier, one of the
 // words that the page says may vary, "...".
 func varying(words string) *regexp.Regexp {
 	return regexp.MustCompile(`(` + timePattern + `)|(` + identifierPattern + `)|(` + words + `)|\.\.\.`)
@@ -20,7 +20,7 @@ func varying(words string) *regexp.Regexp {
 // columnGap matches the space between two columns of a table.
 var columnGap = regexp.MustCompile(` {2,}`)
 
-// matches reports whether an output is what the page shows, and learns the real
+// matches reports whether an output equals that on the page, and learns the real
 // identifiers from it.
 func (s *Session) matches(c *Command, output string) bool {
 	words := `\b\B` // matches nothing

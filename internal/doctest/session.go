@@ -193,8 +193,8 @@ func (s *Session) Save(t *testing.T, name, content string) {
 	testfile.Write(t, path, s.toReal(content))
 }
 
-// converges matches the commands whose output may take a while to become what the page
-// shows.
+// converges matches the commands whose output may take a while to match the
+// page.
 var converges = regexp.MustCompile(`^meshwright (status|members)( +-| +[^ r]| *$| +#)`)
 
 // runCommand runs a command of a page, with retries until its result is right.

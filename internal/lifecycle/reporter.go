@@ -49,7 +49,7 @@ type Reporter struct {
 	observers []*observerState
 }
 
-// observerState is an observer with what it was sent last.
+// observerState is an observer with its last report.
 type observerState struct {
 	Observer
 	mu   sync.Mutex // guards last

@@ -54,7 +54,7 @@ const (
 	droppedRecord      = "dropped"
 )
 
-// NewForwarder returns a Forwarder. Run sends what it gets.
+// NewForwarder returns a Forwarder. Run sends its records.
 func NewForwarder(c ForwarderConfig) *Forwarder {
 	f := &Forwarder{config: c, filled: make(chan struct{}, 1), records: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "meshwright", Subsystem: "log", Name: "forwarded_records_total",
@@ -85,7 +85,7 @@ func (f *Forwarder) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// chunk is what is sent and acknowledged at once. A repeated chunk keeps its id, by which
+// chunk is a batch of records with one acknowledgment. A repeated chunk keeps its id, by which
 // the server may recognize it.
 type chunk struct {
 	id      string
@@ -115,7 +115,7 @@ func (f *Forwarder) finish(c chunk, result string) {
 	f.queuedBytes -= len(c.records)
 }
 
-// Run sends the log until ctx ends, and then what is left if the server can be reached. It
+// Run sends the log until ctx ends, and then the remaining records if the server can be reached. It
 // logs to log, which may be the one that it sends, when the server can't be reached.
 func (f *Forwarder) Run(ctx context.Context, log *slog.Logger) {
 	flushing, cancel := context.WithCancel(context.WithoutCancel(ctx))

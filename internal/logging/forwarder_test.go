@@ -107,7 +107,7 @@ func (c *forwardClient) records(message []any) (records []any) {
 
 const testLine = `{"time":"2026-01-02T02:57:09.000000007Z","level":"info","message":"hello","status":200,"share":0.5,"changes":["a"]}` + "\n"
 
-// startForwarder runs a Forwarder until the test ends. It returns what the Forwarder logs.
+// startForwarder runs a Forwarder until the test ends. It returns the Forwarder's own log.
 func startForwarder(t *testing.T, c ForwarderConfig) (*Forwarder, *bytes.Buffer, func()) {
 	t.Helper()
 	c.Tag, c.Registerer = "mesh", prometheus.NewRegistry()

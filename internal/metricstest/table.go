@@ -60,7 +60,7 @@ func tableOf(t *testing.T, registry *prometheus.Registry, prefix string) string 
 	}
 	for _, name := range describedMetrics(registry) {
 		if strings.HasPrefix(name, prefix) && !slices.Contains(names, name) {
-			t.Errorf("%s has no series: the test must do what it counts", name)
+			t.Errorf("%s has no series: the test must cause the event that it counts", name)
 		}
 	}
 	return table.String()

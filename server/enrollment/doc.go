@@ -2,6 +2,6 @@
 // each later one for a certificate that is still valid.
 //
 // A token is used up in the replicated log, so that it is good for one relay whichever hubs
-// are asked. Certificates are not stored. What revokes them is a time in the relay record of
-// their cluster, see [access.Identity.IsRevoked].
+// are asked. Certificates are not stored. A time in the relay record of their
+// cluster revokes them, see [access.Identity.IsRevoked].
 package enrollment

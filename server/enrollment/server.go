@@ -16,19 +16,19 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store is the replicated store.
 type Store interface {
-	Set() *intent.Set
-	Propose(context.Context, intent.Command) (intent.Result, error)
+	Set() *state.Set
+	Propose(context.Context, state.Command) (state.Result, error)
 	// Barrier waits until Set has everything that was committed before the call.
 	Barrier(context.Context) error
 }
 
-// Config is what a Server needs.
+// Config holds the dependencies of a Server.
 type Config struct {
 	Store       Store
 	Authorities *access.AuthorityCache
@@ -76,41 +76,6 @@ func New(config Config) *Server {
 	}
 	config.Registerer.MustRegister(s.enrollments)
 	return s
-}
-
-// Join exchanges a join token for the first certificate of a relay.
-func (s *Server) Join(ctx context.Context, r *relaypb.JoinRequest) (*relaypb.Credentials, error) {
-	return s.answer(ctx, "join", func() (*relaypb.Credentials, error) {
-		key, err := parseRequest(r.CertificateRequest)
-		if err != nil {
-			return nil, err
-		}
-		set, cluster, err := s.useToken(ctx, r.Token, key)
-		if err != nil {
-			return nil, err
-		}
-		return s.issue(set, cluster, key)
-	})
-}
-
-// Renew exchanges a certificate that is still valid for a new one.
-func (s *Server) Renew(ctx context.Context, r *relaypb.RenewRequest) (*relaypb.Credentials, error) {
-	return s.answer(ctx, "renew", func() (*relaypb.Credentials, error) {
-		key, err := parseRequest(r.CertificateRequest)
-		if err != nil {
-			return nil, err
-		}
-		// A node that is behind could renew a certificate that is revoked already.
-		if err := s.config.Store.Barrier(ctx); err != nil {
-			return nil, err
-		}
-		set := s.config.Store.Set()
-		cluster, err := s.identify(set, r)
-		if err != nil {
-			return nil, err
-		}
-		return s.issue(set, cluster, key)
-	})
 }
 
 // answer answers one request, and counts and logs the result.

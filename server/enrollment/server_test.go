@@ -20,9 +20,10 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/server/enrollment"
 )
@@ -67,7 +68,7 @@ func newHub(t *testing.T) *hub {
 
 func (h *hub) apply(ops ...intent.Op) {
 	h.t.Helper()
-	if _, err := h.store.Propose(h.t.Context(), intent.Command{Kind: intent.Transact, At: h.now, Ops: ops}); err != nil {
+	if _, err := h.store.Propose(h.t.Context(), state.Command{Kind: state.Transact, At: h.now, Ops: ops}); err != nil {
 		h.t.Fatal(err)
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Config says how a relay runs. Each field is a flag of `meshwright relay`. Certificates,
@@ -48,7 +48,7 @@ type Config struct {
 	// Clusters has more clusters that the relay serves, provider/cluster: those of the relays
 	// that use this one as their hub. Its certificate needs the role edge for each.
 	Clusters []string
-	// Istiods says which istiods the relay asks what they use of their configuration.
+	// Istiods names the istiods whose configuration the relay reads back.
 	Istiods istiod.Config
 	// MaxDeletions is how much an update may delete of a type without a permit, in percent.
 	MaxDeletions int

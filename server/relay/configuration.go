@@ -10,15 +10,15 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// configuration is what one cluster should have. Each update is checked, then written to
+// configuration is the desired state of one cluster. Each update is checked, then written to
 // disk, then published.
 type configuration struct {
 	cluster      intent.Path
@@ -44,8 +44,8 @@ type version struct {
 	checkpoint *relaypb.Checkpoint
 }
 
-// errOutOfStep says that an update does not lead from what the relay has to what the hub
-// has. The relay then asks for everything.
+// errOutOfStep says that an update does not lead from the relay's configuration to the
+// hub's. The relay then asks for everything.
 var errOutOfStep = errors.New("the relay and its hub are out of step, and the relay asks for everything again")
 
 // errNotStored says that an update can't be written to the disk. The relay then asks for it
@@ -60,7 +60,7 @@ var errUnknownAuthority = errors.New("the relay does not know the authority that
 // another one.
 var errHubBehind = errors.New("the hub is behind")
 
-// load publishes what the relay had when it stopped. A file that can't be trusted is
+// load publishes the last known good configuration. A file that can't be trusted is
 // reported, and not used.
 func (c *configuration) load() {
 	stored, err := c.file.read(c.identity.current.Load().authorities, c.cluster)
@@ -83,7 +83,7 @@ func (c *configuration) load() {
 }
 
 // apply applies an update: the responses for the types that have changed, and the
-// checkpoint that followed them. The error says why the relay keeps what it has.
+// checkpoint that followed them. The error says why the relay keeps its configuration.
 func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses []*discovery.DeltaDiscoveryResponse) error {
 	next, err := c.check(last, responses)
 	if err == nil {
@@ -107,7 +107,7 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 		c.mu.Lock()
 		c.heldBack = err.Error()
 		c.mu.Unlock()
-		c.log.Error("an update is held back, and the cluster keeps what it has", "error", err.Error())
+		c.log.Error("an update is held back, and the cluster keeps its configuration", "error", err.Error())
 	}
 	c.metrics.updates.WithLabelValues(result).Inc()
 	return err
@@ -166,7 +166,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	if isSameStore && described.Revision < old.checkpoint.Revision {
 		return nil, fmt.Errorf("%w: it is at revision %d, and the relay has revision %d already", errHubBehind, described.Revision, old.checkpoint.Revision)
 	}
-	// A permit is for what leads up to its revision. When a relay is there already, whatever is
+	// A permit covers the updates up to its revision. When a relay is there already, whatever is
 	// deleted next has no cause in the store.
 	isPermitted := described.DeletionsPermittedUntil >= described.Revision && (!isSameStore || old.checkpoint.Revision < described.DeletionsPermittedUntil)
 	if !isPermitted {
@@ -178,7 +178,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 }
 
 // build returns the configuration that follows from an older one, or from nothing, if that
-// is what the checkpoint describes.
+// matches the checkpoint.
 func (c *configuration) build(from *version, described *relaypb.Checkpoint, signed *relaypb.SignedCheckpoint, updates map[resource.TypeID]snapshot.TypeUpdate) (*version, error) {
 	var old *snapshot.Snapshot
 	if from != nil {

@@ -5,9 +5,9 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/snapshot"
@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// downstream is what the relay is for its istiods, and for relays that have it as their hub:
+// downstream serves the relay's istiods, and relays that have it as their hub:
 // the xDS server of a hub, with snapshots and checkpoints that come from the relay's own hub.
 type downstream struct {
 	relaypb.UnimplementedEnrollmentServer
@@ -59,7 +59,7 @@ func (d *downstream) authority() *access.Authority {
 	return &access.Authority{Certificates: d.relay.identity.current.Load().authorities}
 }
 
-// Terms implements [server.CheckpointSource]: what the hub has decided also holds for the relays
+// Terms implements [server.CheckpointSource]: the hub's terms also hold for the relays
 // that have this one as their hub.
 func (d *downstream) Terms(snap *snapshot.Snapshot) checkpoint.Terms {
 	if v := d.configurations[snap.Cluster].versionOf(snap); v != nil {
@@ -68,7 +68,7 @@ func (d *downstream) Terms(snap *snapshot.Snapshot) checkpoint.Terms {
 	return checkpoint.Terms{}
 }
 
-// Checkpoint implements [server.CheckpointSource]. It passes on what the hub has signed.
+// Checkpoint implements [server.CheckpointSource]. It passes on the hub's signed checkpoint.
 func (d *downstream) Checkpoint(snap *snapshot.Snapshot, _ resource.TypeMask, _ intent.Revision, _ checkpoint.Terms) (*relaypb.SignedCheckpoint, error) {
 	if v := d.configurations[snap.Cluster].versionOf(snap); v != nil {
 		return v.signed, nil
@@ -86,7 +86,7 @@ func (d *downstream) Renew(ctx context.Context, request *relaypb.RenewRequest) (
 	return forward(ctx, d, request, relaypb.EnrollmentClient.Renew, relaypb.NewEnrollmentClient)
 }
 
-// report passes on what another relay reports. The xDS server has checked that it reports on
+// report passes on the report of another relay. The xDS server has checked that it reports on
 // its own cluster.
 func (d *downstream) report(ctx context.Context, request *relaypb.ReportRequest) (*relaypb.ReportResponse, error) {
 	return forward(ctx, d, request, relaypb.ReportsClient.Report, relaypb.NewReportsClient)

@@ -19,12 +19,13 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/server/enrollment"
@@ -40,11 +41,11 @@ func (testStore) WaitCurrent(context.Context) error { return nil }
 
 func (testStore) Barrier(context.Context) error { return nil }
 
-func (s testStore) Propose(_ context.Context, c intent.Command) (intent.Result, error) {
-	return intent.Result{}, s.Apply(c.Ops...)
+func (s testStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
+	return state.Result{}, s.Apply(c.Ops...)
 }
 
-// fleet is a store with hubs that serve it, and what relays need to join them.
+// fleet is a store with hubs that serve it, and the credentials for relays to join them.
 type fleet struct {
 	t         testing.TB
 	store     testStore
@@ -186,7 +187,7 @@ func startRelay(t testing.TB, c Config) *Relay {
 	return r
 }
 
-// waitInSync waits until a relay has what its cluster should have.
+// waitInSync waits until a relay has the current configuration of its cluster.
 func (f *fleet) waitInSync(r *Relay, h *hub) {
 	f.t.Helper()
 	own := r.startedLinks()[0].configuration.cluster

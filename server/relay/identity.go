@@ -13,12 +13,12 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/atomicfile"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 )
 
-// identity is the certificate of a relay with its key, and what it knows of its hub.
+// identity is the certificate of a relay with its key, and the authorities of its hub.
 type identity struct {
 	cluster     intent.Path
 	certificate *x509.Certificate

@@ -44,7 +44,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestKill kills a relay again and again while updates flow. Each time, what it has stored
+// TestKill kills a relay again and again while updates flow. Each time, its stored configuration
 // must be whole, and not older than before.
 func TestKill(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))

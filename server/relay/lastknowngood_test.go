@@ -1,15 +1,23 @@
 package relay
 
 import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/klauspost/compress/zstd"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// FuzzDecodeLastKnownGood checks that a file is refused, or decoded to what would be written
+// FuzzDecodeLastKnownGood checks that a file is refused, or decoded to a value that would be written
 // again.
 func FuzzDecodeLastKnownGood(f *testing.F) {
 	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
@@ -38,4 +46,117 @@ func FuzzDecodeLastKnownGood(f *testing.F) {
 			t.Errorf("%v becomes %v, %v", file, again, err)
 		}
 	})
+}
+
+// TestStoredConfiguration puts files in the place of the stored configuration that must not
+// be trusted.
+func TestStoredConfiguration(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 20)
+	h := f.startHub("")
+	c, other := f.config(fleettest.ClusterPath(1), h), f.config(fleettest.ClusterPath(0), h)
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	read := func(path string) []byte {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return data
+	}
+	run := func(c Config) {
+		r := startRelay(t, c)
+		f.waitInSync(r, h)
+		if err := r.Stop(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run(c)
+	run(other)
+	older := read(path)
+	putRoutes(t, f, "second", 1, 1)
+	run(c)
+	good := read(path)
+	h.stop()
+
+	flipped := bytes.Clone(good)
+	flipped[len(flipped)/2] ^= 4
+	for name, test := range map[string]struct {
+		data []byte
+		want string // in the relay's status; "" if the file is good
+	}{
+		"as it was":    {good, ""},
+		"flipped bit":  {flipped, "damaged"},
+		"truncated":    {good[:len(good)-100], "damaged"},
+		"empty":        {nil, "signature"},
+		"other":        {read(filepath.Join(other.DataDir, "edge", "c0", "last-known-good")), "belongs to cluster edge/c0"},
+		"an older one": {older, "an older file"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfile.Write(t, path, test.data)
+			r := startRelay(t, c)
+			defer r.Stop()
+			if r.mirror.IsReady() != (test.want == "") {
+				t.Errorf("the relay is ready: %t", r.mirror.IsReady())
+			}
+			if status := get(t, r, "/status"); !strings.Contains(status, test.want) {
+				t.Errorf("status %s, want %q", status, test.want)
+			}
+			if refused := testutil.ToFloat64(r.metrics.refusedFiles); (refused > 0) != (test.want != "") {
+				t.Errorf("%v files were refused", refused)
+			}
+		})
+	}
+}
+
+// TestFullDisk checks that a relay which can't store an update keeps its configuration, and gets
+// the update again once it can.
+func TestFullDisk(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 5)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := startRelay(t, c)
+	f.waitInSync(r, h)
+	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.MkdirAll(filepath.Join(path, "in the way"), 0o700); err != nil { // no file can replace it
+		t.Fatal(err)
+	}
+	putRoutes(t, f, "second", 1, 1)
+	wait.True(t, "the relay can't store the update", func() bool { return strings.Contains(get(t, r, "/status"), "can't be stored") })
+	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+		t.Error("the relay serves a configuration that it has not stored")
+	}
+	if err := os.RemoveAll(path); err != nil {
+		t.Fatal(err)
+	}
+	f.waitInSync(r, h)
+}
+
+// TestUnfinishedFiles checks that files which a killed relay was writing do not stay.
+func TestUnfinishedFiles(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	dir := filepath.Join(c.DataDir, "edge", "c1")
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{".last-known-good1234", ".revision1234"} {
+		testfile.Write(t, filepath.Join(dir, name), "half of it")
+	}
+	f.waitInSync(startRelay(t, c), h)
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		if strings.HasPrefix(file.Name(), ".") {
+			t.Errorf("%s is still there", file.Name())
+		}
+	}
 }

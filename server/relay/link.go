@@ -72,7 +72,7 @@ func needsUpdateAgain(err error) bool {
 	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownAuthority) || errors.Is(err, errHubBehind)
 }
 
-// follow opens a stream, and applies what it brings until it ends. wasServed says that the
+// follow opens a stream, and applies its updates until it ends. wasServed says that the
 // hub has sent an update which the relay does not need again.
 func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed bool, err error) {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx,

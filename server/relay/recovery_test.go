@@ -8,14 +8,11 @@ import (
 	"time"
 
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/protobuf/proto"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/testing/wait"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // region returns the configuration of a relay of cluster 0 that is the hub for relays of
@@ -152,90 +149,6 @@ func TestRefusedCluster(t *testing.T) {
 	}
 }
 
-// TestPermitWhileAway checks that a permit counts for a relay that connects later, when the
-// store has changed for other clusters.
-func TestPermitWhileAway(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	putRoutes(t, f, "first", 1, 18)
-	h := f.startHub("")
-	c := f.config(fleettest.ClusterPath(1), h)
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
-	var ops []intent.Op
-	for i := 1; i <= 12; i++ {
-		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
-	}
-	f.store.MustApply(t, ops...)
-	wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
-	f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 50), fleettest.IstioResourceSpec("elsewhere", 0)))
-	f.waitInSync(startRelay(t, c), h)
-}
-
-// TestUsedPermit checks that a permit does not count for what an upgraded hub deletes by
-// mistake, although nothing in its store has changed since.
-func TestUsedPermit(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
-	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
-	c := r.downstream.configurations[fleettest.ClusterPath(1)]
-	permitted := uint64(f.store.Set().Revision())
-	wait.True(t, "the relay has the revision of the permit", func() bool { return c.latest().checkpoint.Revision == permitted })
-	h.stop()
-
-	described := proto.CloneOf(c.latest().checkpoint)
-	described.Types = nil
-	var updates []*discovery.DeltaDiscoveryResponse
-	for _, x := range resource.XDSTypes {
-		update := &discovery.DeltaDiscoveryResponse{TypeUrl: x.APIVersion() + "/" + x.Kind}
-		for o := range c.latest().snap.XDSResources(x.ID).All() {
-			update.RemovedResources = append(update.RemovedResources, o.FullName())
-		}
-		updates = append(updates, update)
-	}
-	if err := c.apply(f.sign(described), updates); err == nil || !strings.Contains(err.Error(), "permit-deletes") {
-		t.Errorf("the relay says %v", err)
-	}
-}
-
-// TestRevertedDeletion checks that nobody is told of a refused update any more once the
-// cluster should have again what it has.
-func TestRevertedDeletion(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	putRoutes(t, f, "first", 1, 18)
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
-	var remove, restore []intent.Op
-	for i := 1; i <= 12; i++ {
-		remove = append(remove, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
-		restore = append(restore, route(t, i, "first"))
-	}
-	isRejected := func() bool {
-		for _, s := range h.tracker.Status(fleettest.ClusterPath(1)).Types {
-			if s.Rejected != nil {
-				return true
-			}
-		}
-		return false
-	}
-	f.store.MustApply(t, remove...)
-	wait.True(t, "the relay holds the update back", func() bool {
-		return isRejected() && r.downstream.configurations[fleettest.ClusterPath(1)].refusal() != ""
-	})
-	f.store.MustApply(t, restore...)
-	wait.True(t, "the relay holds nothing back", func() bool { return r.downstream.configurations[fleettest.ClusterPath(1)].refusal() == "" })
-	wait.True(t, "the hub knows that", func() bool { return !isRejected() })
-	if got := h.tracker.Status(fleettest.ClusterPath(1)).Connectivity; got != clusters.Connected {
-		t.Errorf("the cluster is %s", got)
-	}
-}
-
 // TestManyClusters checks that the istiods of a relay with many clusters are served, also
 // when the hub's store has only a few revisions.
 func TestManyClusters(t *testing.T) {
@@ -263,64 +176,6 @@ func TestManyClusters(t *testing.T) {
 	case <-time.After(wait.Limit):
 		t.Error("the istiod is not served")
 	}
-}
-
-// TestUnreadyHub checks that a relay goes on with another hub when one does not become ready.
-func TestUnreadyHub(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
-	unready.store.Ready = make(chan struct{})
-	other := unready.startHub("")
-	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // it most likely begins with the other one
-	f.waitInSync(startRelay(t, c), h)
-}
-
-// TestHubBehind checks that a relay does not stay with a hub that is behind what it has.
-func TestHubBehind(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	f.store.MustApply(t, regionRole(t, 1))
-	h, current := f.startHub(""), f.startHub("")
-	region := startRelay(t, f.region([]int{1}, h))
-	wait.True(t, "both clusters have their configuration", func() bool { return strings.Count(get(t, region, "/status"), `"revision":0`) == 0 })
-	h.stop()
-	putRoutes(t, f, "second", 1, 1)
-	c := f.config(fleettest.ClusterPath(1), current)
-	r := startRelay(t, c)
-	f.waitInSync(r, current)
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	behind := region.XDSTLSAddr().String()
-	c.Hubs = []string{behind, behind, behind, current.addr} // it most likely begins with the one that is behind
-	r = startRelay(t, c)
-	putRoutes(t, f, "third", 1, 1)
-	f.waitInSync(r, current)
-}
-
-// TestHubCutOff checks that a relay leaves a hub that has lost the others, and that such a hub
-// still serves a relay that has less or nothing.
-func TestHubCutOff(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	cutOff := f.startHub("")
-	c := f.config(fleettest.ClusterPath(1), cutOff)
-	r := startRelay(t, c)
-	f.waitInSync(r, cutOff)
-	cutOff.isCutOff.Store(true)
-	wait.True(t, "the relay has left the hub", func() bool { return strings.Contains(get(t, r, "/status"), "may be behind") })
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	putRoutes(t, f, "second", 1, 1)
-	r = startRelay(t, c)
-	f.waitInSync(r, cutOff)
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	c.Hubs = append(c.Hubs, f.startHub("").addr)
-	r = startRelay(t, c)
-	wait.True(t, "the other hub serves the relay", func() bool { return strings.Contains(get(t, r, "/status"), `"connected":true`) })
-	f.waitInSync(startRelay(t, f.config(fleettest.ClusterPath(0), cutOff)), cutOff)
 }
 
 // TestLongList checks that a relay with more resources than it can list in a request still

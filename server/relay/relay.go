@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -162,8 +162,8 @@ func (r *Relay) serveHTTP(ctx context.Context) (err error) {
 	return nil
 }
 
-// openConfigurations prepares the link of each cluster, publishes what the relay had when it
-// stopped, and opens the addresses for istiods.
+// openConfigurations prepares the link of each cluster, publishes its last known good
+// configuration, and opens the addresses for istiods.
 func (r *Relay) openConfigurations() error {
 	served := []intent.Path{r.identity.current.Load().cluster}
 	for _, name := range r.config.Clusters {

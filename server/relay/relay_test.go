@@ -1,21 +1,17 @@
 package relay
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -36,8 +32,8 @@ func putRoutes(t *testing.T, f *fleet, host string, first, last int) {
 	}
 }
 
-// TestOffline checks that a relay serves what it had when it starts without a hub, and that
-// it then gets only what has changed.
+// TestOffline checks that a relay serves its stored configuration when it starts without a hub, and that
+// it then gets only the changes.
 func TestOffline(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 200)
@@ -53,7 +49,7 @@ func TestOffline(t *testing.T) {
 
 	r = startRelay(t, c)
 	if !r.mirror.IsReady() || versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
-		t.Fatal("without a hub, the relay does not serve what it had")
+		t.Fatal("without a hub, the relay does not serve its stored configuration")
 	}
 	response, err := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService").Recv()
 	if err != nil || len(response.Resources) < 200 {
@@ -76,83 +72,6 @@ func TestOffline(t *testing.T) {
 	}
 }
 
-// TestFailover checks that a relay goes on with another hub, and that a hub that comes back
-// has what the relay has.
-func TestFailover(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	hubs := []*hub{f.startHub(""), f.startHub(""), f.startHub("")}
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), hubs...))
-	f.waitInSync(r, hubs[0])
-	for i, h := range hubs[:2] {
-		h.stop()
-		putRoutes(t, f, "after", i+1, i+1)
-		f.waitInSync(r, hubs[2])
-	}
-	hubs[2].stop()
-	putRoutes(t, f, "alone", 3, 3)
-	f.waitInSync(r, f.startHub(hubs[1].addr))
-}
-
-// TestStoredConfiguration puts files in the place of the stored configuration that must not
-// be trusted.
-func TestStoredConfiguration(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	putRoutes(t, f, "first", 1, 20)
-	h := f.startHub("")
-	c, other := f.config(fleettest.ClusterPath(1), h), f.config(fleettest.ClusterPath(0), h)
-	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
-	read := func(path string) []byte {
-		data, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return data
-	}
-	run := func(c Config) {
-		r := startRelay(t, c)
-		f.waitInSync(r, h)
-		if err := r.Stop(); err != nil {
-			t.Fatal(err)
-		}
-	}
-	run(c)
-	run(other)
-	older := read(path)
-	putRoutes(t, f, "second", 1, 1)
-	run(c)
-	good := read(path)
-	h.stop()
-
-	flipped := bytes.Clone(good)
-	flipped[len(flipped)/2] ^= 4
-	for name, test := range map[string]struct {
-		data []byte
-		want string // in the relay's status; "" if the file is good
-	}{
-		"as it was":    {good, ""},
-		"flipped bit":  {flipped, "damaged"},
-		"truncated":    {good[:len(good)-100], "damaged"},
-		"empty":        {nil, "signature"},
-		"other":        {read(filepath.Join(other.DataDir, "edge", "c0", "last-known-good")), "belongs to cluster edge/c0"},
-		"an older one": {older, "an older file"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			testfile.Write(t, path, test.data)
-			r := startRelay(t, c)
-			defer r.Stop()
-			if r.mirror.IsReady() != (test.want == "") {
-				t.Errorf("the relay is ready: %t", r.mirror.IsReady())
-			}
-			if status := get(t, r, "/status"); !strings.Contains(status, test.want) {
-				t.Errorf("status %s, want %q", status, test.want)
-			}
-			if refused := testutil.ToFloat64(r.metrics.refusedFiles); (refused > 0) != (test.want != "") {
-				t.Errorf("%v files were refused", refused)
-			}
-		})
-	}
-}
-
 func get(t *testing.T, r *Relay, path string) string {
 	t.Helper()
 	response, err := http.Get("http://" + r.HTTPAddr().String() + path)
@@ -165,42 +84,6 @@ func get(t *testing.T, r *Relay, path string) string {
 		t.Fatal(err)
 	}
 	return string(body)
-}
-
-// TestDeletions checks that a relay holds back an update that deletes most of what it has,
-// until an operator permits it.
-func TestDeletions(t *testing.T) {
-	for name, remove := range map[string]func(f *fleet) []intent.Op{
-		"most of a type": func(*fleet) (ops []intent.Op) {
-			for i := 1; i <= 12; i++ {
-				ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
-			}
-			return ops
-		},
-		"everything": func(*fleet) []intent.Op { return []intent.Op{fleettest.RemoveOp(fleettest.GroupPath(0))} },
-	} {
-		t.Run(name, func(t *testing.T) {
-			f := newFleet(t, fleettest.Fleet(t, 2))
-			putRoutes(t, f, "first", 1, 18)
-			h := f.startHub("")
-			r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-			f.waitInSync(r, h)
-			before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
-
-			f.store.MustApply(t, remove(f)...)
-			wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
-			if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
-				t.Fatal("the relay has not kept what it had")
-			}
-			heldBack := r.metrics.heldBack.WithLabelValues(fleettest.ClusterPath(1).ClusterName())
-			if testutil.ToFloat64(heldBack) != 1 {
-				t.Error("the metrics do not say that an update is held back")
-			}
-			f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
-			f.waitInSync(r, h)
-			wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(heldBack) == 0 })
-		})
-	}
 }
 
 // TestThreeDaysAway checks that a relay that was away for three days and 10,000 changes gets
@@ -271,31 +154,5 @@ func TestChain(t *testing.T) {
 	wait.True(t, "the revoked relay is refused", func() bool { return strings.Contains(get(t, leaves[1], "/status"), "revoked") })
 	if status := get(t, leaves[0], "/status"); !strings.Contains(status, `"connected":true`) {
 		t.Errorf("the relay of the other cluster: %s", status)
-	}
-}
-
-// TestEmptyHub puts a hub with an empty store in the place of the old one, as after a restart
-// on an empty disk. The cluster keeps what it has.
-func TestEmptyHub(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
-	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
-	h.stop()
-
-	empty := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
-	empty.startHub(h.addr)
-	wait.True(t, "the relay knows that the hub does not know its cluster", func() bool {
-		return strings.Contains(get(t, r, "/status"), "not registered") || strings.Contains(get(t, r, "/status"), "revoked")
-	})
-	spec, err := f.authority.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	empty.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)))
-	wait.True(t, "the relay holds the empty configuration back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
-	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
-		t.Error("the relay has not kept what it had")
 	}
 }

@@ -18,8 +18,8 @@ const (
 	repeatInterval = 10 * time.Minute // after which a report without news is sent again
 )
 
-// report tells the hub what the istiods of the relay's own cluster use of their
-// configuration, whenever that has changed.
+// report tells the hub which objects the istiods of the relay's own cluster
+// use, whenever that has changed.
 func (r *Relay) report(ctx context.Context) error {
 	reader, err := istiod.New(r.config.Istiods)
 	if err != nil {

@@ -33,7 +33,7 @@ func (r row) numberAfter(label, text string) (number float64) {
 	return number
 }
 
-// settle waits until a process has done what it had to do.
+// settle waits until a process is idle.
 func (r row) settle(pid int) {
 	for before, deadline := -100.0, time.Now().Add(3*time.Minute); r.cpu(pid)-before > 30 && time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
 		before = r.cpu(pid)

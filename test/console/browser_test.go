@@ -84,7 +84,7 @@ func newPage(t testing.TB, browser context.Context, width, height int64) *page {
 	return p
 }
 
-// collect keeps the messages that say what is wrong.
+// collect keeps the error messages.
 func collect[E any](p *page, event cdp.Event[E], describe func(E) string) {
 	events := chromedp.Events(p.ctx, event)
 	p.running.Go(func() {
@@ -126,7 +126,7 @@ func eval[T any](p *page, expression string) (T, error) {
 	return chromedp.Run(p.ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
 }
 
-// text returns what the page shows.
+// text returns the visible text of the page.
 func (p *page) text() string {
 	text, err := eval[string](p, "document.body?.innerText ?? ''")
 	if err != nil {
@@ -197,7 +197,7 @@ type violation struct {
 	} `json:"nodes"`
 }
 
-// checkAccessibility reports what axe-core finds serious or critical.
+// checkAccessibility reports the serious and critical findings of axe-core.
 func (p *page) checkAccessibility(what string) {
 	p.t.Helper()
 	script, err := os.ReadFile("node_modules/axe-core/axe.min.js")

@@ -67,7 +67,7 @@ func TestMendEdge(t *testing.T) {
 	p.checkAccessibility("activity in the dark")
 }
 
-// TestRollout rolls a change out, steers it, looks at what it did to an edge, and goes back in time.
+// TestRollout rolls a change out, steers it, looks at its effect on an edge, and goes back in time.
 func TestRollout(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)

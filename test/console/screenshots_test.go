@@ -68,7 +68,7 @@ func TestScreenshots(t *testing.T) {
 	}
 }
 
-// save writes a picture of what the window shows.
+// save writes a picture of the window.
 func (p *page) save(file string) {
 	p.t.Helper()
 	if _, err := eval[float64](p, "new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))"); err != nil {

@@ -47,7 +47,7 @@ func (s *Store) Edge(t testing.TB, node int) *Edge {
 	return e
 }
 
-// receive receives what a node sends until the stream ends.
+// receive receives a node's responses until the stream ends.
 func (e *Edge) receive(ctx context.Context, addr string) {
 	conn, err := grpc.NewClient("passthrough:///"+addr, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {

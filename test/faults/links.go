@@ -28,7 +28,7 @@ type direction struct{ from, to int }
 
 func newLinks() *links { return &links{blocked: map[direction]bool{}, unblocked: make(chan struct{})} }
 
-// block blocks a direction. What is sent meanwhile arrives after unblockAll, because
+// block blocks a direction. Data that is sent meanwhile arrives after unblockAll, because
 // TCP repeats it.
 func (l *links) block(d direction) {
 	l.mu.Lock()

@@ -136,7 +136,7 @@ func (l *Load) acknowledged(began time.Time) {
 	}
 }
 
-// client is one client of a Load, with what it knows of its object.
+// client is one client of a Load, with the last known state of its object.
 type client struct {
 	load   *Load
 	number int

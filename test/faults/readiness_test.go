@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// probes is what a load balancer and a supervisor find out about a node.
+// probes holds the results of a node's health and readiness checks.
 type probes struct {
 	Alive, Ready     bool
 	KeepsConnections bool

@@ -87,7 +87,7 @@ func TestGatewayAPI(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			told := gatewayOf(t, test.name, "a", test.namespace)
 			if diff := cmp.Diff(test.want, told.FilterChains()); diff != "" {
-				t.Errorf("what the gateway accepts (-want +got):\n%s", diff)
+				t.Errorf("the gateway's filter chains (-want +got):\n%s", diff)
 			}
 		})
 	}

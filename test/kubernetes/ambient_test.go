@@ -20,7 +20,7 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// declaredCalls has what testdata/ambient.yaml declares, whatever the data plane. The pods far and
+// declaredCalls has the calls that testdata/ambient.yaml declares, whatever the data plane. The pods far and
 // stranger are on the other cluster.
 var declaredCalls = []struct{ from, to, request, user, want string }{
 	{"near", "catalog.shop.global:80", "POST /items/1", "", "catalog-v1 catalog-v2"},
@@ -105,7 +105,7 @@ func (m *migration) newTracer(ctx context.Context) *tracer {
 	return &tracer{t: m.T, ctx: ctx, server: m.a, envoys: map[*pod]*proxy.Config{}, ztunnels: map[*site]*proxy.Ztunnel{}}
 }
 
-// compare returns how the calls differ from what is declared.
+// compare returns how the calls differ from the declared ones.
 func (m *migration) compare() (err error) {
 	ctx, cancel := context.WithCancel(m.Context())
 	defer cancel()
@@ -187,7 +187,7 @@ func TestAmbientMigration(t *testing.T) {
 	t.Logf("%d calls after each of %d steps", len(declaredCalls), m.checks)
 }
 
-// checkAmbient checks what only holds in ambient mode.
+// checkAmbient checks the properties that only hold in ambient mode.
 func (m *migration) checkAmbient() {
 	r := m.newTracer(m.Context())
 	if w := r.ztunnel(m.a).Resolve("shop", "db.shop.global").Waypoint; w != nil {

@@ -104,7 +104,7 @@ func checkSameConfiguration(t *testing.T, name string, overXDS, fromCluster *ist
 	})
 }
 
-// configurationOf returns the objects of an istiod, without what kubectl adds to them, and
+// configurationOf returns the objects of an istiod, without kubectl's additions, and
 // without the label by which an istiod knows that an object is for its revision: over xDS,
 // it gets no others. It also leaves out the TrafficExtension that istiod makes of each
 // WasmPlugin in the API server: over xDS it makes none, and the server warns of that.

@@ -22,7 +22,7 @@ var fluxCRDs = []CRDs{
 }
 
 // TestFlux has Flux's kustomize-controller install the bundle of a cluster with the objects
-// in docs/gitops.md, and then delete what is gone. The controller downloads the bundle from
+// in docs/gitops.md, and then delete removed objects. The controller downloads the bundle from
 // the OCI registry. The test finds out where it is, which Flux's source-controller would do.
 func TestFlux(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)

@@ -90,7 +90,7 @@ func (c *goldenCase) addWrite(document string) error {
 // have it, and most have it first.
 const istiodCluster = "/v2/cluster-providers/edge/clusters/a"
 
-// refusedIntent is in the cases to test what package generate says about it. It is a Deployment,
+// refusedIntent is in the cases to test the problem that package generate reports for it. It is a Deployment,
 // which Meshwright does not deliver.
 const refusedIntent = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/istio-resources/app"
 

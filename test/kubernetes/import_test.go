@@ -115,7 +115,7 @@ func (c *callers) check(t *testing.T, when string) {
 	c.calls, c.failures = 0, nil
 }
 
-// answers has what an istiod tells a sidecar, a gateway and two gRPC clients.
+// answers has an istiod's configuration for a sidecar, a gateway and two gRPC clients.
 func answers(t *testing.T, i *istiod.Istiod) map[string]*proxy.Config {
 	t.Helper()
 	page := proxy.Node{Name: "productpage-1", Namespace: "bookinfo", IP: "10.0.0.9", Labels: map[string]string{"app": "productpage"}}
@@ -124,7 +124,7 @@ func answers(t *testing.T, i *istiod.Istiod) map[string]*proxy.Config {
 	for _, target := range []string{"reviews.bookinfo.svc.cluster.local:9080", "app-1.mesh.svc.cluster.local:8000"} {
 		config, err := proxy.FetchGRPC(t.Context(), i.XDSAddr(), target, proxy.Node{})
 		if err != nil || len(config.Endpoints) == 0 {
-			t.Fatalf("what istiod tells a gRPC client about %s: %v %+v", target, err, config)
+			t.Fatalf("the configuration of a gRPC client for %s: %v %+v", target, err, config)
 		}
 		out[target] = config
 	}
@@ -172,7 +172,7 @@ func TestImport(t *testing.T) {
 		t.Errorf("the plan takes %d objects, want %d:\n%s", n, all-left, plan)
 	}
 	if !strings.Contains(plan, "it has no effect now: no pod has the labels that it selects") {
-		t.Errorf("the cluster has no pods, and the plan does not say what follows:\n%s", plan)
+		t.Errorf("the cluster has no pods, and the plan does not name the consequence:\n%s", plan)
 	}
 	node.Run(t, "", "import", cluster, "--kubeconfig", c.Kubeconfig)
 	waitForImport(t, c, i, all-left)
@@ -228,7 +228,7 @@ func checkProposal(t *testing.T, node *meshwright.Node, c *Cluster, i *istiod.Is
 	}
 }
 
-// answersWithoutNames returns what an istiod tells the sidecars of a service and of its client, as
+// answersWithoutNames returns an istiod's configuration for the sidecars of a service and of its client, as
 // text without the names of Istio objects.
 func answersWithoutNames(t *testing.T, i *istiod.Istiod) map[string]string {
 	t.Helper()

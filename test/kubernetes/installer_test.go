@@ -148,7 +148,7 @@ func TestInstaller(t *testing.T) {
 		t.Errorf("the hosts are %s", got)
 	}
 
-	// What the installer has created is deleted, and nothing else.
+	// The objects that the installer has created are deleted, and nothing else.
 	node.Delete(t, shopGroup+"?cascade=true")
 	waitForInstaller(t, node, "Applied")
 	if got := hosts(); got != "mine.example mine.example" {
@@ -181,7 +181,7 @@ func writeSigningKey(t *testing.T) (private, public string) {
 	return private, public
 }
 
-// TestInstallOnce checks what the command prints, and its exit codes.
+// TestInstallOnce checks the command's output, and its exit codes.
 func TestInstallOnce(t *testing.T) {
 	signingKey, verifyKey := writeSigningKey(t)
 	node, c := meshwright.Start(t, "--signing-key-file", signingKey), Start(t)
@@ -212,7 +212,7 @@ func TestInstallOnce(t *testing.T) {
 	node.Put(t, path, body)
 	check(0, "~ ServiceEntry shop/bank\n    spec:\n      hosts:\n      - new.example\n", "--dry-run", "--channel=all")
 
-	// kubectl finds what belongs to the installer by the ApplySet's id.
+	// kubectl finds the installer's objects by the ApplySet's id.
 	id := c.Kubectl(t, "", "get", "configmap", "meshwright-installer", `--output=jsonpath={.metadata.labels.applyset\.kubernetes\.io/id}`)
 	if n := c.count(t, "serviceentries,peerauthentications", "shop", "applyset.kubernetes.io/part-of="+id); n != 2 {
 		t.Errorf("%d objects are part of %s, want 2", n, id)
@@ -324,7 +324,7 @@ func TestInstallerChart(t *testing.T) {
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
 	c.Helm(t, "install", "installer", chart, "--namespace=mesh", "--create-namespace", "--set=cluster=edge/shop,channel=all,clusterConfiguration.region=eu", "--set=server="+node.URL())
 
-	// There is no node that could run the pod, so the test does what it would do.
+	// There is no node that could run the pod, so the test runs its command.
 	var args []string
 	text := c.Kubectl(t, "", "get", "deployment", "installer", "--namespace=mesh", "--output=jsonpath={.spec.template.spec.containers[0].args}")
 	if err := json.Unmarshal([]byte(text), &args); err != nil {

@@ -26,7 +26,7 @@ type tracer struct {
 	server   *site
 	envoys   map[*pod]*proxy.Config
 	ztunnels map[*site]*proxy.Ztunnel
-	ends     map[string]bool // of the current call: pods that answer, "refused", or what is broken
+	ends     map[string]bool // of the current call: pods that answer, "refused", or the fault
 }
 
 func (r *tracer) end(format string, args ...any) { r.ends[fmt.Sprintf(format, args...)] = true }

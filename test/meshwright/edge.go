@@ -51,7 +51,7 @@ func (e *Edge) Connect(t testing.TB) {
 	t.Cleanup(e.Disconnect)
 }
 
-// Versions returns the hash of what the edge has accepted of each type.
+// Versions returns the hash of the accepted resources of each type.
 func (e *Edge) Versions() map[string]string {
 	e.mu.Lock()
 	defer e.mu.Unlock()

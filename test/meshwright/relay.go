@@ -61,7 +61,7 @@ func (r *Relay) Metric(t testing.TB, name string) float64 {
 	return 0
 }
 
-// RelayStatus is what a relay says of the link of its cluster.
+// RelayStatus is the status of a relay's link for its cluster.
 type RelayStatus struct {
 	Connected bool      `json:"connected"`
 	Since     time.Time `json:"since"`

@@ -128,7 +128,7 @@ func (o Object) ID() string {
 	return fmt.Sprintf("%s %s/%s", o.Kind, o.Metadata.Namespace, o.Metadata.Name)
 }
 
-// Bundle returns what a cluster, written provider/cluster, gets over xDS.
+// Bundle returns the objects that a cluster, written provider/cluster, gets over xDS.
 func (node *Node) Bundle(t testing.TB, cluster string) []Object {
 	t.Helper()
 	var list struct {

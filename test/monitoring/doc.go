@@ -1,3 +1,3 @@
-// Package monitoring tests a node together with what watches it: Jaeger, Prometheus, and
+// Package monitoring tests a node together with its monitoring: Jaeger, Prometheus, and
 // a collector of logs.
 package monitoring

@@ -72,7 +72,7 @@ receivers:
 		}
 		return nil
 	})
-	n.Stop(t) // what the node logs at its end is sent, too
+	n.Stop(t) // the node's last records are sent, too
 	testfile.Write(t, logFile, n.Logs())
 	wait.Until(t, "the collector to read the file", func() error {
 		forwarded, read := readCollected(collected, "fluentforward"), readCollected(collected, "filelog")

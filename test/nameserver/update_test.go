@@ -180,7 +180,7 @@ func TestUpdates(t *testing.T) {
 	putService(t, node, "denied")
 	waitForState(t, node, "denied", "Failed", "REFUSED")
 
-	// What changes while the name server is down is there soon after it is back, even if
+	// A change while the name server is down arrives soon after it is back, even if
 	// another member leads the store by then.
 	b.Kill()
 	putCluster(t, node, "b", "203.0.113.21")

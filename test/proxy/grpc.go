@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/anypb"
 )
 
-// FetchGRPC returns what istiod tells a proxyless gRPC client about a host:port of the mesh.
+// FetchGRPC returns the configuration of a proxyless gRPC client for a host:port of the mesh.
 func FetchGRPC(ctx context.Context, istiodXDSAddr, target string, node Node) (*Config, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -18,7 +18,7 @@ import (
 	"istio.io/istio/pkg/workloadapi/security"
 )
 
-// Ztunnel is what istiod tells a ztunnel. Its methods decide as ztunnel's source does.
+// Ztunnel is the configuration of a ztunnel. Its methods decide as ztunnel's source does.
 type Ztunnel struct {
 	Services  []*workloadapi.Service
 	Workloads []*workloadapi.Workload

@@ -1,5 +1,4 @@
-// Package istiodtest has what the tests with recorded pages of an istiod share with those of a
-// real one.
+// Package istiodtest provides fixtures for the tests with recorded and live istiods.
 package istiodtest
 
 import (
@@ -11,7 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"

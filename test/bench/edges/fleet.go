@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 )
 
-// Protocol is what an edge speaks.
+// Protocol is the protocol of an edge.
 type Protocol int
 
 // These are the protocols of an istiod, of other xDS clients, and of a relay.
@@ -89,7 +89,7 @@ func (f *Fleet) Connect(from, to int) {
 	}
 }
 
-// Disconnect closes the connections of edges. They keep what they have.
+// Disconnect closes the connections of edges. They keep their configuration.
 func (f *Fleet) Disconnect(from, to int) {
 	var all sync.WaitGroup
 	for edges := range slices.Chunk(f.edges[from:to], f.PerConnection) {

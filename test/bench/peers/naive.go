@@ -13,7 +13,7 @@ import (
 )
 
 // naive is the server that one would write first: it encodes each response for each stream. With the delta
-// protocol it replays a list of all changes and ignores acknowledgments, and so shows what gRPC alone costs.
+// protocol it replays a list of all changes and ignores acknowledgments, and so shows the cost of gRPC alone.
 type naive struct {
 	discovery.UnimplementedAggregatedDiscoveryServiceServer
 

@@ -54,7 +54,7 @@ var allWriters = []int{1, 16, 128}
 const duration = time.Second
 
 // Measure measures a contender with each number of writers, and writes the results as JSON. It should have
-// a process of its own, so that no store pays for what another one has left in memory.
+// a process of its own, so that no store pays for another one's garbage.
 func Measure(name string, nodes int, out io.Writer) error {
 	c := Contenders[slices.IndexFunc(Contenders, func(c Contender) bool { return c.Name == name })]
 	dir, err := os.MkdirTemp("", "throughput-")

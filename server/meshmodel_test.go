@@ -31,7 +31,7 @@ func namespaceOf(name string) string {
 	return namespace
 }
 
-// canSee reports whether a namespace sees what another one exports. The namespace "*"
+// canSee reports whether a namespace sees the exports of another one. The namespace "*"
 // stands for all.
 func canSee(namespace, from string, exportTo []string) bool {
 	return len(exportTo) == 0 || slices.Contains(exportTo, "*") || slices.Contains(exportTo, namespace) ||
@@ -180,7 +180,7 @@ func (c *configuration) forwardedNames() map[string]bool {
 	return out
 }
 
-// findNotForwarded returns what clients send to the gateways of other clusters that
+// findNotForwarded returns the names that clients send to the gateways of other clusters that
 // these gateways do not forward. The address tells the gateway.
 func findNotForwarded(k *configuration, chains map[string]map[string]bool) (out []string) {
 	for name, e := range k.entries {

@@ -4,18 +4,19 @@ import (
 	"context"
 	"sync"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
 // servedClusters is the store of the relay's xDS server. It has the clusters that the relay
-// serves, and what the hub says about the certificates of their relays.
+// serves, and the hub's terms for the certificates of their relays.
 type servedClusters struct {
 	clusters []intent.Path
 
 	mu      sync.Mutex // guards the rest
 	records map[intent.Path]intent.RelaySpec
-	set     *intent.Set
+	set     *state.Set
 	changed chan struct{}
 }
 
@@ -27,7 +28,7 @@ func newServedClusters(clusters []intent.Path) (*servedClusters, error) {
 // build makes the set anew. It so always has the first revision, and the xDS server does not
 // wait for a configuration of a later one.
 func (s *servedClusters) build() error {
-	empty := intent.NewSet()
+	empty := state.NewSet()
 	var ops []intent.Op
 	for _, p := range s.clusters {
 		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: &intent.ClusterSpec{}}
@@ -37,7 +38,7 @@ func (s *servedClusters) build() error {
 			ops = append(ops, empty.PutRelay(p, record))
 		}
 	}
-	next, _, err := empty.Apply(intent.Command{Kind: intent.Transact, Ops: ops})
+	next, _, err := empty.Apply(state.Command{Kind: state.Transact, Ops: ops})
 	if err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func (s *servedClusters) build() error {
 	return nil
 }
 
-// setTerms records what a checkpoint says about the relays of a cluster.
+// setTerms records a checkpoint's terms for the relays of a cluster.
 func (s *servedClusters) setTerms(cluster intent.Path, terms checkpoint.Terms) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -60,7 +61,7 @@ func (s *servedClusters) setTerms(cluster intent.Path, terms checkpoint.Terms) e
 }
 
 // Set returns the current content.
-func (s *servedClusters) Set() *intent.Set {
+func (s *servedClusters) Set() *state.Set {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.set

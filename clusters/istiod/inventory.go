@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// Inventory is what one istiod has.
+// Inventory lists the objects of one istiod.
 type Inventory struct {
 	Address string // host:port
 	Release string // such as 1.29.6

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 const errUntrustedCertificate access.CredentialError = "the client certificate has expired, or is of no authority that this server trusts"
@@ -15,7 +15,7 @@ const errUntrustedCertificate access.CredentialError = "the client certificate h
 // tlsConfigForClient returns the configuration for a handshake. TLS asks for a client
 // certificate, and checks that the client has its key. Whether the certificate is good is
 // decided for each stream: the authorities may have changed since the handshake, the client
-// hears what is wrong, and a relay can join again although its old certificate has expired.
+// hears the reason, and a relay can join again although its old certificate has expired.
 func (s *Server) tlsConfigForClient(*tls.ClientHelloInfo) (*tls.Config, error) {
 	c := s.certificateFiles.CurrentConfig().Clone()
 	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
@@ -80,7 +80,7 @@ const relayRecheckDelay = 200 * time.Millisecond
 type relayWatch struct {
 	store   Store
 	changed <-chan struct{} // closed when the store changes
-	set     *intent.Set     // that was looked at last
+	set     *state.Set      // that was looked at last
 }
 
 func newRelayWatch(store Store) *relayWatch {
@@ -89,7 +89,7 @@ func newRelayWatch(store Store) *relayWatch {
 	return w
 }
 
-// next looks at the store again. It reports whether relays are concerned by what has changed
+// next looks at the store again. It reports whether relays are concerned by the changes
 // since the last time.
 func (w *relayWatch) next() bool {
 	last := w.set

@@ -1,0 +1,117 @@
+package installer
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+// surplus returns the objects of earlier rounds that are not in the bundle any more.
+func (a *application) surplus() []*unstructured.Unstructured {
+	wanted := map[objectKey]bool{}
+	for _, o := range a.bundle.Objects {
+		wanted[keyOf(o)] = true
+	}
+	var out []*unstructured.Unstructured
+	for key, o := range a.applied {
+		if !wanted[key] {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// deleteObjects deletes or releases objects, in the reverse order of a bundle.
+func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured.Unstructured, mayDelete bool) error {
+	type place struct{ kind, namespace string }
+	incomplete := map[place]bool{}
+	for _, r := range a.results {
+		if r.Effect == Failed {
+			incomplete[place{r.Kind, r.Namespace}] = true
+		}
+	}
+	for _, group := range slices.Backward(byOrder(surplus)) {
+		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
+			var effect Effect
+			var err error
+			switch {
+			case !mayDelete:
+				err = errors.New("stays, although the bundle lacks it: the bundle is from another store than the last one. Restore that store, or install once with --accept-new-source")
+			case incomplete[place{o.GetKind(), o.GetNamespace()}]:
+				err = errors.New("stays, although the bundle lacks it, until what may replace it has been applied")
+			default:
+				effect, err = a.deleteObject(ctx, o)
+			}
+			return a.add(o, effect, nil, err)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// deleteObject deletes an object that the installer has created. Another one gets rid of
+// the installer's fields.
+func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstructured) (Effect, error) {
+	isOurs := o.GetLabels()[partOfLabel] == a.record.id()
+	switch {
+	case isOurs && a.dryRun:
+		return Deleted, nil
+	case isOurs:
+		return Deleted, a.deleteOwn(ctx, o)
+	case a.dryRun:
+		return Released, nil
+	}
+	empty := newObject(o.GroupVersionKind(), o.GetNamespace(), o.GetName())
+	empty.SetUID(o.GetUID())
+	_, _, err := a.api.apply(ctx, empty, applyOptions{})
+	if apierrors.IsInvalid(err) { // it needs a field that was taken with ForceConflicts
+		err = a.api.removeLabel(ctx, o, appliedByLabel)
+	}
+	return Released, err
+}
+
+// deleteOwn deletes an object unless somebody has taken it over since it was read. Other changes don't
+// count: istiod writes the status of an object when a related one is deleted.
+func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructured) error {
+	const maxAttempts = 5
+	for attempt := 1; ; attempt++ {
+		refusal := a.api.Delete(ctx, o)
+		if !apierrors.IsConflict(refusal) || attempt == maxAttempts {
+			return refusal
+		}
+		live, err := a.api.get(ctx, o)
+		if live == nil || err != nil {
+			return err
+		}
+		if live.GetUID() != o.GetUID() || live.GetLabels()[partOfLabel] != a.record.id() {
+			return refusal
+		}
+		o = live
+	}
+}
+
+// forgetKinds drops from the record the kinds that are neither in the bundle nor left over.
+func (a *application) forgetKinds(surplus []*unstructured.Unstructured) {
+	remaining := slices.Clone(a.bundle.Objects)
+	for _, r := range a.results {
+		for _, o := range surplus {
+			if r.Effect == Failed && r.Kind == o.GetKind() && r.Namespace == o.GetNamespace() && r.Name == o.GetName() {
+				remaining = append(remaining, o)
+			}
+		}
+	}
+	kinds, namespaces := map[schema.GroupKind]bool{}, map[string]bool{}
+	for _, o := range remaining {
+		kinds[o.GroupVersionKind().GroupKind()], namespaces[o.GetNamespace()] = true, true
+	}
+	for kind := range a.unreadable {
+		kinds[kind] = true
+	}
+	a.record.kinds, a.record.namespaces = kinds, namespaces
+}

@@ -1,0 +1,73 @@
+package installer
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// Effect is the outcome for an object.
+type Effect string
+
+// The effects.
+const (
+	Created   Effect = "created"
+	Updated   Effect = "updated"
+	Unchanged Effect = "unchanged"
+	Replaced  Effect = "replaced" // deleted and created again, because a field that can't change has changed
+	Deleted   Effect = "deleted"
+	Released  Effect = "released" // the object stays, without the installer's fields
+	Failed    Effect = "failed"
+)
+
+// Result is the outcome for one object.
+type Result struct {
+	Kind      string
+	Namespace string
+	Name      string
+	Effect    Effect
+	Message   string // why it failed
+	Patch     []byte // of a dry run: the JSON merge patch from the live object
+}
+
+// String names the object.
+func (r Result) String() string {
+	if r.Namespace == "" {
+		return r.Kind + " " + r.Name
+	}
+	return r.Kind + " " + r.Namespace + "/" + r.Name
+}
+
+func hasFailed(results []Result) bool {
+	return slices.ContainsFunc(results, func(r Result) bool { return r.Effect == Failed })
+}
+
+// describeFailure returns a message that tells the reason. It has no values of a Secret.
+func describeFailure(o *unstructured.Unstructured, err error) string {
+	var refused *apierrors.StatusError
+	if !errors.As(err, &refused) || refused.ErrStatus.Details == nil {
+		return err.Error()
+	}
+	var managers, fields []string
+	for _, cause := range refused.ErrStatus.Details.Causes {
+		fields = append(fields, cause.Field)
+		if cause.Type == metav1.CauseTypeFieldManagerConflict { // conflict with "kubectl" using v1
+			_, rest, _ := strings.Cut(cause.Message, `"`)
+			manager, _, _ := strings.Cut(rest, `"`)
+			managers = append(managers, manager)
+		}
+	}
+	slices.Sort(managers)
+	switch {
+	case len(managers) > 0:
+		return fmt.Sprintf("%s has other values in %s: remove them there, or install with --force-conflicts", strings.Join(slices.Compact(managers), " and "), strings.Join(fields, ", "))
+	case isSecret(o) && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
+		return strings.TrimSpace(fmt.Sprintf("%s %s", refused.ErrStatus.Reason, strings.Join(fields, ", ")))
+	}
+	return err.Error()
+}

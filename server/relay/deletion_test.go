@@ -1,0 +1,162 @@
+package relay
+
+import (
+	"strings"
+	"testing"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestDeletions checks that a relay holds back an update that deletes most of its resources,
+// until an operator permits it.
+func TestDeletions(t *testing.T) {
+	for name, remove := range map[string]func(f *fleet) []intent.Op{
+		"most of a type": func(*fleet) (ops []intent.Op) {
+			for i := 1; i <= 12; i++ {
+				ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+			}
+			return ops
+		},
+		"everything": func(*fleet) []intent.Op { return []intent.Op{fleettest.RemoveOp(fleettest.GroupPath(0))} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, fleettest.Fleet(t, 2))
+			putRoutes(t, f, "first", 1, 18)
+			h := f.startHub("")
+			r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+			f.waitInSync(r, h)
+			before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+
+			f.store.MustApply(t, remove(f)...)
+			wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+			if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+				t.Fatal("the relay has not kept its configuration")
+			}
+			heldBack := r.metrics.heldBack.WithLabelValues(fleettest.ClusterPath(1).ClusterName())
+			if testutil.ToFloat64(heldBack) != 1 {
+				t.Error("the metrics do not say that an update is held back")
+			}
+			f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+			f.waitInSync(r, h)
+			wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(heldBack) == 0 })
+		})
+	}
+}
+
+// TestPermitWhileAway checks that a permit counts for a relay that connects later, when the
+// store has changed for other clusters.
+func TestPermitWhileAway(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 18)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := startRelay(t, c)
+	f.waitInSync(r, h)
+	var ops []intent.Op
+	for i := 1; i <= 12; i++ {
+		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+	}
+	f.store.MustApply(t, ops...)
+	wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 50), fleettest.IstioResourceSpec("elsewhere", 0)))
+	f.waitInSync(startRelay(t, c), h)
+}
+
+// TestUsedPermit checks that a permit does not count for the objects that an upgraded hub deletes by
+// mistake, although nothing in its store has changed since.
+func TestUsedPermit(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	c := r.downstream.configurations[fleettest.ClusterPath(1)]
+	permitted := uint64(f.store.Set().Revision())
+	wait.True(t, "the relay has the revision of the permit", func() bool { return c.latest().checkpoint.Revision == permitted })
+	h.stop()
+
+	described := proto.CloneOf(c.latest().checkpoint)
+	described.Types = nil
+	var updates []*discovery.DeltaDiscoveryResponse
+	for _, x := range resource.XDSTypes {
+		update := &discovery.DeltaDiscoveryResponse{TypeUrl: x.APIVersion() + "/" + x.Kind}
+		for o := range c.latest().snap.XDSResources(x.ID).All() {
+			update.RemovedResources = append(update.RemovedResources, o.FullName())
+		}
+		updates = append(updates, update)
+	}
+	if err := c.apply(f.sign(described), updates); err == nil || !strings.Contains(err.Error(), "permit-deletes") {
+		t.Errorf("the relay says %v", err)
+	}
+}
+
+// TestRevertedDeletion checks that nobody is told of a refused update any more once the
+// cluster's snapshot equals its configuration again.
+func TestRevertedDeletion(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 18)
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	var remove, restore []intent.Op
+	for i := 1; i <= 12; i++ {
+		remove = append(remove, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+		restore = append(restore, route(t, i, "first"))
+	}
+	isRejected := func() bool {
+		for _, s := range h.tracker.Status(fleettest.ClusterPath(1)).Types {
+			if s.Rejected != nil {
+				return true
+			}
+		}
+		return false
+	}
+	f.store.MustApply(t, remove...)
+	wait.True(t, "the relay holds the update back", func() bool {
+		return isRejected() && r.downstream.configurations[fleettest.ClusterPath(1)].refusal() != ""
+	})
+	f.store.MustApply(t, restore...)
+	wait.True(t, "the relay holds nothing back", func() bool { return r.downstream.configurations[fleettest.ClusterPath(1)].refusal() == "" })
+	wait.True(t, "the hub knows that", func() bool { return !isRejected() })
+	if got := h.tracker.Status(fleettest.ClusterPath(1)).Connectivity; got != clusters.Connected {
+		t.Errorf("the cluster is %s", got)
+	}
+}
+
+// TestEmptyHub puts a hub with an empty store in the place of the old one, as after a restart
+// on an empty disk. The cluster keeps its configuration.
+func TestEmptyHub(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
+	f.waitInSync(r, h)
+	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+	h.stop()
+
+	empty := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
+	empty.startHub(h.addr)
+	wait.True(t, "the relay knows that the hub does not know its cluster", func() bool {
+		return strings.Contains(get(t, r, "/status"), "not registered") || strings.Contains(get(t, r, "/status"), "revoked")
+	})
+	spec, err := f.authority.Spec()
+	if err != nil {
+		t.Fatal(err)
+	}
+	empty.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)))
+	wait.True(t, "the relay holds the empty configuration back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+		t.Error("the relay has not kept its configuration")
+	}
+}
