@@ -12,8 +12,9 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 	"github.com/meshwright/meshwright/test/istiod"
@@ -73,7 +74,7 @@ func TestCallPlan(t *testing.T) {
 
 // callPlan compares a graph with the configuration of proxies.
 type callPlan struct {
-	set      *intent.Set
+	set      *state.Set
 	graph    *traffic.Graph
 	istiods  map[intent.Path]*istiod.Istiod
 	configs  map[string]*proxy.Config // by proxy

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 	mcp "istio.io/api/mcp/v1alpha1"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

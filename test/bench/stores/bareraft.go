@@ -15,7 +15,8 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // bareRaft is hashicorp/raft with raft-boltdb, set up as package raftstore does, and
@@ -30,9 +31,9 @@ func startBareRaft(dir string, nodes int) (_ store, err error) {
 	b := &bareRaft{}
 	o := &intent.Object{Metadata: intent.Metadata{Name: "edge-1000000"}, Spec: &intent.ClusterSpec{Network: "n1000000"}}
 	o.Normalize()
-	b.entry, err = intent.Command{Kind: intent.Transact, At: time.Now().UTC(), Ops: []intent.Op{
+	b.entry, err = state.Command{Kind: state.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		{Method: intent.Create, Path: intent.ClusterPath("acme", "edge-1000000"), Object: o},
-	}}.Encode(intent.NewestFormat)
+	}}.Encode(state.NewestFormat)
 	if err != nil {
 		return nil, err
 	}
