@@ -22,9 +22,6 @@ const MaxReportAge = 2 * repeatInterval
 
 // isReportDue reports whether it is time to store the report of a relay.
 func isReportDue(set *intent.Set, next intent.Acknowledgment, now time.Time) bool {
-	if set.Format() < intent.RelayFormat {
-		return false // some members run an older release
-	}
 	last := set.RelayReport(next.Cluster)
 	age := now.Sub(last.At)
 	switch {

@@ -275,10 +275,6 @@ func TestRelayReports(t *testing.T) {
 		}
 		return m.Set().Acknowledged(clusterA)[intent.RelayType].Relay
 	}
-	m.set.Store(atFormat(t, m.Set(), intent.RelayFormat-1))
-	tr.RecordReport(clusterA, "hash", 3, report(1, 2))
-	diff(t, "in a store that older members read", (*intent.RelayReport)(nil), take())
-	m.apply(t, intent.Command{Kind: intent.Upgrade, Format: intent.RelayFormat})
 	for i, step := range []struct {
 		proxies, used int
 		after         time.Duration // since the step before
@@ -334,25 +330,4 @@ func TestRelayAtOtherMember(t *testing.T) {
 		status.Merge(other.Report(nil)[clusterA])
 		diff(t, "a relay with the protocol "+protocol, want, status.HasRelay(m.Set(), clusterA))
 	}
-}
-
-// atFormat returns a Set as a store at an older format has it.
-func atFormat(t *testing.T, s *intent.Set, f intent.Format) *intent.Set {
-	t.Helper()
-	older, err := intent.FromRecords(func(yield func(intent.Record, error) bool) {
-		for r := range s.Records() {
-			if r.Header != nil {
-				header := *r.Header
-				header.Format = f
-				r.Header = &header
-			}
-			if !yield(r, nil) {
-				return
-			}
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return older
 }

@@ -7,37 +7,17 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// proposalID travels with a command in the log. By it, the node that proposed the
-// command finds the caller who waits for the result. A command is applied only when it
-// was appended in the term of its id. So once a node has applied an entry of a later
-// term, no command that was proposed in an earlier one can still appear, however late
-// its request arrives at a leader.
-type proposalID struct {
-	id   [16]byte // 8 random bytes of each start of a node, then a number
-	term uint64
-}
-
-const proposalIDSize = 24
-
-func (p proposalID) encode() []byte { return binary.BigEndian.AppendUint64(p.id[:], p.term) }
-
-// decodeProposalID decodes proposalIDSize bytes.
-func decodeProposalID(b []byte) (p proposalID) {
-	copy(p.id[:], b)
-	p.term = binary.BigEndian.Uint64(b[len(p.id):])
-	return p
-}
-
-// applyResult is what the FSM returns for an entry.
+// applyResult is the FSM's response to an entry.
 type applyResult struct {
-	result intent.Result
+	result state.Result
 	term   uint64 // of the entry
 	err    error  // an *intent.Error, or why there is no result
 
-	traceParent string // see [intent.Transaction]
+	traceParent string // see [state.Transaction]
 }
 
 // Why an entry has no result.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // leaderProbeInterval is the time between two checks that this node reaches the leader.
@@ -53,3 +53,18 @@ func (s *Store) canReachLeader(ctx context.Context) bool {
 }
 
 func (s *Store) recordLeaderContact() { s.leaderContact.Store(new(time.Now())) }
+
+// degradedAfter is how long a node waits for a leader before it serves its local state.
+const degradedAfter = 30 * time.Second
+
+// Degraded returns nil unless this node is ready but has found no leader for a while.
+// The error says since when: other members may have gone on without this one.
+func (s *Store) Degraded() error {
+	if _, leader := s.raft.LeaderWithID(); leader != "" || s.Ready() != nil {
+		return nil
+	}
+	if since := s.raft.LastContact(); time.Since(since) > degradedAfter {
+		return fmt.Errorf("no leader since %s: this node takes no writes, and what it shows may be old", since.UTC().Format(time.RFC3339))
+	}
+	return nil
+}

@@ -1,91 +1,25 @@
-// This file writes and restores backups. What a backup holds is decided in
-// internal/state/record.go, and what a restore takes from it in internal/state/restore.go.
-
 package raftstore
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
-	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
-const (
-	// restorePartSize is how many bytes of records make a part of a restore full.
-	restorePartSize = 256 << 10
-	// maxRestorePartBytes is [MaxEntryBytes] for a part of a restore. A part may hold an object
-	// that came in an entry of that size, and what the store added to it.
-	maxRestorePartBytes = 2 * MaxEntryBytes
-	// restorePartTimeout bounds how long one part is proposed again.
-	restorePartTimeout = 30 * time.Second
-)
-
 // WriteBackup writes a Set of this store as a backup. The backup is written from memory
-// and holds up no write. It is encrypted when the disk is.
-func (s *Store) WriteBackup(ctx context.Context, w io.Writer, set *intent.Set) error {
+// and holds up no write. It is encrypted when the disk is. Its content is defined in
+// internal/state/record.go.
+func (s *Store) WriteBackup(ctx context.Context, w io.Writer, set *state.Set) error {
 	return s.keys.WriteBackup(ctx, w, set.WithoutPendingRestore())
 }
 
 // ReadBackup reads and verifies a whole backup.
-func (s *Store) ReadBackup(r io.Reader) (*intent.Set, error) {
+func (s *Store) ReadBackup(r io.Reader) (*state.Set, error) {
 	decrypted, err := s.keys.OpenBackup(r)
 	if err != nil {
 		return nil, err
 	}
 	return archive.ReadSet(decrypted, s.config.newestFormat)
-}
-
-// Restore replaces everything that is stored by a backup, on every node at one
-// revision, and returns what changed. Errors are those of [Store.Propose]. author is who
-// asked for it; authorization has the roles that the author needs, nil for none.
-func (s *Store) Restore(ctx context.Context, backup *intent.Set, author string, authorization *intent.Authorization) (intent.Result, error) {
-	current := s.Set()
-	if err := current.ValidateBackup(backup); err != nil {
-		return intent.Result{}, err // before anything is sent
-	}
-	c := intent.Command{Kind: intent.Restore, By: author, Authorization: authorization, Part: &intent.RestorePart{Restore: newID()}}
-	var size int       // of the part's records
-	var scratch []byte // for one record
-	for r := range current.RecordsToRestore(backup) {
-		if size >= restorePartSize {
-			if _, err := s.proposeRestorePart(ctx, c); err != nil {
-				return intent.Result{}, err
-			}
-			c.Part, size = &intent.RestorePart{Restore: c.Part.Restore, Number: c.Part.Number + 1}, 0
-		}
-		var err error
-		if scratch, err = r.Append(scratch[:0], backup.Format()); err != nil {
-			return intent.Result{}, fmt.Errorf("restore: %w", err)
-		}
-		c.Part.Records, size = append(c.Part.Records, r), size+len(scratch)
-	}
-	c.Part.Last, c.ID = true, c.Part.Restore
-	return s.proposeRestorePart(ctx, c)
-}
-
-// proposeRestorePart proposes a part until it is known to be applied. A part may be
-// applied twice. Nothing that is stored changes before the last part.
-func (s *Store) proposeRestorePart(ctx context.Context, c intent.Command) (intent.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, restorePartTimeout)
-	defer cancel()
-	unknown := false
-	for {
-		c.At = time.Now().UTC()
-		result, err := s.Propose(ctx, c)
-		if err == nil || errors.As(err, new(*intent.Error)) {
-			return result, err
-		}
-		unknown = unknown || errors.Is(err, intent.ErrUnknownOutcome)
-		if s.sleep(ctx, retryPause) {
-			continue
-		}
-		if unknown && c.Part.Last {
-			return result, fmt.Errorf("restore: %w: %v", intent.ErrUnknownOutcome, err) //nolint:errorlint // err is of the last attempt alone
-		}
-		return result, fmt.Errorf("restore: %w: %v", intent.ErrUnavailable, err) //nolint:errorlint // nothing was replaced, whatever became of this part
-	}
 }

@@ -13,7 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 func mustBackup(t testing.TB, s *Store) []byte {
@@ -25,7 +26,7 @@ func mustBackup(t testing.TB, s *Store) []byte {
 	return b.Bytes()
 }
 
-func mustRead(t testing.TB, s *Store, backup []byte) *intent.Set {
+func mustRead(t testing.TB, s *Store, backup []byte) *state.Set {
 	t.Helper()
 	set, err := s.ReadBackup(bytes.NewReader(backup))
 	if err != nil {
@@ -35,7 +36,7 @@ func mustRead(t testing.TB, s *Store, backup []byte) *intent.Set {
 }
 
 // pairCommand returns a command that gives two clusters the same network.
-func pairCommand(network string) intent.Command {
+func pairCommand(network string) state.Command {
 	c := cluster("one", "two")
 	for i := range c.Ops {
 		c.Ops[i].Method = intent.Put
@@ -62,7 +63,7 @@ func TestBackupUnderLoad(t *testing.T) {
 			}
 		})
 	}
-	network := func(set *intent.Set, name string) string {
+	network := func(set *state.Set, name string) string {
 		if o := set.Get(clusterPath(name)); o != nil {
 			return o.Spec.(*intent.ClusterSpec).Network
 		}
@@ -113,7 +114,7 @@ func TestRestoreInParts(t *testing.T) {
 	c.SnapshotThreshold, c.SnapshotInterval = 2, 20*time.Millisecond
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("gone"))
-	backup := intent.NewSet()
+	backup := state.NewSet()
 	for start := 0; start < 5000; start += intent.MaxOps {
 		var some []string
 		for i := start; i < min(5000, start+intent.MaxOps); i++ {
@@ -169,7 +170,7 @@ func TestRestoreByFollower(t *testing.T) {
 	large.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-1000)
 	mustPropose(t, b, large)
 	backup := mustRead(t, b, mustBackup(t, b))
-	mustPropose(t, b, intent.Command{Kind: intent.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: clusterPath("large")}}})
+	mustPropose(t, b, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: clusterPath("large")}}})
 	if _, err := b.Restore(t.Context(), backup, "", nil); err != nil {
 		t.Fatal(err)
 	}

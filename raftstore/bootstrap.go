@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
@@ -160,14 +160,4 @@ func (s *Store) bootstrap() error {
 		return fmt.Errorf("bootstrap: %w", err)
 	}
 	return s.startElection()
-}
-
-// startElection makes raft start an election at once. The only member of a store has
-// no leader to wait for.
-func (s *Store) startElection() error {
-	now := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	if err := s.raftTransport.TimeoutNow(s.transport.NodeID, s.transport.Address, now, new(raft.TimeoutNowResponse)); err != nil {
-		return fmt.Errorf("start an election: %w", err)
-	}
-	return nil
 }

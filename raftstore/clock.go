@@ -42,7 +42,7 @@ type clockReading struct {
 
 func (r clockReading) timeAt(at time.Time) time.Time { return r.time.Add(at.Sub(r.at)) }
 
-// localTime returns what this node's clock shows at a moment.
+// localTime returns the time of this node's clock at a moment.
 func (c *storeClock) localTime(at time.Time) time.Time { return at.Add(c.offset).Round(0) }
 
 // StoreLogs stores entries. raft has set their time when this node is the leader, and

@@ -9,7 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestProposerWithWrongClock proposes through a member whose clock is an hour ahead.
@@ -21,7 +22,7 @@ func TestProposerWithWrongClock(t *testing.T) {
 	ahead := cluster("c")
 	ahead.At = time.Now().Add(time.Hour)
 	made := mustPropose(t, b, ahead).Objects[0].Metadata.CreatedAt
-	held := mustPropose(t, b, intent.Command{Kind: intent.Acquire, At: ahead.At, Lease: &intent.Lease{Name: "l", Holder: "h", Duration: "1m"}}).Lease.GrantedAt
+	held := mustPropose(t, b, state.Command{Kind: state.Acquire, At: ahead.At, Lease: &intent.Lease{Name: "l", Holder: "h", Duration: "1m"}}).Lease.GrantedAt
 	if now := time.Now(); made.After(now) || held.After(now) || held.Before(made) {
 		t.Errorf("made at %s, held at %s, it is %s", made, held, now)
 	}
@@ -55,8 +56,8 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				if err := all[0].raft.LeadershipTransferToServer(wrong.NodeID, wrong.Address).Error(); err != nil {
 					t.Fatal(err)
 				}
-				acquire := func(by *Store, holder string) (intent.Result, error) {
-					return by.Propose(t.Context(), intent.Command{Kind: intent.Acquire, At: time.Now(), Lease: &intent.Lease{Name: "l", Holder: holder, Duration: "1m"}})
+				acquire := func(by *Store, holder string) (state.Result, error) {
+					return by.Propose(t.Context(), state.Command{Kind: state.Acquire, At: time.Now(), Lease: &intent.Lease{Name: "l", Holder: holder, Duration: "1m"}})
 				}
 				granted, err := acquire(all[0], "first")
 				if err != nil {

@@ -12,8 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
@@ -95,7 +96,7 @@ func DefaultConfig() Config {
 		SnapshotInterval:   30 * time.Second,
 		SnapshotThreshold:  8192,
 		RecentTransactions: 10_000,
-		newestFormat:       intent.NewestFormat,
+		newestFormat:       state.NewestFormat,
 		network:            transport.TCP,
 		disk:               disk{wrapLog: func(log logstore.Store) logstore.Store { return log }, freeSpace: logstore.FreeSpace},
 	}

@@ -74,8 +74,8 @@ func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 	return want
 }
 
-// TestFlippedBits flips random bits in random files. A start must serve exactly what
-// was stored, or refuse and name the file.
+// TestFlippedBits flips random bits in random files. A start must serve exactly the stored
+// data, or refuse and name the file.
 func TestFlippedBits(t *testing.T) {
 	if testing.Short() {
 		t.Skip("make test-long runs this test")
@@ -152,7 +152,7 @@ func flipBits(t *testing.T, dir string, bits int) string {
 	return where
 }
 
-// startDamaged reports whether a node started. What it serves must be correct.
+// startDamaged reports whether a node started. Its data must be correct.
 func startDamaged(t *testing.T, c Config, want []string, flips string) bool {
 	t.Helper()
 	var log strings.Builder

@@ -6,9 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/meshwright/meshwright/internal/state"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -29,6 +34,9 @@ func openDataDir(dir, keyFile string, log *slog.Logger) (d dataDir, err error) {
 	if d.keys, err = archive.ReadKeyring(keyFile); err != nil {
 		return d, err
 	}
+	if _, err := os.Stat(filepath.Join(dir, "log")); err == nil { // else it would pass for a new directory
+		return d, fmt.Errorf("%s: %w", filepath.Join(dir, "log"), state.ErrEarlierFormat)
+	}
 	if d.bolt, err = logstore.Open(dir); err != nil {
 		return d, err
 	}
@@ -48,6 +56,9 @@ const encryptionKeyName = "EncryptedBy"
 
 // openFiles verifies the snapshots, and rewrites the directory if necessary.
 func (d *dataDir) openFiles(dir string, log *slog.Logger) (isRewritten bool, err error) {
+	if err := d.checkFormat(dir); err != nil {
+		return false, err
+	}
 	d.bolt.Cipher = d.keys
 	keyID, err := getValue(d.bolt, encryptionKeyName)
 	if err != nil {
@@ -75,8 +86,24 @@ func (d *dataDir) openFiles(dir string, log *slog.Logger) (isRewritten bool, err
 	return true, d.rotateKey(dir, current)
 }
 
+// checkFormat refuses a directory that began at an earlier format, and records the format of
+// a new one. It runs before raft appends to the log, so that the earlier version can still read it.
+func (d *dataDir) checkFormat(dir string) error {
+	format, err1 := getValue(d.bolt, logstore.FormatKey)
+	node, err2 := getValue(d.bolt, logstore.NodeIDKey)
+	switch err := errors.Join(err1, err2); {
+	case err != nil:
+		return err
+	case node == "":
+		return d.bolt.Set([]byte(logstore.FormatKey), []byte{byte(state.OldestFormat)})
+	case format == "" || intent.Format(format[0]) < state.OldestFormat:
+		return fmt.Errorf("%s: %w", filepath.Join(dir, logstore.FileName), state.ErrEarlierFormat)
+	}
+	return nil
+}
+
 // rotateKey encrypts everything with the current key. It copies the log into a new file,
-// because the old one still has what was deleted from it. That file takes its place at
+// because the old one still has the deleted entries. That file takes its place at
 // last: after a crash, the next start rewrites everything again.
 func (d *dataDir) rotateKey(dir, keyID string) error {
 	err := logstore.Replace(dir, func(next *logstore.BoltStore) error {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/internal/state"
+
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -88,8 +90,33 @@ func TestRefuseEarlierLog(t *testing.T) {
 	if err := os.Mkdir(path, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), path) || !strings.Contains(err.Error(), "backup") {
+	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), path) || !errors.Is(err, state.ErrEarlierFormat) {
 		t.Errorf("error %v, want one that says how to go on", err)
+	}
+}
+
+// TestRefuseEarlierFormat opens directories that have no format, or an earlier one. Their logs
+// must not grow, because the earlier version has to read them for an export.
+func TestRefuseEarlierFormat(t *testing.T) {
+	for _, format := range [][]byte{nil, {byte(state.OldestFormat - 1)}} {
+		c := testConfig(t.TempDir())
+		s := mustBeReady(t, c)
+		if err := s.bolt.Set([]byte(logstore.FormatKey), format); err != nil {
+			t.Fatal(err)
+		}
+		mustClose(t, s)
+		before := s.raft.LastIndex()
+		if _, err := Open(c); !errors.Is(err, state.ErrEarlierFormat) {
+			t.Errorf("format %v: error %v, want the advice to export and apply", format, err)
+		}
+		log, err := logstore.Open(c.Dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		after, err := log.LastIndex()
+		if err := errors.Join(err, log.Close()); err != nil || after != before {
+			t.Errorf("format %v: the log ends at entry %d, want %d: %v", format, after, before, err)
+		}
 	}
 }
 

@@ -2,10 +2,12 @@ package raftstore
 
 import (
 	"errors"
+	"strings"
+	"unicode"
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -15,10 +17,6 @@ var (
 	// ErrRemoved is the error of a node that was removed from its store.
 	ErrRemoved = transport.ErrRemoved
 )
-
-// MaxEntryBytes bounds the bytes of one encoded command. A log entry is copied, sent and
-// synced as a whole, and delays all others meanwhile.
-const MaxEntryBytes = 1 << 20
 
 // classifyRaftError returns [intent.ErrUnavailable] when raft certainly did not append
 // the command that it was given. All else is [intent.ErrUnknownOutcome], including a
@@ -52,4 +50,20 @@ func outcomeLabel(err error) string {
 		return "too_large"
 	}
 	return "error"
+}
+
+// messageKey reduces an error to the key of the log limiter: its first line without
+// digits. Ports and times don't make a new message, nor does the order of the lines.
+func messageKey(err error) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsDigit(r) {
+			return -1
+		}
+		return r
+	}, firstLine(err))
+}
+
+func firstLine(err error) string {
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	return first
 }

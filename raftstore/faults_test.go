@@ -19,7 +19,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -43,7 +43,7 @@ type rig struct {
 	up    map[string]*Store
 	down  []string
 	disks map[string]string   // of hosts; a disk may move to another one
-	joins map[string][]string // what each host was last told to join
+	joins map[string][]string // the last Config.Join of each host
 }
 
 func (f *rig) hosts() []string {
@@ -126,7 +126,7 @@ func (f *rig) crash(host string) error {
 	f.down = append(f.down, host)
 	f.mu.Unlock()
 	f.network.hangUp(host)
-	defer f.network.hangUp(host) // what it dialled since
+	defer f.network.hangUp(host) // the connections that it dialed since
 	return s.Close()
 }
 
@@ -274,7 +274,7 @@ func runHistory(t *testing.T, seed uint64, broken fault) *history {
 // history, and compares their Sets.
 func (f *rig) agree(t *testing.T, h *history) {
 	t.Helper()
-	time.Sleep(5 * time.Second) // the bubble's: what was still on its way has arrived
+	time.Sleep(5 * time.Second) // the bubble's: all messages in flight have arrived
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var want []string

@@ -13,17 +13,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
-func entry(t testing.TB, c intent.Command) *raft.Log {
+func entry(t testing.TB, c state.Command) *raft.Log {
 	t.Helper()
-	data, err := c.Encode(intent.NewestFormat)
+	data, err := c.Encode(state.NewestFormat)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &raft.Log{Type: raft.LogCommand, Data: data, AppendedAt: c.At}
+	return &raft.Log{Type: raft.LogCommand, Data: data, Extensions: proposalID{}.encode(), AppendedAt: c.At}
 }
 
 func newTestFSM(t testing.TB, fail func(error)) *fsm {
@@ -34,7 +35,7 @@ func newTestFSM(t testing.TB, fail func(error)) *fsm {
 // state.
 func TestApplyBatch(t *testing.T) {
 	f := newTestFSM(t, func(err error) { t.Error(err) })
-	changed := f.state.Load().changed
+	changed := f.view.Load().changed
 	answers := f.ApplyBatch([]*raft.Log{
 		entry(t, cluster("a")),
 		{Type: raft.LogConfiguration},
@@ -43,7 +44,7 @@ func TestApplyBatch(t *testing.T) {
 	})
 	<-changed
 	select {
-	case <-f.state.Load().changed:
+	case <-f.view.Load().changed:
 		t.Error("the batch swapped more than once")
 	default:
 	}
@@ -76,7 +77,7 @@ func TestUnknownEntryStopsFSM(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var failures []error
 			f := newTestFSM(t, func(err error) { failures = append(failures, err) })
-			answers := f.ApplyBatch([]*raft.Log{entry(t, cluster("a")), {Data: data, Index: 7}, entry(t, cluster("b"))})
+			answers := f.ApplyBatch([]*raft.Log{entry(t, cluster("a")), {Data: data, Extensions: proposalID{}.encode(), Index: 7}, entry(t, cluster("b"))})
 			answers = append(answers, f.Apply(entry(t, cluster("c"))))
 			for i, a := range answers[1:] {
 				if a.(applyResult).err != failures[0] {
@@ -86,7 +87,7 @@ func TestUnknownEntryStopsFSM(t *testing.T) {
 			if len(failures) != 1 || !strings.Contains(failures[0].Error(), "entry 7") {
 				t.Errorf("failures %v, want one that names entry 7", failures)
 			}
-			if diff := cmp.Diff([]string{"a"}, names(f.state.Load().set)); diff != "" {
+			if diff := cmp.Diff([]string{"a"}, names(f.view.Load().set)); diff != "" {
 				t.Errorf("set (-want +got):\n%s", diff)
 			}
 			if _, err := f.Snapshot(); err != failures[0] {
@@ -106,19 +107,19 @@ func TestUnknownEntryFailsNode(t *testing.T) {
 	if !errors.Is(err, intent.ErrUnknownOutcome) {
 		t.Errorf("the proposer is told %v, want intent.ErrUnknownOutcome: a newer release will apply it", err)
 	}
-	if err := waitFailed(t, s); !errors.Is(err, intent.ErrUnknownCommand) {
+	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("failed with %v, want ErrUnknownCommand", err)
 	}
-	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, intent.ErrUnknownCommand) {
+	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("a later proposer is told %v, want intent.ErrUnavailable and why", err)
 	}
 	mustClose(t, s)
 
 	s = mustOpen(t, c)
-	if err := waitFailed(t, s); !errors.Is(err, intent.ErrUnknownCommand) {
+	if err := waitFailed(t, s); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("after a restart, failed with %v, want ErrUnknownCommand", err)
 	}
-	if err := s.WaitReady(t.Context()); !errors.Is(err, intent.ErrUnknownCommand) {
+	if err := s.WaitReady(t.Context()); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("WaitReady says %v", err)
 	}
 }
@@ -212,7 +213,7 @@ func TestApplyWithoutRevision(t *testing.T) {
 	f := newTestFSM(t, func(err error) { t.Error(err) })
 	f.Apply(entry(t, cluster("a")))
 	for i := range 3 {
-		f.Apply(entry(t, intent.Command{Kind: intent.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{
+		f.Apply(entry(t, state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{
 			{Cluster: clusterPath("a"), Type: "g/K", Version: fmt.Sprint("v", i), Revision: 1, At: time.Now().Add(time.Duration(i) * time.Second)},
 		}}))
 	}
@@ -220,11 +221,11 @@ func TestApplyWithoutRevision(t *testing.T) {
 	again.ID, again.Ops[0].Method = "0190c2f0-0000-7000-8000-000000000001", intent.Put
 	f.Apply(entry(t, again)) // changes nothing, but is remembered
 	f.Apply(entry(t, cluster("b")))
-	if got := len(f.state.Load().set.Acknowledged(clusterPath("a"))); got != 1 {
+	if got := len(f.view.Load().set.Acknowledged(clusterPath("a"))); got != 1 {
 		t.Fatalf("%d acknowledgments, want 1", got)
 	}
 	for rev, want := range [][]intent.Revision{{1, 2}, {2}, nil} {
-		txs, ok := f.state.Load().recent.since(intent.Revision(rev))
+		txs, ok := f.view.Load().recent.since(intent.Revision(rev))
 		var got []intent.Revision
 		for _, tx := range txs {
 			got = append(got, tx.Revision)
@@ -233,7 +234,7 @@ func TestApplyWithoutRevision(t *testing.T) {
 			t.Errorf("since(%d) is %t (-want +got):\n%s", rev, ok, diff)
 		}
 	}
-	if _, ok := f.state.Load().recent.since(3); ok {
+	if _, ok := f.view.Load().recent.since(3); ok {
 		t.Error("since reaches a revision that does not exist")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // groupCommit hands proposals to raft in groups, one after the other, so that all who
@@ -17,7 +17,6 @@ import (
 // transaction has only half of them.
 type groupCommit struct {
 	raft    *raft.Raft
-	format  func() intent.Format // that the store is at
 	queue   chan *queuedProposal
 	done    chan struct{}               // closed when run has ended
 	applied func(last raft.ApplyFuture) // called after each group of which an entry was applied
@@ -34,8 +33,8 @@ type queuedProposal struct {
 	span     trace.Span // ends with the result
 }
 
-func newGroupCommit(r *raft.Raft, format func() intent.Format, applied func(last raft.ApplyFuture)) *groupCommit {
-	return &groupCommit{raft: r, format: format, queue: make(chan *queuedProposal, 4*maxAppendEntries), done: make(chan struct{}), applied: applied}
+func newGroupCommit(r *raft.Raft, applied func(last raft.ApplyFuture)) *groupCommit {
+	return &groupCommit{raft: r, queue: make(chan *queuedProposal, 4*maxAppendEntries), done: make(chan struct{}), applied: applied}
 }
 
 // append appends a proposal to the log of this node, which leads. The channel gets nil
@@ -83,7 +82,7 @@ func (g *groupCommit) run() {
 
 // commit appends a group to the log, and waits until it is applied.
 func (g *groupCommit) commit(group []*queuedProposal) {
-	entries := splitProposals(group, g.format())
+	entries := splitProposals(group)
 	futures := make([]raft.ApplyFuture, len(entries))
 	for i, entry := range entries {
 		proposals, deadline := make([]proposal, len(entry)), entry[0].deadline

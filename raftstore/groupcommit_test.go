@@ -6,54 +6,43 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestGroupCommit lets several writers write at the same time. Nearly all of them must
-// share each entry of the log, and so its transaction, once all members can read shared
-// entries. Until then each has its own, and raft decides how many go into a transaction.
+// share each entry of the log, and so its transaction.
 func TestGroupCommit(t *testing.T) {
 	const writers, each = 16, 20
-	for format, entries := range map[intent.Format]struct{ least, most int64 }{
-		sharedEntryFormat - 1: {writers * each, writers * each},
-		sharedEntryFormat:     {each, each * 3 / 2},
-	} {
-		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
-			// The bubble's time moves on only while all wait, so a busy machine changes nothing.
-			bubble(t, func(t *testing.T, w *memoryNetwork) {
-				c := hostConfig(t, w, "a")
-				c.newestFormat = format
-				var transactions atomic.Int64
-				c.disk.wrapLog = breaks(func() error {
-					transactions.Add(1)
-					time.Sleep(20 * time.Millisecond) // a slow disk
-					return nil
-				})
-				s := mustBeReady(t, c)
-				eventually(t, "the store has the format", func() bool { return s.Set().Format() == format })
-				transactions.Store(0)
-				first := s.raft.LastIndex()
-				var writing sync.WaitGroup
-				for w := range writers {
-					writing.Go(func() {
-						for i := range each {
-							if _, err := s.Propose(t.Context(), cluster(fmt.Sprintf("w%d-%d", w, i))); err != nil {
-								t.Error(err)
-							}
-						}
-					})
-				}
-				writing.Wait()
-				if n := transactions.Load(); n > entries.most {
-					t.Errorf("%d transactions for %d writes of %d writers, want at most %d", n, writers*each, writers, entries.most)
-				}
-				if n := int64(s.raft.LastIndex() - first); n < entries.least || n > entries.most {
-					t.Errorf("%d entries for %d writes of %d writers, want %d to %d", n, writers*each, writers, entries.least, entries.most)
+	const most = each * 3 / 2
+	// The bubble's time moves on only while all wait, so a busy machine changes nothing.
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		c := hostConfig(t, w, "a")
+		var transactions atomic.Int64
+		c.disk.wrapLog = breaks(func() error {
+			transactions.Add(1)
+			time.Sleep(20 * time.Millisecond) // a slow disk
+			return nil
+		})
+		s := mustBeReady(t, c)
+		transactions.Store(0)
+		first := s.raft.LastIndex()
+		var writing sync.WaitGroup
+		for w := range writers {
+			writing.Go(func() {
+				for i := range each {
+					if _, err := s.Propose(t.Context(), cluster(fmt.Sprintf("w%d-%d", w, i))); err != nil {
+						t.Error(err)
+					}
 				}
 			})
-		})
-	}
+		}
+		writing.Wait()
+		if n := transactions.Load(); n > most {
+			t.Errorf("%d transactions for %d writes of %d writers, want at most %d", n, writers*each, writers, most)
+		}
+		if n := int64(s.raft.LastIndex() - first); n < each || n > most {
+			t.Errorf("%d entries for %d writes of %d writers, want %d to %d", n, writers*each, writers, each, most)
+		}
+	})
 }
 
 // TestSlowGroup lets a lone write follow a group whose writes to the disk took seconds.

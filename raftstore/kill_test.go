@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // childEnv names the data directory to the process that is to be killed.
@@ -116,7 +116,7 @@ func killChild(t *testing.T, dir string, lines int, acknowledged map[string]stri
 		}
 		line, err := r.ReadString('\n')
 		if err == io.EOF {
-			break // what stands there without its newline was not told whole
+			break // a line without its newline is incomplete
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -5,8 +5,6 @@ import (
 	"errors"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // proposal is an encoded command, with the id by which its caller gets the result.
@@ -15,13 +13,9 @@ type proposal struct {
 	command []byte
 }
 
-// sharedEntryFormat is the store's format from which on proposals that are appended at the
-// same time share a log entry. An entry costs more than the command in it, most of all on
-// its way to the other members.
-const sharedEntryFormat intent.Format = 4
-
-// maxProposalsPerEntry is small, so that what raft bounds by the number of entries, such as
-// the log between two snapshots, stays bounded.
+// maxProposalsPerEntry limits the proposals that share a log entry. They share one because an
+// entry costs more than the command in it, most of all on its way to the other members. The
+// limit is small, because raft bounds the log between two snapshots by the number of entries.
 const maxProposalsPerEntry = 16
 
 // newLogEntry returns the log entry for some proposals. The commands follow each other
@@ -41,10 +35,7 @@ func newLogEntry(proposals []proposal) raft.Log {
 
 // readLogEntry returns the proposals in a log entry.
 func readLogEntry(l *raft.Log) ([]proposal, error) {
-	switch len(l.Extensions) {
-	case 0: // written before proposals had ids
-		return []proposal{{command: l.Data}}, nil
-	case proposalIDSize:
+	if len(l.Extensions) == proposalIDSize {
 		return []proposal{{decodeProposalID(l.Extensions), l.Data}}, nil
 	}
 	var proposals []proposal
@@ -63,17 +54,41 @@ func readLogEntry(l *raft.Log) ([]proposal, error) {
 	return proposals, nil
 }
 
-// splitProposals splits proposals into those that can share a log entry of a store at a
-// format.
-func splitProposals(proposals []*queuedProposal, format intent.Format) [][]*queuedProposal {
+// splitProposals splits proposals into those that can share a log entry.
+func splitProposals(proposals []*queuedProposal) [][]*queuedProposal {
 	var entries [][]*queuedProposal
 	begin, size := 0, 0
 	for i, p := range proposals {
 		isFull := i-begin == maxProposalsPerEntry || size+len(p.command) > MaxEntryBytes
-		if i > begin && (isFull || format < sharedEntryFormat) {
+		if i > begin && isFull {
 			entries, begin, size = append(entries, proposals[begin:i]), i, 0
 		}
 		size += len(p.command)
 	}
 	return append(entries, proposals[begin:])
 }
+
+// proposalID travels with a command in the log. By it, the node that proposed the
+// command finds the caller who waits for the result. A command is applied only when it
+// was appended in the term of its id. So once a node has applied an entry of a later
+// term, no command that was proposed in an earlier one can still appear, however late
+// its request arrives at a leader.
+type proposalID struct {
+	id   [16]byte // 8 random bytes of each start of a node, then a number
+	term uint64
+}
+
+const proposalIDSize = 24
+
+func (p proposalID) encode() []byte { return binary.BigEndian.AppendUint64(p.id[:], p.term) }
+
+// decodeProposalID decodes proposalIDSize bytes.
+func decodeProposalID(b []byte) (p proposalID) {
+	copy(p.id[:], b)
+	p.term = binary.BigEndian.Uint64(b[len(p.id):])
+	return p
+}
+
+// MaxEntryBytes bounds the bytes of one encoded command. A log entry is copied, sent and
+// synced as a whole, and delays all others meanwhile.
+const MaxEntryBytes = 1 << 20

@@ -42,8 +42,8 @@ func FuzzReadLogEntry(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data, extensions []byte) {
 		proposals, err := readLogEntry(&raft.Log{Data: data, Extensions: extensions})
-		if err != nil || len(extensions) == 0 || len(extensions) == proposalIDSize+4 {
-			return // refused, without an id, or one proposal in the form for several
+		if err != nil || len(extensions) == proposalIDSize+4 {
+			return // refused, or one proposal in the form for several
 		}
 		if again := newLogEntry(proposals); !bytes.Equal(again.Data, data) || !bytes.Equal(again.Extensions, extensions) {
 			t.Errorf("data %x and extensions %x became %+v", data, extensions, proposals)

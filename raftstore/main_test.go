@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestMain lets the test binary be the process that TestKill kills.
@@ -82,8 +83,8 @@ func waitFailed(t testing.TB, s *Store) error {
 func clusterPath(name string) intent.Path { return intent.ClusterPath("acme", name) }
 
 // cluster returns a command that creates clusters.
-func cluster(names ...string) intent.Command {
-	c := intent.Command{Kind: intent.Transact, At: time.Now().UTC()}
+func cluster(names ...string) state.Command {
+	c := state.Command{Kind: state.Transact, At: time.Now().UTC()}
 	for _, name := range names {
 		o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Network: "net-" + name}}
 		o.Normalize()
@@ -92,7 +93,7 @@ func cluster(names ...string) intent.Command {
 	return c
 }
 
-func mustPropose(t testing.TB, s *Store, c intent.Command) intent.Result {
+func mustPropose(t testing.TB, s *Store, c state.Command) state.Result {
 	t.Helper()
 	r, err := s.Propose(t.Context(), c)
 	if err != nil {
@@ -102,7 +103,7 @@ func mustPropose(t testing.TB, s *Store, c intent.Command) intent.Result {
 }
 
 // records returns the records of a Set as texts that can be compared.
-func records(t testing.TB, set *intent.Set) []string {
+func records(t testing.TB, set *state.Set) []string {
 	t.Helper()
 	var out []string
 	for r := range set.Records() {
@@ -115,7 +116,7 @@ func records(t testing.TB, set *intent.Set) []string {
 	return out
 }
 
-func names(set *intent.Set) []string {
+func names(set *state.Set) []string {
 	var out []string
 	for o := range set.List(intent.KindCluster, "") {
 		out = append(out, o.Metadata.Name)

@@ -5,107 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // membershipTimeout bounds one change of the members.
 const membershipTimeout = 10 * time.Second
-
-// nodeStatus is what a node tells other nodes about itself.
-type nodeStatus struct {
-	ID                raft.ServerID      `json:"id"`
-	Address           raft.ServerAddress `json:"address"`
-	Store             string             `json:"store"`             // that it belongs to, or has promised to join
-	Joined            bool               `json:"joined"`            // it has a part of that store's log
-	Leader            raft.ServerAddress `json:"leader"`            // "" when it knows none
-	NotReady          string             `json:"notReady"`          // why it is not ready; "" when it is
-	Revision          intent.Revision    `json:"revision"`          // that it has applied
-	LastIndex         uint64             `json:"lastIndex"`         // of its log
-	Format            intent.Format      `json:"format"`            // the newest that it can read
-	Time              time.Time          `json:"time"`              // its clock's
-	DiskFull          bool               `json:"diskFull"`          // so it takes no writes
-	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // it does not bootstrap a store itself
-	Replace           bool               `json:"replace"`           // it may replace the member that has its address
-
-	at time.Time // when it was asked, by this node's monotonic clock
-}
-
-func (s *Store) status() nodeStatus {
-	leader, _ := s.raft.LeaderWithID()
-	status := nodeStatus{
-		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
-		Revision: s.Set().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
-		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace,
-	}
-	if err := s.Available(); err != nil {
-		status.NotReady = err.Error()
-	}
-	return status
-}
-
-// queryStatus asks another node for its status.
-func (s *Store) queryStatus(ctx context.Context, address raft.ServerAddress) (status nodeStatus, err error) {
-	start := time.Now()
-	err = s.transport.Call(ctx, http.MethodGet, address, "/status", nil, nil, &status)
-	status.at = start.Add(time.Since(start) / 2)
-	return status, err
-}
-
-// queryStatuses returns all members, and the status of those that answer, this one included.
-func (s *Store) queryStatuses(ctx context.Context) ([]raft.Server, map[raft.ServerID]nodeStatus) {
-	members := s.raftMembers()
-	var addresses []raft.ServerAddress
-	for _, m := range members {
-		addresses = append(addresses, m.Address)
-	}
-	statuses, _ := s.queryNodes(ctx, addresses)
-	statuses[s.transport.NodeID] = s.status()
-	return members, statuses
-}
-
-// queryNodes asks the nodes at some addresses for their status, in parallel, but not this
-// node itself. unreachable has an error for each address where none answers.
-func (s *Store) queryNodes(ctx context.Context, addresses []raft.ServerAddress) (statuses map[raft.ServerID]nodeStatus, unreachable []error) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	statuses = map[raft.ServerID]nodeStatus{}
-	var mu sync.Mutex // guards the results
-	var queries sync.WaitGroup
-	for _, address := range addresses {
-		if address == s.transport.Address {
-			continue
-		}
-		queries.Go(func() {
-			status, err := s.queryStatus(ctx, address)
-			mu.Lock()
-			defer mu.Unlock()
-			if err != nil {
-				unreachable = append(unreachable, err)
-				return
-			}
-			s.transport.RememberAddress(status.Address)
-			statuses[status.ID] = status
-		})
-	}
-	queries.Wait()
-	return statuses, unreachable
-}
-
-// handleRequests sets what this node does for others. DESIGN.md lists the requests.
-func (s *Store) handleRequests() {
-	t := s.transport
-	t.Handle("GET /status", transport.HandleJSON(func(context.Context, struct{}) (any, error) { return s.status(), nil }))
-	t.Handle("POST /promises", transport.HandleJSON(func(_ context.Context, other nodeStatus) (any, error) { return nil, s.promiseToJoin(other) }))
-	t.HandleMembers("POST /members", transport.HandleJSON(func(ctx context.Context, c memberChange) (any, error) { return nil, s.changeMember(ctx, c) }))
-	t.HandleMembers("POST /removed", transport.HandleJSON(func(context.Context, struct{}) (any, error) { return nil, s.handleRemoval() }))
-	t.HandleMembers("POST /proposals", s.handleProposal)
-}
 
 // callLeader lets the leader, this node or another one, change a member. It waits a
 // while for a leader.
@@ -146,19 +55,6 @@ func (s *Store) Members(ctx context.Context) []intent.Member {
 	}
 	return members
 }
-
-// countUnreachable returns how many members have no status.
-func countUnreachable(members []raft.Server, statuses map[raft.ServerID]nodeStatus) (n int) {
-	for _, m := range members {
-		if _, ok := statuses[m.ID]; !ok {
-			n++
-		}
-	}
-	return n
-}
-
-// IsLeader reports whether this node is the leader, as far as it knows.
-func (s *Store) IsLeader() bool { return s.raft.State() == raft.Leader }
 
 func roleOf(m raft.Server) intent.MemberRole {
 	if m.Suffrage == raft.Voter {
@@ -298,4 +194,102 @@ func waitForChange(f raft.IndexFuture) error {
 // raftMembers returns the members as raft on this node knows them.
 func (s *Store) raftMembers() []raft.Server {
 	return s.raft.GetConfiguration().Configuration().Servers // the future is never pending
+}
+
+// memberChange asks the leader to add a node to the members, to change its entry, or to
+// remove it.
+type memberChange struct {
+	ID      raft.ServerID      `json:"id"`
+	Remove  bool               `json:"remove"`  // the other fields don't count then
+	Address raft.ServerAddress `json:"address"` // where it answers now
+	Voter   bool               `json:"voter"`   // it has caught up and wants to vote
+	Member  bool               `json:"member"`  // it was a member before
+	Format  intent.Format      `json:"format"`  // the newest that it can read
+	Replace bool               `json:"replace"` // it replaces the member that has its address
+}
+
+// changeMember carries out a memberChange. This node must be the leader.
+func (s *Store) changeMember(ctx context.Context, c memberChange) error {
+	unlock, err := s.lockMembership(ctx) // two removals may be harmless one by one, but not together
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if c.Remove {
+		return s.removeMember(ctx, c.ID)
+	}
+	return s.addMember(ctx, c)
+}
+
+// addMember adds a node to the members, or changes its address or vote.
+func (s *Store) addMember(ctx context.Context, c memberChange) error {
+	_, address := transport.ParseAddress(c.Address)
+	var current, holder raft.Server // the node's own entry, and that of another member with its address
+	for _, m := range s.raftMembers() {
+		switch {
+		case m.ID == c.ID:
+			current = m
+		case addressOf(m) == address:
+			holder = m
+		}
+	}
+	if current.ID != "" { // members may have each other's addresses for a moment, after they changed them
+		holder = raft.Server{}
+	}
+	switch format := s.Set().Format(); {
+	case c.Format < format:
+		return fmt.Errorf("%w: the store has format %d, and this node's release reads formats up to %d", transport.ErrReleaseTooOld, format, c.Format)
+	case current.ID == "" && c.Member:
+		return transport.ErrRemoved
+	case current.Address == c.Address && (current.Suffrage == raft.Voter || !c.Voter):
+		return nil
+	case s.isRunningElsewhere(ctx, current, c):
+		return transport.ErrDuplicateNode
+	case holder.ID != "" && !c.Replace:
+		return intent.Errorf(intent.Conflict, "member %s has the address %s: if it is only away, start the new node at another address; "+
+			"if its disk is lost, start the new node with --replace, or remove the member first", holder.ID, addressOf(holder))
+	}
+	if c.ID != s.transport.NodeID {
+		if err := s.Ready(); err != nil {
+			return fmt.Errorf("%w: the leader is not ready: %w", intent.ErrUnavailable, err)
+		}
+		s.transport.RememberAddress(c.Address)
+		if _, err := s.queryStatus(ctx, c.Address); err != nil { // else an address that leads nowhere could replace a member
+			return fmt.Errorf("%w: the leader can't reach node %s at the address it gave, %s: %w", intent.ErrUnavailable, c.ID, address, err)
+		}
+	}
+	if holder.ID != "" {
+		s.log.Warn("member is removed: a new node replaces it", "node", string(holder.ID), "replacement", string(c.ID), "addr", address)
+		if err := waitForChange(s.raft.RemoveServer(holder.ID, 0, membershipTimeout)); err != nil {
+			return err
+		}
+	}
+	votes := c.Voter || current.Suffrage == raft.Voter && current.ID != ""
+	s.log.Info("member is added or updated", "node", string(c.ID), "addr", address, "votes", votes, "new", current.ID == "")
+	if votes {
+		return waitForChange(s.raft.AddVoter(c.ID, c.Address, 0, membershipTimeout))
+	}
+	return waitForChange(s.raft.AddNonvoter(c.ID, c.Address, 0, membershipTimeout))
+}
+
+// isRunningElsewhere reports whether a member still answers at its old address while
+// a node with its id reports a new one. Two such nodes would both vote.
+func (s *Store) isRunningElsewhere(ctx context.Context, current raft.Server, c memberChange) bool {
+	if current.ID == "" || current.Address == c.Address {
+		return false
+	}
+	if c.ID == s.transport.NodeID {
+		return c.Address != s.transport.Address
+	}
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	s.transport.ForgetAddress(current.Address) // ask at the old address, not where the node was last seen
+	n, err := s.queryStatus(ctx, current.Address)
+	return err == nil && n.Address == current.Address
+}
+
+// isOnlyMember reports whether the store has no other members.
+func (s *Store) isOnlyMember() bool {
+	members := s.raftMembers()
+	return len(members) == 1 && members[0].ID == s.transport.NodeID
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -107,7 +108,7 @@ func voters(t testing.TB, s *Store) string {
 }
 
 // TestEveryNodeTakesWrites writes through each member. All must return the same
-// results, and show what they acknowledged.
+// results, and show the acknowledged writes.
 func TestEveryNodeTakesWrites(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		all := threeMembers(t, w)
@@ -214,8 +215,8 @@ func TestReadReplica(t *testing.T) {
 		b := mustBeReady(t, c)
 		mustPropose(t, b, cluster("a"))
 		want := []intent.Member{
-			{ID: string(a.transport.NodeID), Address: "a" + port, Role: intent.Voter, Leader: true, Reachable: true, Revision: 1, Format: intent.NewestFormat},
-			{ID: string(b.transport.NodeID), Address: "b" + port, Role: intent.ReadReplica, Reachable: true, Revision: 1, Format: intent.NewestFormat},
+			{ID: string(a.transport.NodeID), Address: "a" + port, Role: intent.Voter, Leader: true, Reachable: true, Revision: 1, Format: state.NewestFormat},
+			{ID: string(b.transport.NodeID), Address: "b" + port, Role: intent.ReadReplica, Reachable: true, Revision: 1, Format: state.NewestFormat},
 		}
 		if diff := cmp.Diff(want, b.Members(t.Context())); diff != "" {
 			t.Errorf("members (-want +got):\n%s", diff)

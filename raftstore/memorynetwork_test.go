@@ -23,7 +23,7 @@ type memoryNetwork struct {
 	random    *rand.Rand
 	slowest   time.Duration // a chunk takes up to this long
 	listeners map[string]*memoryListener
-	cut       map[[2]string]bool // what goes from the one to the other does not arrive
+	cut       map[[2]string]bool // packets from the one to the other are dropped
 	changed   chan struct{}      // closed when a cut changes
 	open      map[*memoryConn]struct{}
 }

@@ -1,22 +1,17 @@
 package raftstore
 
 import (
-	"bytes"
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"time"
 
 	"github.com/hashicorp/raft"
-	"go.opentelemetry.io/otel"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
-	"go.opentelemetry.io/otel/propagation"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -27,7 +22,7 @@ import (
 // Otherwise it is [intent.ErrTooLarge], [intent.ErrUnavailable] (the command was not
 // applied and may be repeated) or [intent.ErrUnknownOutcome] (it may have been
 // applied: read first).
-func (s *Store) Propose(ctx context.Context, c intent.Command) (intent.Result, error) {
+func (s *Store) Propose(ctx context.Context, c state.Command) (state.Result, error) {
 	ctx, span := startSpan(ctx, "propose")
 	defer span.End()
 	c.TraceParent = traceParent(span)
@@ -50,23 +45,23 @@ func (s *Store) Propose(ctx context.Context, c intent.Command) (intent.Result, e
 	return result, err
 }
 
-func (s *Store) propose(ctx context.Context, c intent.Command) (intent.Result, error) {
+func (s *Store) propose(ctx context.Context, c state.Command) (state.Result, error) {
 	if err := s.Ready(); err != nil {
-		return intent.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, err)
+		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, err)
 	}
 	if s.logs.Reserve.IsFull() {
-		return intent.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, intent.ErrDiskFull)
+		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, intent.ErrDiskFull)
 	}
 	entry, err := c.Encode(s.Set().Format())
 	if err != nil {
-		return intent.Result{}, fmt.Errorf("propose: %w", err)
+		return state.Result{}, fmt.Errorf("propose: %w", err)
 	}
 	limit := MaxEntryBytes
 	if c.Part != nil {
 		limit = maxRestorePartBytes
 	}
 	if len(entry) > limit {
-		return intent.Result{}, fmt.Errorf("propose: %w: it has %d bytes, and %d are allowed", intent.ErrTooLarge, len(entry), limit)
+		return state.Result{}, fmt.Errorf("propose: %w: it has %d bytes, and %d are allowed", intent.ErrTooLarge, len(entry), limit)
 	}
 	return s.submit(ctx, entry)
 }
@@ -77,11 +72,11 @@ const leaderTimeout = 5 * time.Second
 // submit puts an entry into the log, whichever node leads, and waits until this node
 // has applied it. It tries again, for a while, when the entry certainly did not enter
 // the log, so that callers don't notice a change of leaders.
-func (s *Store) submit(ctx context.Context, entry []byte) (intent.Result, error) {
+func (s *Store) submit(ctx context.Context, entry []byte) (state.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout) // unless ctx ends earlier
 	defer cancel()
 	if err := ctx.Err(); err != nil {
-		return intent.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, err)
+		return state.Result{}, fmt.Errorf("propose: %w: %w", intent.ErrUnavailable, err)
 	}
 	deadline := time.Now().Add(leaderTimeout)
 	for {
@@ -109,7 +104,7 @@ func (s *Store) waitToRetry(ctx context.Context, deadline time.Time) bool {
 
 // submitOnce sends an entry to the leader once. The error is [intent.ErrUnavailable]
 // when the entry did not enter the log and never will, else
-// [intent.ErrUnknownOutcome]. When the leader does not say what became of the entry,
+// [intent.ErrUnknownOutcome]. When the leader does not report the outcome,
 // and resolve is true, resolveOutcome finds out.
 func (s *Store) submitOnce(ctx context.Context, entry []byte, resolve bool) (applyResult, error) {
 	if !s.beginProposal() {
@@ -175,8 +170,9 @@ func (s *Store) resolveOutcome(ctx context.Context, term uint64, results <-chan 
 	return applyResult{}, fmt.Errorf("%w: %w", intent.ErrUnavailable, errTermEnded)
 }
 
-// sendToLeader gives an entry to the leader, this node or another one. The channel gets
-// nil once the leader has applied the entry. The call ends what beginProposal began.
+// sendToLeader gives an entry to the leader, this node or another one. The channel gets nil
+// once the leader has applied the entry. The call ends the proposal that beginProposal
+// counted.
 func (s *Store) sendToLeader(ctx context.Context, id proposalID, entry []byte) <-chan error {
 	defer s.inflight.Done()
 	sent := make(chan error, 1)
@@ -206,57 +202,4 @@ func (s *Store) beginProposal() bool {
 	}
 	s.inflight.Add(1)
 	return true
-}
-
-// Headers of a forwarded entry.
-const (
-	proposalIDHeader = "Meshwright-Proposal"
-	timeoutHeader    = "Meshwright-Timeout"
-)
-
-// forwardToLeader sends an entry to the leader, which is another node. It returns nil
-// once the leader has applied the entry; errors are those of [groupCommit.append].
-func (s *Store) forwardToLeader(ctx context.Context, leader raft.ServerAddress, id proposalID, entry []byte) error {
-	header := http.Header{proposalIDHeader: {hex.EncodeToString(id.encode())}}
-	if deadline, ok := ctx.Deadline(); ok {
-		header.Set(timeoutHeader, time.Until(deadline).String())
-	}
-	otel.GetTextMapPropagator().Inject(ctx, propagation.HeaderCarrier(header))
-	err := s.transport.Call(ctx, http.MethodPost, leader, "/proposals", header, entry, nil)
-	s.metrics.forwards.WithLabelValues(outcomeLabel(err)).Inc()
-	return err
-}
-
-// handleProposal appends an entry that another node forwarded.
-func (s *Store) handleProposal(w http.ResponseWriter, r *http.Request) {
-	id, err1 := hex.DecodeString(r.Header.Get(proposalIDHeader))
-	timeout, err2 := time.ParseDuration(r.Header.Get(timeoutHeader))
-	if err1 != nil || err2 != nil || len(id) != proposalIDSize || timeout <= 0 {
-		http.Error(w, "the header "+proposalIDHeader+" or "+timeoutHeader+" is missing or malformed", http.StatusBadRequest)
-		return
-	}
-	entry, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRestorePartBytes))
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	if s.logs.Reserve.IsFull() && !bytes.Equal(entry, barrierEntry) { // without barriers nobody could read either
-		transport.Reply(w, nil, fmt.Errorf("%w: %w", intent.ErrUnavailable, intent.ErrDiskFull))
-		return
-	}
-	if !s.beginProposal() {
-		transport.Reply(w, nil, fmt.Errorf("%w: %w", intent.ErrUnavailable, ErrClosed))
-		return
-	}
-	defer s.inflight.Done()
-	ctx := otel.GetTextMapPropagator().Extract(r.Context(), propagation.HeaderCarrier(r.Header))
-	ctx, span := startSpan(ctx, "append forwarded entry")
-	defer span.End()
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	err = <-s.groupCommit.append(ctx, proposal{decodeProposalID(id), entry})
-	if err != nil {
-		span.SetStatus(codes.Error, err.Error())
-	}
-	transport.Reply(w, nil, err)
 }

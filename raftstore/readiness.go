@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Why a store is not ready, in the order of a start.
@@ -21,8 +22,7 @@ var (
 const retryPause = 20 * time.Millisecond
 
 // becomeReady makes the store ready once it has applied everything that was committed
-// before it started. The store stays ready without a leader, since what it shows never
-// gets older.
+// before it started. The store stays ready without a leader, since its revision never goes back.
 func (s *Store) becomeReady(ctx context.Context) {
 	for {
 		err := s.catchUp(ctx)
@@ -47,8 +47,8 @@ func (s *Store) becomeReady(ctx context.Context) {
 }
 
 // catchUp applies the log up to an entry that this node proposes itself, so that all
-// earlier ones are applied, too. Then it writes what the store still lacks: its id
-// and the configured settings.
+// earlier ones are applied, too. Then it writes the store's id and the configured
+// settings, if they are missing.
 func (s *Store) catchUp(ctx context.Context) error {
 	if _, leader := s.raft.LeaderWithID(); leader == "" {
 		return errNoLeader
@@ -62,15 +62,15 @@ func (s *Store) catchUp(ctx context.Context) error {
 		if err := s.upgradeFormat(ctx); err != nil {
 			return err
 		}
-		if s.Set().StoreID() == "" { // the store is new, or of a release without such ids
-			if err := s.proposeInternal(ctx, intent.Command{Kind: intent.SetStoreID, StoreID: string(s.transport.NodeID)}); err != nil {
+		if s.Set().StoreID() == "" { // the store is new
+			if err := s.proposeInternal(ctx, state.Command{Kind: state.SetStoreID, StoreID: string(s.transport.NodeID)}); err != nil {
 				return err
 			}
 		}
 	}
 	if settings := s.config.Settings.WithDefaults(s.Set().Settings()); settings != s.Set().Settings() {
 		s.setNotReady(errChangingSettings)
-		if err := s.proposeInternal(ctx, intent.Command{Kind: intent.Configure, Settings: &settings}); err != nil {
+		if err := s.proposeInternal(ctx, state.Command{Kind: state.Configure, Settings: &settings}); err != nil {
 			return err
 		}
 	}
@@ -79,7 +79,7 @@ func (s *Store) catchUp(ctx context.Context) error {
 
 // proposeInternal proposes a command of the store's own, even before the store is
 // ready.
-func (s *Store) proposeInternal(ctx context.Context, c intent.Command) error {
+func (s *Store) proposeInternal(ctx context.Context, c state.Command) error {
 	c.At = time.Now().UTC()
 	entry, err := c.Encode(s.Set().Format())
 	if err != nil {
@@ -89,7 +89,7 @@ func (s *Store) proposeInternal(ctx context.Context, c intent.Command) error {
 	return err
 }
 
-// setNotReady changes what [Store.Ready] returns until the store is ready.
+// setNotReady sets the error that [Store.Ready] returns until the store is ready.
 func (s *Store) setNotReady(reason error) { s.notReady.Store(&reason) }
 
 // stopServing makes the store not ready for good. It returns false when that was done
@@ -105,9 +105,9 @@ func (s *Store) stopServing(reason error) bool {
 	return true
 }
 
-// Ready returns nil once this node has applied everything that was committed before
-// it started, and may serve. Until then it returns what the node waits for, and after
-// the store has failed or was closed, why.
+// Ready returns nil once this node has applied everything that was committed before it
+// started, and may serve. Until then it returns the reason for the wait. After the store
+// has failed or was closed, it returns the cause.
 func (s *Store) Ready() error {
 	if s.running.Err() != nil {
 		return context.Cause(s.running)

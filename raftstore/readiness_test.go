@@ -14,7 +14,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestNotReadyWithoutLeader starts a store without a leader. It must say why it is not
@@ -78,7 +79,7 @@ func uniqueName() string { return fmt.Sprintf("n%d", nameCount.Add(1)) }
 func TestBarrierSeesWrites(t *testing.T) {
 	s := mustBeReady(t, testConfig(t.TempDir()))
 	// Straight into raft, so that nothing but the barrier waits for it.
-	entry, err := cluster("a").Encode(intent.NewestFormat)
+	entry, err := cluster("a").Encode(state.NewestFormat)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,13 +5,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 func TestRecentChangesSince(t *testing.T) {
 	f := recentChanges{before: 100}
 	for rev := range intent.Revision(5) {
-		f = f.append(intent.Transaction{Revision: 101 + rev}, 10, 10)
+		f = f.append(state.Transaction{Revision: 101 + rev}, 10, 10)
 	}
 	for _, tc := range []struct {
 		rev   intent.Revision
@@ -33,19 +34,19 @@ func TestRecentChangesSince(t *testing.T) {
 }
 
 func TestRecentChangesBounds(t *testing.T) {
-	change := func(n int) []intent.Change { return make([]intent.Change, n) }
+	change := func(n int) []state.Change { return make([]state.Change, n) }
 	var f recentChanges
 	for rev := range intent.Revision(1000) {
-		f = f.append(intent.Transaction{Revision: rev + 1, Changes: change(1)}, 10, 1000)
+		f = f.append(state.Transaction{Revision: rev + 1, Changes: change(1)}, 10, 1000)
 	}
 	if len(f.transactions) != 10 || f.before != 990 || f.changeCount != 10 || cap(f.transactions) > 40 {
 		t.Errorf("by count: %d transactions from %d, %d changes, capacity %d", len(f.transactions), f.before, f.changeCount, cap(f.transactions))
 	}
-	f = f.append(intent.Transaction{Revision: 1001, Changes: change(995)}, 10, 1000)
+	f = f.append(state.Transaction{Revision: 1001, Changes: change(995)}, 10, 1000)
 	if len(f.transactions) != 6 || f.before != 995 || f.changeCount != 1000 {
 		t.Errorf("by changes: %d transactions from %d, %d changes", len(f.transactions), f.before, f.changeCount)
 	}
-	f = f.append(intent.Transaction{Revision: 1002, Changes: change(5000)}, 10, 1000)
+	f = f.append(state.Transaction{Revision: 1002, Changes: change(5000)}, 10, 1000)
 	if len(f.transactions) != 1 || f.before != 1001 {
 		t.Errorf("one beyond the bound: %d transactions from %d", len(f.transactions), f.before)
 	}
@@ -56,7 +57,7 @@ func TestRecentChangesBounds(t *testing.T) {
 func TestRecentChangesLeap(t *testing.T) {
 	var f recentChanges
 	for _, rev := range []intent.Revision{1, 2, 1000, 1001} {
-		f = f.append(intent.Transaction{Revision: rev}, 10, 10)
+		f = f.append(state.Transaction{Revision: rev}, 10, 10)
 	}
 	for rev, want := range map[intent.Revision]bool{0: false, 2: false, 999: false, 1000: true, 1001: true, 1002: false} {
 		if txs, ok := f.since(rev); ok != want || ok && len(txs) != int(1001-rev) {
@@ -68,7 +69,7 @@ func TestRecentChangesLeap(t *testing.T) {
 // TestRecentChangesAreImmutable appends after a reader took a slice. The slice must not
 // change.
 func TestRecentChangesAreImmutable(t *testing.T) {
-	revisions := func(txs []intent.Transaction) (out []intent.Revision) {
+	revisions := func(txs []state.Transaction) (out []intent.Revision) {
 		for _, tx := range txs {
 			out = append(out, tx.Revision)
 		}
@@ -76,12 +77,12 @@ func TestRecentChangesAreImmutable(t *testing.T) {
 	}
 	var f recentChanges
 	for rev := range intent.Revision(7) {
-		f = f.append(intent.Transaction{Revision: rev + 1}, 5, 100)
+		f = f.append(state.Transaction{Revision: rev + 1}, 5, 100)
 	}
 	held, _ := f.since(4)
-	_ = append(held, intent.Transaction{Revision: 666}) // a careless reader
+	_ = append(held, state.Transaction{Revision: 666}) // a careless reader
 	for rev := range intent.Revision(100) {
-		f = f.append(intent.Transaction{Revision: rev + 8}, 5, 100)
+		f = f.append(state.Transaction{Revision: rev + 8}, 5, 100)
 	}
 	if diff := cmp.Diff([]intent.Revision{5, 6, 7}, revisions(held)); diff != "" {
 		t.Errorf("held (-want +got):\n%s", diff)

@@ -10,12 +10,12 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// Recovery describes what a node has of a store that lost its majority.
+// Recovery describes a node's copy of a store that lost its majority.
 type Recovery struct {
 	StoreID     string
 	Revision    intent.Revision // the last one on this node's disk
@@ -28,7 +28,7 @@ type Recovery struct {
 // everything on the node's disk. A dry run changes nothing, unless there is a new
 // encryption key: like any start, it then encrypts the data directory again.
 //
-// What the other members acknowledged without this node is lost. The newest entries on
+// Writes that the other members acknowledged without this node are lost. The newest entries on
 // the disk count, though nobody can tell whether they were ever committed. The store
 // gets a new id, so that members of the old one never mix with it.
 func Recover(c Config, dryRun bool) (Recovery, error) {
@@ -81,7 +81,7 @@ func recoverDir(c Config, dryRun bool) (recovery Recovery, err error) {
 	if err != nil && !(dryRun && fsm.isRestored) {
 		return recovery, errors.Join(err, fsm.restoreErr)
 	}
-	set := fsm.state.Load().set
+	set := fsm.view.Load().set
 	recovery.StoreID, recovery.Revision, recovery.NewStoreID = set.StoreID(), set.Revision(), fsm.newStoreID
 	for e := range set.History() {
 		recovery.LastChange = e.At

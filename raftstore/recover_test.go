@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -56,7 +56,7 @@ func TestRecover(t *testing.T) {
 	if id := c.Set().StoreID(); id != done.NewStoreID || id == want.StoreID {
 		t.Errorf("store %s, want %s", id, done.NewStoreID)
 	}
-	if got, want := mustPropose(t, c, cluster("c")).Revision, before.Revision()+intent.RevisionGap+1; got != want {
+	if got, want := mustPropose(t, c, cluster("c")).Revision, before.Revision()+state.RevisionGap+1; got != want {
 		t.Errorf("the next write is revision %d, want %d", got, want)
 	}
 

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,16 +16,17 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 var update = flag.Bool("update", false, "keep a data directory of this release, unless there is one of its format")
 
-// TestReleases opens data directories that earlier releases wrote, and compares the
-// records of their Sets. testdata/releases/FORMAT has both; neither ever changes.
+// TestReleases opens a data directory of each format, and compares the records of its Set.
+// testdata/releases/FORMAT has both; neither changes once the format is released.
 func TestReleases(t *testing.T) {
-	if dir := filepath.Join("testdata/releases", fmt.Sprint(intent.NewestFormat)); *update {
+	if dir := filepath.Join("testdata/releases", fmt.Sprint(state.NewestFormat)); *update {
 		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 			writeRelease(t, dir)
 		}
@@ -52,18 +52,8 @@ func openRelease(t *testing.T, dir string) {
 	s := mustBeReady(t, c)
 	want, got := strings.SplitAfter(string(text), "\n"), recordLines(t, s.Set())
 
-	// What the older header tells must be in the newer one, which may tell more.
-	header := &intent.Header{Format: s.Set().Format(), StoreID: s.Set().StoreID()}
-	told := intent.Record{Header: header}
-	if err := json.Unmarshal([]byte(want[0]), &told); err != nil {
-		t.Fatal(err)
-	}
-	header.Format = s.Set().Format()
-	want[0] = recordLine(t, told)
-	// The upgrade notes that the history lacks something from before.
-	got = slices.DeleteFunc(got, func(line string) bool { return strings.HasPrefix(line, `{"historyGap":`) })
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("what the release said (-) and what is there now (+):\n%s", diff)
+		t.Errorf("records (-want +got):\n%s", diff)
 	}
 
 	mustPropose(t, s, cluster("later"))
@@ -77,23 +67,18 @@ func openRelease(t *testing.T, dir string) {
 	}
 }
 
-// recordLines returns a Set's records in the readable encoding of the first format.
-func recordLines(t *testing.T, set *intent.Set) []string {
+// recordLines returns a Set's records as lines of JSON.
+func recordLines(t *testing.T, set *state.Set) []string {
 	t.Helper()
 	var out []string
 	for r := range set.Records() {
-		out = append(out, recordLine(t, r))
+		line, err := json.Marshal(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, string(line)+"\n")
 	}
 	return append(out, "")
-}
-
-func recordLine(t *testing.T, r intent.Record) string {
-	t.Helper()
-	line, err := r.Append(nil, 1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(line)
 }
 
 // writeRelease makes a data directory that has something of every kind, in a snapshot
@@ -126,15 +111,15 @@ func writeRelease(t *testing.T, dir string) {
 
 // fleet returns testdata/fleet.yaml as commands, a second apart, and one command of each
 // other kind. Add new kinds here if they leave something in the Set.
-func fleet(t *testing.T) []intent.Command {
+func fleet(t *testing.T) []state.Command {
 	t.Helper()
 	text, err := os.ReadFile("testdata/fleet.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	var out []intent.Command
-	add := func(c intent.Command) {
+	var out []state.Command
+	add := func(c state.Command) {
 		at = at.Add(time.Second)
 		c.At, c.By = at, "ann"
 		out = append(out, c)
@@ -157,10 +142,10 @@ func fleet(t *testing.T) []intent.Command {
 		if err := o.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		add(intent.Command{Kind: intent.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+		add(state.Command{Kind: state.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
 	}
 	a := intent.ClusterPath("edge", "a")
-	add(intent.Command{Kind: intent.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: a, Type: "networking.istio.io/v1/Gateway", Version: "v1", Revision: 3, At: at}}})
-	add(intent.Command{Kind: intent.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", "gone")}}})
+	add(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: a, Type: "networking.istio.io/v1/Gateway", Version: "v1", Revision: 3, At: at}}})
+	add(state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", "gone")}}})
 	return out
 }

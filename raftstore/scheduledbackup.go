@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/internal/atomicfile"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/archive"
 )
 
@@ -71,11 +71,9 @@ func (s *Store) backupIfDue(ctx context.Context, schedule BackupSchedule) (time.
 	return schedule.Interval, s.createBackup(ctx, schedule)
 }
 
-// backupPrefix is how the names of this store's backups begin. Stores of the first
-// format have no id.
+// backupPrefix is how the names of this store's backups begin.
 func (s *Store) backupPrefix() string {
-	id := s.Set().StoreID()
-	return "meshwright-" + id[:min(8, len(id))] + "-"
+	return fmt.Sprintf("meshwright-%.8s-", s.Set().StoreID())
 }
 
 func (s *Store) backupName(at time.Time) string {
@@ -116,9 +114,9 @@ func (s *Store) createBackup(ctx context.Context, schedule BackupSchedule) error
 	return err
 }
 
-// writeBackupFile writes a backup to a file, verifies what the file holds, and returns
+// writeBackupFile writes a backup to a file, verifies the file, and returns
 // its size.
-func (s *Store) writeBackupFile(ctx context.Context, f *os.File, set *intent.Set) (size int64, err error) {
+func (s *Store) writeBackupFile(ctx context.Context, f *os.File, set *state.Set) (size int64, err error) {
 	if err := errors.Join(s.WriteBackup(ctx, f, set), f.Sync()); err != nil {
 		return 0, err
 	}

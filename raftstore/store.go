@@ -11,13 +11,14 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
-// Store is this node's copy of what is stored.
+// Store is this node's copy of the replicated state.
 //
 //	Propose ─▶ raft ─▶ logstore                (the log, synced)
 //	            │ ╲──▶ transport               (the other nodes)
@@ -126,7 +127,7 @@ func (s *Store) start() (err error) {
 		return err
 	}
 	undo = append(undo, s.raftTransport.Close)
-	// Followers apply, and the leader sends, what was appended just now.
+	// Followers apply, and the leader sends, the entries that were appended last.
 	recent, err := raft.NewLogCache(4*maxAppendEntries, s.clock)
 	if err != nil {
 		return err
@@ -136,7 +137,7 @@ func (s *Store) start() (err error) {
 		return fmt.Errorf("start raft: %w", errors.Join(err, s.snapshots.Damage(), s.fsm.restoreErr))
 	}
 	undo = append(undo, func() error { return s.raft.Shutdown().Error() })
-	s.groupCommit = newGroupCommit(s.raft, func() intent.Format { return s.Set().Format() }, s.notifyCommitted)
+	s.groupCommit = newGroupCommit(s.raft, s.notifyCommitted)
 	go s.groupCommit.run()
 	undo = append(undo, s.groupCommit.close)
 	switch {
@@ -190,24 +191,6 @@ func (s *Store) listen() (storeID string, err error) {
 	return storeID, nil
 }
 
-// snapshotAfterReplay takes a snapshot when the start had to apply a long log. raft
-// checks whether one is due only after SnapshotInterval. A node that is killed more
-// often would take longer at each start.
-func (s *Store) snapshotAfterReplay(ctx context.Context) {
-	index := uint64(0)
-	if list, err := s.snapshots.List(); err == nil && len(list) > 0 {
-		index = list[0].Index
-	}
-	if s.raft.AppliedIndex()-index < s.config.SnapshotThreshold {
-		return
-	}
-	for range 3 { // raft takes none while the members change
-		if s.raft.Snapshot().Error() == nil || !s.sleep(ctx, 500*time.Millisecond) {
-			return
-		}
-	}
-}
-
 // sleep pauses for a while. It returns false when ctx is done or the store has stopped.
 func (s *Store) sleep(ctx context.Context, pause time.Duration) bool {
 	select {
@@ -219,25 +202,19 @@ func (s *Store) sleep(ctx context.Context, pause time.Duration) bool {
 	return false
 }
 
-// isOnlyMember reports whether the store has no other members.
-func (s *Store) isOnlyMember() bool {
-	members := s.raftMembers()
-	return len(members) == 1 && members[0].ID == s.transport.NodeID
-}
-
 // Set returns the current Set. It never blocks. Don't show it to anybody before the
-// store is ready: until then it is older than what was shown before the restart.
-func (s *Store) Set() *intent.Set { return s.fsm.state.Load().set }
+// store is ready: until then it is older than the Set from before the restart.
+func (s *Store) Set() *state.Set { return s.fsm.view.Load().set }
 
 // Changed returns a channel that is closed when another Set replaces the current one.
 // Take the channel first, then read the Set, then wait.
-func (s *Store) Changed() <-chan struct{} { return s.fsm.state.Load().changed }
+func (s *Store) Changed() <-chan struct{} { return s.fsm.view.Load().changed }
 
 // Since returns all transactions after a revision, oldest first, up to at least the Set
 // that was read before the call. ok is false when the store no longer has them all:
 // compare whole Sets then. The slice is shared: do not change it.
-func (s *Store) Since(rev intent.Revision) (transactions []intent.Transaction, ok bool) {
-	return s.fsm.state.Load().recent.since(rev)
+func (s *Store) Since(rev intent.Revision) (transactions []state.Transaction, ok bool) {
+	return s.fsm.view.Load().recent.since(rev)
 }
 
 // Failed returns a channel that gets one error when the store can't go on, for example
@@ -260,34 +237,6 @@ func (s *Store) fail(err error) {
 	s.failure <- err
 	close(s.failed)
 	s.setCampaigning(false)
-}
-
-// setCampaigning sets whether raft may start an election.
-func (s *Store) setCampaigning(allowed bool) {
-	r := s.runningRaft.Load()
-	if r == nil {
-		return
-	}
-	timeout := 24 * time.Hour
-	if allowed {
-		timeout = s.config.ElectionTimeout
-	}
-	config := r.ReloadableConfig()
-	config.HeartbeatTimeout, config.ElectionTimeout = timeout, timeout
-	if err := r.ReloadConfig(config); err != nil {
-		s.log.Error("raft's election timeout could not be set", "timeout", timeout, "error", err)
-	}
-}
-
-// transferLeadership lets another member lead if this one does. Without it, the others
-// would notice only after a while that the leader is gone.
-func (s *Store) transferLeadership() {
-	if s.Ready() != nil || !s.IsLeader() || s.isOnlyMember() {
-		return
-	}
-	if err := s.raft.LeadershipTransfer().Error(); err != nil {
-		s.log.Warn("no other member takes over leadership", "error", err)
-	}
 }
 
 // Close refuses new proposals, waits for the results of those in flight, and closes the
@@ -318,4 +267,14 @@ func (s *Store) Close() error {
 		}
 	})
 	return s.closeErr
+}
+
+// handleRequests registers the handlers for other nodes. DESIGN.md lists the requests.
+func (s *Store) handleRequests() {
+	t := s.transport
+	t.Handle("GET /status", transport.HandleJSON(func(context.Context, struct{}) (any, error) { return s.status(), nil }))
+	t.Handle("POST /promises", transport.HandleJSON(func(_ context.Context, other nodeStatus) (any, error) { return nil, s.promiseToJoin(other) }))
+	t.HandleMembers("POST /members", transport.HandleJSON(func(ctx context.Context, c memberChange) (any, error) { return nil, s.changeMember(ctx, c) }))
+	t.HandleMembers("POST /removed", transport.HandleJSON(func(context.Context, struct{}) (any, error) { return nil, s.handleRemoval() }))
+	t.HandleMembers("POST /proposals", s.handleProposal)
 }

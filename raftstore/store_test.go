@@ -14,7 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 func TestProposeAndRestartFromLog(t *testing.T) {
@@ -292,7 +293,7 @@ func useSuffix(t *testing.T, s *Store) {
 		o.Normalize()
 		return intent.Op{Method: intent.Create, Path: p, Object: o}
 	}
-	mustPropose(t, s, intent.Command{Kind: intent.Transact, At: time.Now().UTC(), Ops: []intent.Op{
+	mustPropose(t, s, state.Command{Kind: state.Transact, At: time.Now().UTC(), Ops: []intent.Op{
 		op(group, &intent.GroupSpec{Namespace: "shop"}),
 		op(group+"/traffic-group-intents/t", &intent.TrafficGroupSpec{}),
 		op(group+"/traffic-group-intents/t/inbound-intents/i", &intent.InboundSpec{App: "web", ServiceName: "web"}),

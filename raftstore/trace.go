@@ -9,7 +9,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"go.opentelemetry.io/otel/trace/noop"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // tracerName names this package's spans. Each use asks for the tracer anew, because
@@ -39,10 +40,10 @@ func traceParent(span trace.Span) string {
 }
 
 // startApplySpan starts the span of a command that is applied, if its trace is sampled.
-// It returns the context of the span, for what follows from the command, and a function
+// It returns the context of the span, as the parent of later spans, and a function
 // that ends the span. The entries that a starting node applies again have no spans: their
 // traces are over.
-func (f *fsm) startApplySpan(c intent.Command) (parent string, end func(intent.Revision)) {
+func (f *fsm) startApplySpan(c state.Command) (parent string, end func(intent.Revision)) {
 	if c.TraceParent == "" {
 		return "", func(intent.Revision) {}
 	}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // lockedBuffer is a log that is read while it is written.
@@ -51,7 +51,7 @@ func TestRefuseOtherStore(t *testing.T) {
 }
 
 // TestStartWithoutJoin starts a member that lost its disk without --join. It has a
-// store of its own then, and its log says what to do.
+// store of its own then, and its log names the fix.
 func TestStartWithoutJoin(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		all := threeMembers(t, w)
@@ -81,7 +81,7 @@ func TestExpiredCertificate(t *testing.T) {
 	its := &lockedBuffer{}
 	c.Logger = slog.New(slog.NewTextHandler(its, nil))
 	mustOpen(t, c)
-	eventually(t, "both say what is wrong", func() bool {
+	eventually(t, "both name the mismatch", func() bool {
 		return strings.Contains(log.String(), "certificate has expired") && strings.Contains(its.String(), "certificate has expired")
 	})
 }
@@ -128,7 +128,7 @@ func TestLogBrokenConnections(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, _ = conn.Read(make([]byte, 1)) // what is left unread makes the end a reset
+		_, _ = conn.Read(make([]byte, 1)) // unread bytes make the end a reset
 		conn.Close()
 	}
 	if n := strings.Count(log.String(), "not joined a store yet"); n == 0 || n > 5 {

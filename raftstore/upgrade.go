@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // upgradeFormats upgrades the store's format when all members can read a newer one,
@@ -47,5 +47,5 @@ func (s *Store) upgradeFormat(ctx context.Context) error {
 	if format <= s.Set().Format() {
 		return nil
 	}
-	return s.proposeInternal(ctx, intent.Command{Kind: intent.Upgrade, Format: format})
+	return s.proposeInternal(ctx, state.Command{Kind: state.Upgrade, Format: format})
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // nextFormat is that of a release to come.
-const nextFormat = intent.NewestFormat + 1
+const nextFormat = state.NewestFormat + 1
 
 // formats returns the formats of the entries in a node's log.
 func formats(t *testing.T, s *Store) map[intent.Format]int {
@@ -69,7 +70,7 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 
 	mustClose(t, nodes[1])
-	configs[1].newestFormat = intent.NewestFormat
+	configs[1].newestFormat = state.NewestFormat
 	for what, c := range map[string]Config{"that went back to": configs[1], "new, of": peerConfig(t, nodes[0])} {
 		if err := waitFailed(t, mustOpen(t, c)); !strings.Contains(err.Error(), "format") {
 			t.Errorf("a node %s the older release failed with %v", what, err)

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Action is what an access point does with the calls that match it.
+// Action is the decision of an access point for the calls that match it.
 type Action string
 
 // The actions.
@@ -17,7 +17,7 @@ const (
 	Deny  Action = "DENY"
 )
 
-// AccessPointSpec describes what a client may call, or may not call.
+// AccessPointSpec allows or denies some calls of a client.
 type AccessPointSpec struct {
 	Action Action      `json:"action"`
 	URL    []string    `json:"url"`             // paths

@@ -7,7 +7,7 @@ import (
 )
 
 // Acknowledgment is the last version of one type of configuration that a
-// cluster's edge acknowledged (ACK), and the revision that the version was
+// cluster's istiod acknowledged (ACK), and the revision that the version was
 // generated from. That of type [BundleType] is the report of an installer, and
 // that of type [RelayType] the report of a relay.
 type Acknowledgment struct {
@@ -43,7 +43,7 @@ const MaxFailures = 20
 // maxFailureText limits each text of a failed object. Names of Kubernetes fit.
 const maxFailureText = 300
 
-// Truncate shortens a report to what the store keeps of it.
+// Truncate shortens a report to the limits of the store.
 func (a *Acknowledgment) Truncate() {
 	a.Failures = slices.Clone(a.Failures[:min(len(a.Failures), MaxFailures)])
 	for i := range a.Failures {

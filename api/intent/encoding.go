@@ -1,11 +1,8 @@
 package intent
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"math"
 
 	"github.com/fxamacker/cbor/v2"
@@ -64,17 +61,4 @@ func must[T any](mode T, err error) T {
 // codec.
 func isAbsent[Raw ~[]byte](data Raw) bool {
 	return len(data) == 0 || string(data) == "null" || string(data) == "\xf6"
-}
-
-// unmarshalStrict is json.Unmarshal, but refuses unknown fields.
-func unmarshalStrict(data []byte, into any) error {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
-		return err
-	}
-	if _, err := d.Token(); err != io.EOF {
-		return errors.New("data after the JSON value")
-	}
-	return nil
 }

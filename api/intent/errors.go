@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// What may become of a command that is neither applied nor refused.
+// The errors of a command that is neither applied nor refused.
 var (
 	// ErrUnavailable means that the command was not applied and never will be. It
 	// is safe to propose it again.
@@ -45,7 +45,7 @@ type Error struct {
 	Kind       ErrorKind
 	Op         int    // index of the operation in its transaction
 	Path       Path   // of the object that the operation is about, if known
-	Detail     string // one sentence: what is wrong, and what to do
+	Detail     string // one sentence: the problem and its fix
 	Violations []field.Violation
 }
 

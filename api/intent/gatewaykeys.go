@@ -51,7 +51,7 @@ func CanonicalGatewayKey(key string) (string, bool) {
 	return "", false
 }
 
-// gatewayKeys tells what each of EMCO's keys sets. EMCO also used the ingress
+// gatewayKeys has the setter for each of EMCO's keys. EMCO also used the ingress
 // gateway as the east-west gateway. Keys are applied in alphabetical order, so
 // Port, at which other clusters reach the gateway, takes precedence over
 // InternalPort.

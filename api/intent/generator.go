@@ -9,7 +9,7 @@ import (
 )
 
 // GeneratorSpec registers an external generator: a gRPC server that gives clusters
-// objects of its own. Package generators asks it for them.
+// objects of its own. Package snapshot/plugin asks it for them.
 type GeneratorSpec struct {
 	Host string `json:"host"`
 	Port int    `json:"port"`
@@ -107,7 +107,7 @@ func (r *GeneratorResultSpec) validate(v *field.Violations) {
 	}
 }
 
-// GeneratorResultPath returns the path of what a generator gave a cluster.
+// GeneratorResultPath returns the path of a generator's result for a cluster.
 func GeneratorResultPath(generator, cluster Path) Path {
 	return generator + Path(strings.TrimPrefix(string(cluster), "/v2"))
 }

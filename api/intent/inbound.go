@@ -304,8 +304,7 @@ func SplitLabel(s string) (key, value string) {
 }
 
 // The values of InboundSpec.Authorization. A deletion never lets in more
-// callers than before, whatever the value: what restricted the callers still
-// does so after its last object is deleted.
+// callers than before, whatever the value: a restriction stays after its last object is deleted.
 const (
 	AuthorizeClients      = "clients"       // once a client is declared, only declared clients may call, each within its access points if it has any
 	AuthorizeAccessPoints = "access-points" // once an access point is declared, only declared clients may call, each within its access points

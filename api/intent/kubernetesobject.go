@@ -85,7 +85,7 @@ func (o *KubernetesObject) validate(v *field.Violations) {
 	}
 }
 
-// Key returns what identifies the object in a namespace.
+// Key returns the identity of the object in a namespace: API group, kind, namespace and name.
 func (o *KubernetesObject) Key(namespace string) string {
 	return strings.Join([]string{o.Group(), o.Kind, namespace, o.Metadata.Name}, "/")
 }

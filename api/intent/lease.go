@@ -22,7 +22,7 @@ type Lease struct {
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
 }
 
-// Validate returns an [Error] with all that is wrong with a request for a
+// Validate returns an [Error] with all violations in a request for a
 // lease, or nil.
 func (l Lease) Validate() error {
 	var v field.Violations

@@ -2,7 +2,7 @@ package intent
 
 // Format is the version of the encoding of a store's log and snapshots. The log
 // itself says which format the store is at: the newest one that all members
-// know. See [Upgrade].
+// know. Package internal/state upgrades it.
 type Format byte
 
 // Member is one node of the store, as another node sees it.
@@ -20,7 +20,7 @@ type Member struct {
 	Format    Format   `json:"format"`            // newest format that it knows
 }
 
-// MemberRole is what a member does besides serving.
+// MemberRole says whether a member votes.
 type MemberRole string
 
 // The roles.

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Metadata is what every object has besides its spec. Users write the fields up to
+// Metadata has the fields that all objects have besides their spec. Users write the fields up to
 // Labels. The REST API sets ManagedFields, and the store the others.
 type Metadata struct {
 	Name        string            `json:"name"`
@@ -24,7 +24,7 @@ type Metadata struct {
 	UpdatedAt       time.Time `json:"updatedAt,omitzero"`
 }
 
-// FieldManager is somebody who has set fields of an object.
+// FieldManager is a client that has set fields of an object.
 type FieldManager struct {
 	Manager   string          `json:"manager"`
 	Operation string          `json:"operation"` // Apply, or Update for any other write

@@ -17,7 +17,7 @@ type Spec interface {
 	validate(v *field.Violations)
 }
 
-// Object is one object of the REST tree. Objects in a [Set] are shared between
+// Object is one object of the REST tree. Stored objects are shared between
 // goroutines and must not be changed.
 type Object struct {
 	Path     Path     `json:"-"`

@@ -7,9 +7,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// ObjectState is what a store knows of an object besides what users write, as far as the
-// objects of clusters depend on it. Exports have it. A write that creates the object can
-// give it, so that another store generates the same objects. Any other write ignores it.
+// ObjectState has the fields that a store assigns to an object, as far as the
+// configuration of clusters depends on them. Exports have it. A write that creates the
+// object can give it, so that another store generates the same objects. Any other write
+// ignores it.
 type ObjectState struct {
 	// CreatedAt is when the object was created: istiod prefers the older of two
 	// conflicting objects.
@@ -21,14 +22,14 @@ type ObjectState struct {
 	VirtualAddresses *VIP `json:"virtualAddresses,omitempty"`
 
 	// Restrictions are those that deleted objects have left, by the collections below the
-	// object that these were in. See restrictions.go.
+	// object that these were in. See internal/state/restrictions.go.
 	Restrictions []Path `json:"restrictions,omitempty"`
 
 	// LastGateways are those of [Object.LastGateways].
 	LastGateways []Gateway `json:"lastGateways,omitempty"`
 }
 
-// Validate returns an [Error] with all that is wrong with the state of an object at a path,
+// Validate returns an [Error] with all violations in the state of an object at a path,
 // or nil.
 func (s *ObjectState) Validate(p Path) error {
 	var v field.Violations

@@ -9,7 +9,7 @@ import (
 // MaxOps limits the operations of one transaction.
 const MaxOps = 1000
 
-// Method is what an operation does to the object at its path.
+// Method is the HTTP method of an operation.
 type Method string
 
 // The methods.
@@ -33,10 +33,10 @@ type Op struct {
 
 // UnmarshalJSON decodes the object according to the path.
 func (op *Op) UnmarshalJSON(data []byte) error {
-	return decodeOp[json.RawMessage](op, data, unmarshalStrict)
+	return decodeOp[json.RawMessage](op, data, json.Unmarshal)
 }
 
-// UnmarshalCBOR is like UnmarshalJSON, but reads formats 2 and later.
+// UnmarshalCBOR is like UnmarshalJSON, but reads the encoding of [CBOREncoding].
 func (op *Op) UnmarshalCBOR(data []byte) error {
 	return decodeOp[cbor.RawMessage](op, data, CBORDecoding.Unmarshal)
 }
@@ -58,7 +58,7 @@ func decodeOp[Raw ~[]byte](op *Op, data []byte, decode func([]byte, any) error) 
 	return err
 }
 
-// Effect is what one operation did to its object.
+// Effect is the outcome of one operation for its object.
 type Effect string
 
 // The effects.

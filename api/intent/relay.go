@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// RelaySpec is what the store knows of the relays of a cluster.
+// RelaySpec is the relay record of a cluster: its join tokens and revocations.
 type RelaySpec struct {
 	JoinTokens              []JoinToken `json:"joinTokens,omitempty"`              // the oldest first
 	CertificatesValidFrom   time.Time   `json:"certificatesValidFrom,omitzero"`    // those that were issued earlier are revoked
@@ -26,7 +26,7 @@ func (r *RelaySpec) normalize() {}
 
 func (r *RelaySpec) validate(*field.Violations) {}
 
-// RelayPath returns the path of what the store knows of the relays of a cluster.
+// RelayPath returns the path of the relay record of a cluster.
 func RelayPath(cluster Path) Path { return cluster + "/relay" }
 
 // ThisRevision stands for the revision that a command makes, in its relay records. Nobody

@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// RelayReport is what the relay of a cluster knows of its istiods.
+// RelayReport is the status of a cluster's istiods, as its relay reports it.
 type RelayReport struct {
 	Version  string         `json:"version"`            // of the relay's program
 	Istiods  []Istiod       `json:"istiods"`            // that the relay could ask
@@ -14,7 +14,7 @@ type RelayReport struct {
 	HeldBack string         `json:"heldBack,omitempty"` // why the relay keeps an older configuration
 
 	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the relay
-	ReadError string `json:"readError,omitempty"` // why the relay could not ask an istiod what it uses
+	ReadError string `json:"readError,omitempty"` // why the relay could not read an istiod's configuration
 
 	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
 }
@@ -34,7 +34,7 @@ type UnusedObject struct {
 	State UnusedState `json:"state"`
 }
 
-// UnusedState says what an istiod does instead of using an object.
+// UnusedState says why an istiod does not use an object.
 type UnusedState string
 
 // The states.

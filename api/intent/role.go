@@ -51,7 +51,7 @@ func RequireRole(roles []Role, p Path) RoleRequirement {
 }
 
 // IsMetBy reports whether a role binding meets the requirement. A viewer or
-// editor of one project also has that role for what belongs to no project, such
+// editor of one project also has that role for objects that belong to no project, such
 // as a cluster; Roles says whether it may do anything there.
 func (r RoleRequirement) IsMetBy(b *RoleBindingSpec) bool {
 	if b.Project == AllProjects && slices.Contains(r.Roles, b.Role+onAllProjects) {

@@ -68,8 +68,7 @@ func (s Subject) validate(v *field.Violations) {
 	v.In("group").Check(CheckSubject(s.Group))
 }
 
-// CheckSubject returns what is wrong with the name of a user or group, or "" if
-// a credential can have it.
+// CheckSubject returns why a credential can't have the name of a user or group, or "".
 func CheckSubject(name string) string {
 	switch {
 	case len(name) > field.MaxText:

@@ -23,7 +23,7 @@ func IsSameService(a, b *Object) bool {
 	return a.Path.Group() == b.Path.Group() && one.App == other.App && one.ServiceName == other.ServiceName
 }
 
-// ServiceSpec returns what the inbounds of one service say about it together: its ports,
+// ServiceSpec merges the inbounds of one service: its ports,
 // whether it is headless, its traffic policy and its TLS type. The other fields are
 // either the same in all inbounds, or those of the first one.
 func ServiceSpec(inbounds []*Object) *InboundSpec {
@@ -39,7 +39,7 @@ func ServiceSpec(inbounds []*Object) *InboundSpec {
 	return &service
 }
 
-// add adds what another inbound says about the same service. If one of the two requires
+// add merges another inbound of the same service into s. If one of the two requires
 // mutual TLS, callers inside the mesh use it on all ports.
 func (s *InboundSpec) add(other *InboundSpec) {
 	for _, p := range other.AllPorts() {
@@ -89,7 +89,7 @@ func (p ServicePort) leadsToSamePort(other ServicePort) bool {
 
 func (p ServicePort) podPort() int { return cmp.Or(p.TargetPort, p.Port) }
 
-// describe returns what inbounds of one service must agree on.
+// describe returns the properties of the port that the inbounds of one service must agree on.
 func (p ServicePort) describe() string {
 	return fmt.Sprintf("%s, named %s, to port %d of the pods", p.Protocol, p.Name, p.podPort())
 }

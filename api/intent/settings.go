@@ -38,7 +38,7 @@ func (s Settings) WithDefaults(other Settings) Settings {
 	return s
 }
 
-// Validate returns an [Error] with all that is wrong with the settings, or nil.
+// Validate returns an [Error] with all violations in the settings, or nil.
 func (s Settings) Validate() error {
 	var v field.Violations
 	v.In("hostSuffix").Check(field.CheckHost(s.HostSuffix))

@@ -304,7 +304,6 @@ const RelayAuthorityPath = intent.RelayAuthorityPath
 
 type RelayAuthoritySpec = intent.RelayAuthoritySpec
 
-const RelayFormat = state.RelayFormat
 
 var RelayPath = intent.RelayPath
 

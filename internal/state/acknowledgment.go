@@ -12,8 +12,8 @@ const maxAcknowledgmentText = 200
 
 func acknowledgmentKey(cluster intent.Path, typ string) string { return string(cluster) + "\x00" + typ }
 
-// Acknowledged returns what a cluster's edge acknowledged, by type. It is empty
-// if the cluster is unknown or its edge never acknowledged anything.
+// Acknowledged returns the acknowledgments of a cluster, by type. It is empty
+// if the cluster is unknown or has never acknowledged anything.
 func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment {
 	out := map[string]intent.Acknowledgment{}
 	prefix := acknowledgmentKey(cluster, "")
@@ -62,10 +62,10 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 	return tx.next, Result{Revision: s.revision}, nil
 }
 
-// supersedes reports whether n is newer than the known acknowledgment. An edge
-// that reconnects to another node may be reported by both, in either order.
-// The revision decides which is newer; the nodes' clocks decide only within
-// one revision, and for relays, who may say what they like about revisions.
+// supersedes reports whether n is newer than the known acknowledgment. An istiod that
+// reconnects to another node may be reported by both, in either order. The revision decides
+// which is newer; the nodes' clocks decide only within one revision, and for relays, whose
+// revisions can't be trusted.
 func supersedes(a intent.Acknowledgment, known intent.Acknowledgment) bool {
 	if a.Revision != known.Revision && a.Relay == nil {
 		return a.Revision > known.Revision

@@ -4,7 +4,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Change is what a command did to one object. Old is nil for a new object, New
+// Change is one object before and after a command. Old is nil for a new object, New
 // is nil for a deleted one.
 type Change struct {
 	Path intent.Path
@@ -23,14 +23,14 @@ func (c Change) Effect() intent.Effect {
 	return intent.Replaced
 }
 
-// Transaction is all that one command changed.
+// Transaction has all changes of one command.
 type Transaction struct {
 	Revision    intent.Revision
 	Changes     []Change
 	TraceParent string // continues [Command.TraceParent]
 }
 
-// Result tells what a command did.
+// Result is the outcome of a command.
 type Result struct {
 	Revision intent.Revision  // of the Set after the command
 	Changes  []Change         // in the order of the operations; empty if nothing changed
@@ -60,7 +60,7 @@ func (s *Set) Apply(c Command) (*Set, Result, error) {
 	case SetStoreID:
 		return s.setStoreID(c)
 	case Upgrade:
-		return s.upgrade(c)
+		return s.upgrade(c.Format), Result{Revision: s.revision}, nil
 	default:
 		return s, Result{}, ErrUnknownCommand
 	}

@@ -34,7 +34,7 @@ func subjectKey(s intent.Subject) string {
 	return "group/" + s.Group
 }
 
-// Authorization is what the author of a command must still be allowed when the
+// Authorization has the roles that the author of a command must still have when the
 // command is applied. The node that took the request may have known an older
 // Set, in which the author had a role that it has lost since.
 type Authorization struct {

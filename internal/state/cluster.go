@@ -13,16 +13,6 @@ func (s *Set) lastGateways(o, old *intent.Object) []intent.Gateway {
 	if !ok || old == nil {
 		return nil
 	}
-	if s.format < 2 { // members of the first release keep all gateways, but only if no east-west gateway is left
-		was := old.Spec.(*intent.ClusterSpec)
-		switch {
-		case len(reachable(spec.Gateways, intent.EastWest)) > 0:
-			return nil
-		case len(reachable(was.Gateways, intent.EastWest)) > 0:
-			return was.Gateways
-		}
-		return old.LastGateways
-	}
 	var lost []intent.Gateway
 	for _, role := range []intent.GatewayRole{intent.EastWest, intent.Ingress, intent.Egress, intent.AmbientEastWest} {
 		if len(reachable(spec.Gateways, role)) > 0 {

@@ -15,8 +15,8 @@ var ErrUnknownCommand = errors.New("log entry of an unknown format or kind: this
 type CommandKind string
 
 // The commands. Their values are in the logs of existing stores, so two of them keep
-// an older name. To add a command, add a constant, a case in [Set.Apply], a row in
-// features, and a golden file in testdata/command.
+// an older name. To add a command, add a constant, a case in [Set.Apply], and an example
+// in command_test.go.
 const (
 	Transact    CommandKind = "transact"  // applies Ops, all or none
 	Configure   CommandKind = "configure" // changes Settings
@@ -57,7 +57,7 @@ type Command struct {
 	// ID is the client's idempotency key, if it sent one. A command whose ID was
 	// applied before is not applied again. Previews must not have one.
 	ID     string `json:"id,omitempty"`
-	Digest string `json:"digest,omitempty"` // of what the command asks for; Encode fills it in
+	Digest string `json:"digest,omitempty"` // of the request; Encode fills it in
 
 	// TraceParent is the context of the trace that the command belongs to, as W3C Trace
 	// Context writes it. It is empty if the trace is not sampled. Apply ignores it.
@@ -78,7 +78,7 @@ func (c Command) Encode(f intent.Format) ([]byte, error) {
 	if c, err = c.forFormat(f); err != nil {
 		return nil, err
 	}
-	data, err := codecOf(f).marshal(c)
+	data, err := intent.CBOREncoding.Marshal(c)
 	if err != nil {
 		return nil, fmt.Errorf("encode command: %w", err)
 	}
@@ -90,11 +90,11 @@ func (c Command) Encode(f intent.Format) ([]byte, error) {
 // entry. An unknown field is an error, too: a node that ignored it would
 // diverge.
 func DecodeCommand(entry []byte, newest intent.Format) (Command, error) {
-	if len(entry) == 0 || entry[0] == 0 || intent.Format(entry[0]) > newest {
+	if len(entry) == 0 || intent.Format(entry[0]) < OldestFormat || intent.Format(entry[0]) > newest {
 		return Command{}, ErrUnknownCommand
 	}
 	var c Command
-	if err := codecOf(intent.Format(entry[0])).unmarshal(entry[1:], &c); err != nil {
+	if err := intent.CBORDecoding.Unmarshal(entry[1:], &c); err != nil {
 		return Command{}, fmt.Errorf("decode command: %w", err)
 	}
 	return c, nil

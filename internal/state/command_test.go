@@ -57,7 +57,7 @@ func examples() map[string]Command {
 		"mixed":     {Kind: Transact, At: at, Ops: []intent.Op{{Method: intent.Put, Path: cluster.Path, Object: cluster, IfNoneMatch: true}, {Method: intent.Delete, Path: resource.Path, IfMatch: []string{"3"}}}},
 		"configure": {Kind: Configure, At: at, Settings: &settings},
 		"found":     {Kind: SetStoreID, At: at, StoreID: "0f1e2d3c4b5a69788796a5b4c3d2e1f0"},
-		"upgrade":   {Kind: Upgrade, At: at, Format: 2},
+		"upgrade":   {Kind: Upgrade, At: at, Format: NewestFormat},
 		"restore":   {Kind: Restore, At: at, ID: "0f1e", Part: part},
 		"acquire":   {Kind: Acquire, At: at, ID: "key-1", Lease: &intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s"}},
 		"renew":     {Kind: Acquire, At: at, Lease: &intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s", Token: 7}},
@@ -97,17 +97,16 @@ func examples() map[string]Command {
 			Cluster: cluster.Path, Type: intent.RelayType, Revision: 7, At: at,
 			Relay: &intent.RelayReport{
 				Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 39,
-				Unused: []intent.UnusedObject{{intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, intent.Shadowed}}, HeldBack: "too many deletions",
+				Unused: []intent.UnusedObject{{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, State: intent.Shadowed}}, HeldBack: "too many deletions",
 			},
 		}}},
 	}
 }
 
 // TestCommandGolden compares the encoding of commands in each format with
-// golden files, because one release must be able to read what another one
-// wrote.
+// golden files, because one release must be able to read the log of another one.
 func TestCommandGolden(t *testing.T) {
-	for f := firstFormat; f <= NewestFormat; f++ {
+	for f := OldestFormat; f <= NewestFormat; f++ {
 		for name, c := range examples() {
 			t.Run(fmt.Sprint(f, "/", name), func(t *testing.T) { checkEncoding(t, name, c, f) })
 		}
@@ -122,11 +121,7 @@ func checkEncoding(t *testing.T, name string, c Command, f intent.Format) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f == firstFormat {
-		golden(t, "testdata/command/1/"+name+".json", fmt.Sprintf("%d %s\n", entry[0], entry[1:]))
-	} else {
-		golden(t, fmt.Sprintf("testdata/command/%d/%s.hex", f, name), hex.Dump(entry))
-	}
+	golden(t, fmt.Sprintf("testdata/command/%d/%s.hex", f, name), hex.Dump(entry))
 	got, err := DecodeCommand(entry, NewestFormat)
 	if err != nil {
 		t.Fatal(err)
@@ -144,27 +139,26 @@ func checkEncoding(t *testing.T, name string, c Command, f intent.Format) {
 	}
 }
 
+func entryOf(f intent.Format, data []byte) []byte { return append([]byte{byte(f)}, data...) }
+
 func TestDecodeCommandRefuses(t *testing.T) {
-	for entry, unknown := range map[string]bool{
-		"":                            true,
-		"\x00{}":                      true,
-		"\x7f{\"kind\":\"transact\"}": true,
-		"\x01{\"kind\":\"reboot\",\"force\":true}": false,
-		"\x01": false,
-		"\x01{\"kind\":\"transact\",\"priority\":1}":                                                   false,
-		"\x01{\"kind\":\"transact\",\"ops\":[{\"method\":\"DELETE\",\"path\":\"/x\",\"force\":true}]}": false,
-		"\x01{\"kind\":\"transact\",\"ops\":[{\"method\":\"PUT\",\"path\":\"/x\",\"object\":{}}]}":     false,
-		"\x01{\"kind\":\"transact\"} {}":                                                               false,
-		"\x01{\"kind\":\"transact\",\"ops\":[{\"method\":\"PUT\",\"path\":\"/v2/cluster-providers/a/clusters/b\",\"object\":{\"spec\":{\"color\":\"red\"}}}]}": false,
-	} {
-		c, err := DecodeCommand([]byte(entry), NewestFormat)
-		if err == nil || errors.Is(err, ErrUnknownCommand) != unknown {
+	transact := inCBOR(t, `{"kind":"transact"}`)
+	for _, entry := range [][]byte{nil, entryOf(0, transact), entryOf(OldestFormat-1, transact), entryOf(NewestFormat+1, transact)} {
+		if c, err := DecodeCommand(entry, NewestFormat); !errors.Is(err, ErrUnknownCommand) {
 			t.Errorf("%q: %+v, %v", entry, c, err)
 		}
-		if !unknown && json.Valid([]byte(entry[1:])) {
-			if c, err := DecodeCommand(append([]byte{2}, inCBOR(t, entry[1:])...), NewestFormat); err == nil {
-				t.Errorf("%q in CBOR: %+v", entry, c)
-			}
+	}
+	for _, data := range [][]byte{
+		nil,
+		slices.Concat(transact, transact),
+		inCBOR(t, `{"kind":"reboot","force":true}`),
+		inCBOR(t, `{"kind":"transact","priority":1}`),
+		inCBOR(t, `{"kind":"transact","ops":[{"method":"DELETE","path":"/x","force":true}]}`),
+		inCBOR(t, `{"kind":"transact","ops":[{"method":"PUT","path":"/x","object":{}}]}`),
+		inCBOR(t, `{"kind":"transact","ops":[{"method":"PUT","path":"/v2/cluster-providers/a/clusters/b","object":{"spec":{"color":"red"}}}]}`),
+	} {
+		if c, err := DecodeCommand(entryOf(NewestFormat, data), NewestFormat); err == nil || errors.Is(err, ErrUnknownCommand) {
+			t.Errorf("%q: %+v, %v", data, c, err)
 		}
 	}
 	if next, _, err := NewSet().Apply(Command{Kind: "reboot"}); next == nil || !errors.Is(err, ErrUnknownCommand) {
@@ -232,7 +226,7 @@ func FuzzDecodeCommand(f *testing.F) {
 		}
 		f.Add(entry)
 	}
-	f.Add([]byte("\x01{\"kind\":\"transact\",\"ops\":[{\"method\":\"PUT\",\"path\":\"/v2/cluster-providers/a/clusters/b\",\"object\":null}]}"))
+	f.Add(entryOf(NewestFormat, inCBOR(f, `{"kind":"transact","ops":[{"method":"PUT","path":"/v2/cluster-providers/a/clusters/b","object":null}]}`)))
 	base := NewSet()
 	grow(f, &base)
 	f.Fuzz(func(t *testing.T, entry []byte) {

@@ -54,7 +54,7 @@ func (tx *txn) checkExternalName(in *intent.Object, e *intent.Exposure, clusters
 		if p == in.Path {
 			continue
 		}
-		isSameService := tx.next.IsSameService(in, other)
+		isSameService := intent.IsSameService(in, other)
 		if !isSameService {
 			tx.checkPublished(host, clusters, other, v)
 		}
@@ -83,7 +83,7 @@ func (tx *txn) checkExternalPort(in *intent.Object, e *intent.Exposure, clusters
 		shared := firstCommon(clusters, tx.next.ServerClusters(other))
 		switch {
 		case shared == "" || p == in.Path:
-		case !tx.next.IsSameService(in, other):
+		case !intent.IsSameService(in, other):
 			at.Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", e.Port.Port, shared.ClusterName(), p)
 		case !tx.next.HasSameExposure(in, other, e):
 			at.Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", e.Port.Port, p)
@@ -99,7 +99,7 @@ func (tx *txn) checkExternalPort(in *intent.Object, e *intent.Exposure, clusters
 	}
 }
 
-// purposeOfPort returns what the gateway itself uses a port for, or "".
+// purposeOfPort returns the name of the gateway's own port with that number, or "".
 func purposeOfPort(g *intent.Gateway, port int) string {
 	if g.Ports == nil {
 		return ""
@@ -115,7 +115,7 @@ func purposeOfPort(g *intent.Gateway, port int) string {
 	return ""
 }
 
-// addAffectedByIngress marks what a cluster exposes as affected if the ports of
+// addAffectedByIngress marks the intents of a cluster as affected if the ports of
 // its ingress gateways or its DNS zone have changed.
 func (tx *txn) addAffectedByIngress(c Change, inbounds, resources affectedObjects) {
 	if c.Old == nil || sameIngress(c.Old.Spec.(*intent.ClusterSpec), c.New.Spec.(*intent.ClusterSpec)) {
@@ -158,8 +158,7 @@ func (s *Set) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
 	if record.DNS == nil || len(record.GatewaysOf(intent.Ingress)) == 0 || !record.DNS.Contains(host) {
 		return nil
 	}
-	// external-dns needs a bundle. Members of releases before format 4 know nothing else.
-	if record.Delivery == intent.DeliverXDS && (s.format < 4 || !record.DNS.IsRFC2136()) {
+	if record.Delivery == intent.DeliverXDS && !record.DNS.IsRFC2136() { // external-dns needs a bundle
 		return nil
 	}
 	return record.DNS

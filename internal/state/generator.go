@@ -8,7 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// GeneratorResults yields what all generators gave a cluster, in the order of their names.
+// GeneratorResults yields the results of all generators for a cluster, in the order of
+// their names.
 func (s *Set) GeneratorResults(cluster intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for g := range s.List(intent.KindGenerator, "") {

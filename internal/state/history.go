@@ -24,7 +24,7 @@ type HistoryEntry struct {
 	older       *HistoryEntry
 }
 
-// SideEffects holds what a command changed besides objects, so that [Set.AsOf] can undo it.
+// SideEffects holds the changes of a command that are not objects, so that [Set.AsOf] can undo it.
 type SideEffects struct {
 	ReleasedVIPs        []StoredVIP   `json:"releasedVips,omitempty"`
 	AddedRestrictions   []intent.Path `json:"addedRestrictions,omitempty"`
@@ -105,9 +105,6 @@ func sizeOf(v reflect.Value) int {
 
 // recordHistory adds the changes of a command to the history.
 func (tx *txn) recordHistory(by string, changes []Change) {
-	if tx.next.format < 2 { // members of the first release could not read it in a snapshot
-		return
-	}
 	sideEffects := tx.sideEffects()
 	for i, c := range changes {
 		if c.Path.Kind() == intent.KindGeneratorResult { // nobody edits them, and they would displace the edits of others
@@ -181,7 +178,7 @@ func (s *Set) Version(p intent.Path, version string) *intent.Object {
 // breakHistory notes that the history lacks something that the objects of all clusters
 // depend on, such as a setting.
 func (tx *txn) breakHistory() {
-	if tx.next.format >= 4 && tx.next.revision > 0 {
+	if tx.next.revision > 0 {
 		tx.historyGaps().Set("", tx.next.revision)
 	}
 }
@@ -205,8 +202,7 @@ func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginnin
 }
 
 // AsOf returns the Set with the objects of an earlier revision, and the changes that lead
-// from s to it. The Set is for reading. What does not come from objects, such as leases, is
-// that of s.
+// from s to it. The Set is for reading. Its other content, such as leases, is that of s.
 func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 	tx := begin(s, s.at)
 	tx.next.revision, tx.next.history = r, s.history.until(r)
@@ -261,9 +257,9 @@ func (s *Set) oldestFirst() []*HistoryEntry {
 	return entries
 }
 
-// sideEffects returns what the command changed besides objects, or nil.
+// sideEffects returns the side effects of the command, or nil.
 func (tx *txn) sideEffects() *SideEffects {
-	if tx.next.format < 4 || len(tx.releasedVIPs)+len(tx.changedRestrictions) == 0 {
+	if len(tx.releasedVIPs)+len(tx.changedRestrictions) == 0 {
 		return nil
 	}
 	e := SideEffects{ReleasedVIPs: tx.releasedVIPs}

@@ -72,7 +72,7 @@ func TestAsOfProperties(t *testing.T) {
 	}
 }
 
-// generated returns as text what the objects of clusters depend on: the objects, their
+// generated returns as text the inputs of the clusters' configuration: the objects, their
 // index, restrictions, and the addresses of hosts.
 func generated(t testingT, s *Set) string {
 	t.Helper()
@@ -114,10 +114,9 @@ func TestExactSince(t *testing.T) {
 		command Command
 		a, b    string // since when, ! if the cluster was registered there; "" if it does not exist
 	}{
-		{"a first format", put(a, &intent.ClusterSpec{}), "1", "1"},
-		{"an upgrade", Command{Kind: Upgrade, Format: NewestFormat}, "1", "1"},
-		{"another cluster", put(b, &intent.ClusterSpec{}), "2", "2!"}, // the history can't tell whether its first entry is the rest of a command's
-		{"a generator", put(generator, &intent.GeneratorSpec{Host: "g", Port: 1}), "2", "2!"},
+		{"a cluster", put(a, &intent.ClusterSpec{}), "1!", "1"},
+		{"another cluster", put(b, &intent.ClusterSpec{}), "1!", "2!"},
+		{"a generator", put(generator, &intent.GeneratorSpec{Host: "g", Port: 1}), "1!", "2!"},
 		{"its result", put(intent.GeneratorResultPath(generator, a), result), "4", "2!"},
 		{"its result elsewhere", put(intent.GeneratorResultPath(generator, b), result), "4", "5"},
 		{"no result any more", Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.GeneratorResultPath(generator, a)}}}, "6", "5"},
@@ -195,26 +194,5 @@ func TestHistoryIsLimitedInBytes(t *testing.T) {
 	}
 	if kept := len(revisionsOf(s.history)); kept < maxHistoryBytes/size/2 || kept > maxHistoryBytes/size+2 {
 		t.Errorf("%d entries of %d bytes are kept, of %d bytes together", kept, size, maxHistoryBytes)
-	}
-}
-
-// TestHistoryWaitsForFormat checks that a store has no history until all
-// members can read one.
-func TestHistoryWaitsForFormat(t *testing.T) {
-	s := InitialSet()
-	put := func(name string) Command {
-		op := with("C/acme/"+name, &intent.ClusterSpec{}, nil)
-		op.Method = intent.Put
-		return Command{Kind: Transact, Ops: []intent.Op{op}}
-	}
-	for i, c := range []Command{put("a"), {Kind: Upgrade, Format: 2}, put("b")} {
-		next, _, err := s.Apply(c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s = next
-		if got, want := len(s.oldestFirst()), i/2; got != want {
-			t.Errorf("%d entries after command %d, want %d", got, i, want)
-		}
 	}
 }

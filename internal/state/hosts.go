@@ -140,8 +140,9 @@ func (s *Set) namedHosts(o *intent.Object) []string {
 	return slices.Compact(hosts)
 }
 
-// RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host which an intent names,
-// some more than once. It is false if there are more than most, or if hosts don't tell what it concerns.
+// RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host
+// which an intent names, some more than once. It is false if there are more than most, or
+// if its hosts don't limit its effect.
 func (s *Set) RelatedByHost(o *intent.Object, most int) (related []intent.Path, ok bool) {
 	hosts := s.namedHosts(o)
 	if len(hosts) == 0 || hosts[0] == anyHost {

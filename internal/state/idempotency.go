@@ -17,7 +17,7 @@ const MaxIdempotencyKeys = 10_000
 // MaxIdempotencyKeyBytes limits the length of a command's ID.
 const MaxIdempotencyKeyBytes = 200
 
-// appliedCommand is what the store remembers of a command with an idempotency
+// appliedCommand is the store's record of a command with an idempotency
 // key: enough to recognize the same command, and to give the same answer.
 type appliedCommand struct {
 	Seq      uint64 // order in which the commands were applied; not stored, because the records have this order
@@ -29,7 +29,7 @@ type appliedCommand struct {
 // effects maps the first letter of each effect to it.
 var effects = map[byte]intent.Effect{'c': intent.Created, 'r': intent.Replaced, 'u': intent.Unchanged, 'd': intent.Deleted}
 
-// digest identifies what a command asks for, but not when or by whom.
+// digest identifies the request of a command, without its time and author.
 func (c Command) digest() (string, error) {
 	asked := Command{Kind: c.Kind, Ops: c.Ops, Settings: c.Settings, Lease: c.Lease, Control: c.Control}
 	data, err := json.Marshal(asked)

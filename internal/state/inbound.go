@@ -50,27 +50,19 @@ func (s *Set) otherInbounds(inbound *intent.Object, class indexClass, value stri
 	}
 }
 
-// defaultAuthorization fills in the authorization of an inbound. Below format 3
-// the default is the old one, because members of an older release know no
-// other.
-func (tx *txn) defaultAuthorization(o *intent.Object) {
+// defaultAuthorization fills in the authorization of an inbound.
+func defaultAuthorization(o *intent.Object) {
 	in, ok := o.Spec.(*intent.InboundSpec)
 	if !ok || in.Authorization != "" {
 		return
 	}
 	filled := *in
 	filled.Authorization = intent.AuthorizeClients
-	if tx.next.format < 3 {
-		filled.Authorization = intent.AuthorizeAccessPoints
-	}
 	o.Spec = &filled
 }
 
 // IsSameService reports whether two inbounds describe the same service.
 func (s *Set) IsSameService(a, b *intent.Object) bool {
-	if a.Path == b.Path || s.format < 4 { // members of older releases know one inbound for each service
-		return a.Path == b.Path
-	}
 	return intent.IsSameService(a, b)
 }
 
@@ -79,7 +71,7 @@ func (s *Set) IsSameService(a, b *intent.Object) bool {
 func (s *Set) InboundsOfService(inbound *intent.Object) []*intent.Object {
 	out := []*intent.Object{inbound}
 	for other := range s.InboundsWithSameService(inbound) {
-		if s.IsSameService(inbound, other) {
+		if intent.IsSameService(inbound, other) {
 			out = append(out, other)
 		}
 	}
@@ -99,7 +91,7 @@ func (tx *txn) checkService(in *intent.Object, v *field.Violations) {
 }
 
 // checkInbound requires that the inbound's global host belongs to its service alone, that
-// no other inbound contradicts what it says about the service, and that no other group or
+// no other inbound of the service contradicts it, and that no other group or
 // app has a Kubernetes service of that name on any of its clusters.
 func (tx *txn) checkInbound(in *intent.Object) error {
 	spec := in.Spec.(*intent.InboundSpec)
@@ -114,7 +106,7 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 		at.Add("the global name would be %s", msg)
 	}
 	for other := range tx.next.lookup(byHost, host) {
-		if !tx.next.IsSameService(in, tx.next.Get(other)) {
+		if !intent.IsSameService(in, tx.next.Get(other)) {
 			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, other)
 		}
 	}
@@ -129,7 +121,7 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, other)
 	}
 	for other := range tx.next.InboundsWithSameService(in) {
-		if tx.next.IsSameService(in, other) {
+		if intent.IsSameService(in, other) {
 			continue
 		}
 		if shared := firstCommon(tx.next.ServerClusters(in), tx.next.ServerClusters(other)); shared != "" {
@@ -165,7 +157,7 @@ func (tx *txn) checkKubernetesName(in *intent.Object, v *field.Violations) {
 		}
 	}
 	for other := range tx.next.lookup(byHost, spec.ServiceName+"."+namespace) {
-		if !tx.next.IsSameService(in, tx.next.Get(other)) {
+		if !intent.IsSameService(in, tx.next.Get(other)) {
 			v.In("serviceName").Add("%s.%s, a Kubernetes name of the service, is the global name of %s", spec.ServiceName, namespace, other)
 		}
 	}

@@ -44,7 +44,7 @@ const (
 	bySidecarScope    indexClass = "scope"         // namespace → group that asks for its sidecarScope
 	bySubject         indexClass = "subject"       // user or group → role binding
 	byEdge            indexClass = "edge"          // cluster and subject → binding of the role edge
-	byGenerated       indexClass = "generated"     // what an object of a generator claims → generator result
+	byGenerated       indexClass = "generated"     // name or host of a generated object → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
 	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended

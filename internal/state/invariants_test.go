@@ -45,9 +45,9 @@ func decoded(records iter.Seq[Record]) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		for r := range records {
 			again := make([]Record, 1)
-			data, err := r.Append(nil, NewestFormat)
+			data, err := r.Append(nil)
 			if err == nil {
-				again, err = DecodeRecords(data, NewestFormat)
+				again, err = DecodeRecords(data)
 			}
 			if !yield(again[0], err) {
 				return
@@ -56,7 +56,7 @@ func decoded(records iter.Seq[Record]) iter.Seq2[Record, error] {
 	}
 }
 
-// checkInvariants checks what must be true of every set: its index follows from its
+// checkInvariants checks the invariants of a Set: its index follows from its
 // objects, its records restore all of it, every object has its parent, exactly the
 // hosts in use have virtual addresses, no two hosts share one, and services accept
 // the tokens of the users in their access points.
@@ -76,7 +76,7 @@ func checkInvariants(t testingT, s *Set) {
 				t.Fatalf("%s has revision %d, the set is at %d", o.Path, o.Revision(), s.Revision())
 			}
 			if k == intent.KindInbound {
-				if other, ok := hosts[s.Host(o)]; ok && !s.IsSameService(s.Get(other), o) {
+				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) {
 					t.Fatalf("host %s belongs to %s and %s", s.Host(o), other, o.Path)
 				}
 				for _, other := range s.InboundsOfService(o) {
@@ -165,7 +165,7 @@ func checkExternals(t testingT, s *Set) {
 				if e.IngressPort == intent.IngressServicePort {
 					claim = fmt.Sprint(c, e.Port.Port)
 				}
-				if other, ok := claims[claim]; ok && (!s.IsSameService(s.Get(other), in) || e.IngressPort == intent.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
+				if other, ok := claims[claim]; ok && (!intent.IsSameService(s.Get(other), in) || e.IngressPort == intent.IngressServicePort && !s.HasSameExposure(in, s.Get(other), &e)) {
 					t.Fatalf("%s and %s both use %s", other, in.Path, claim)
 				}
 				claims[claim] = in.Path
@@ -179,7 +179,7 @@ func checkExternals(t testingT, s *Set) {
 	}
 }
 
-// testingT is what *testing.T, *testing.B and *rapid.T have in common.
+// testingT has the common methods of *testing.T, *testing.B and *rapid.T.
 type testingT interface {
 	Helper()
 	Fatal(args ...any)

@@ -96,7 +96,7 @@ func prefixOf(text string) (netip.Prefix, bool) {
 	return prefix, true
 }
 
-// istioResourceKey returns what identifies an Istio resource within a cluster.
+// istioResourceKey returns the identity of an Istio resource within a cluster.
 func (s *Set) istioResourceKey(o *intent.Object) string {
 	return o.Spec.(*intent.IstioResourceSpec).Resource.Key(s.ResourceNamespace(o))
 }

@@ -76,7 +76,7 @@ func TestApplyProperties(t *testing.T) {
 	}
 }
 
-// checkResult checks that the result of Apply says what the command changed.
+// checkResult checks that the result of Apply lists the changes of the command.
 func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
 	switch {
 	case err != nil:

@@ -107,7 +107,7 @@ func randomSpec(t *rapid.T, p intent.Path) intent.Spec {
 	case intent.KindClient:
 		c := &intent.ClientSpec{App: name("app"), AppLabel: "app=x", Namespaces: []string{}, CIDRs: []string{}}
 		if rapid.Bool().Draw(t, "guest") {
-			c.Group = &intent.GroupRef{"p", "a", "v1", rapid.SampledFrom(someGroups).Draw(t, "group")}
+			c.Group = &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: rapid.SampledFrom(someGroups).Draw(t, "group")}
 		}
 		return c
 	case intent.KindAccessPoint:
@@ -174,7 +174,7 @@ func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
 		s.Restrictions = []intent.Path{"clients"}
 		n := uint32(rapid.IntRange(1, 3).Draw(t, "address"))
 		settings := intent.DefaultSettings()
-		s.VirtualAddresses = &intent.VIP{addrAt(settings.VIPv4, n), addrAt(settings.VIPv6, n)}
+		s.VirtualAddresses = &intent.VIP{V4: addrAt(settings.VIPv4, n), V6: addrAt(settings.VIPv6, n)}
 	}
 	return s
 }

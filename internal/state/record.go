@@ -1,8 +1,6 @@
 package state
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
@@ -19,10 +17,8 @@ import (
 // the oldest entry first, and its gaps. If a restore is pending, its record follows,
 // and then the records of the backup that have arrived.
 //
-// Older members read records too: what a format adds is listed as features in
-// command.go. The names of the json tags are fixed, since they are on disks. Package
-// raftstore/archive writes the records to files. What a restore takes from a backup is
-// decided in restore.go.
+// The json tags are part of the store's format. Package raftstore/archive writes the records
+// to files, and restore.go decides which of them a restore uses.
 type Record struct {
 	Header         *Header                `json:"header,omitempty"`
 	Object         *StoredObject          `json:"object,omitempty"`
@@ -38,7 +34,7 @@ type Record struct {
 
 // Header has the fields of a Set that belong to no object.
 type Header struct {
-	Format   intent.Format   `json:"format"` // missing in the first format
+	Format   intent.Format   `json:"format"`
 	Revision intent.Revision `json:"revision"`
 	At       time.Time       `json:"at"`
 	Settings intent.Settings `json:"settings"`
@@ -53,25 +49,16 @@ type StoredObject struct {
 	LastGateways []intent.Gateway `json:"lastGateways,omitempty"`
 }
 
-// UnmarshalJSON decodes the body according to the path.
-func (o *StoredObject) UnmarshalJSON(data []byte) error {
-	return decodeStored[json.RawMessage](o, data, decodeStrict)
-}
-
-// UnmarshalCBOR is like UnmarshalJSON, but reads formats 2 and later.
+// UnmarshalCBOR decodes the body according to the path.
 func (o *StoredObject) UnmarshalCBOR(data []byte) error {
-	return decodeStored[cbor.RawMessage](o, data, intent.CBORDecoding.Unmarshal)
-}
-
-func decodeStored[Raw ~[]byte](o *StoredObject, data []byte, decode func([]byte, any) error) error {
 	type plain StoredObject
 	aux := struct {
 		*plain
-		Body Raw `json:"body"`
+		Body cbor.RawMessage `json:"body"`
 	}{plain: (*plain)(o)}
-	err := decode(data, &aux)
+	err := intent.CBORDecoding.Unmarshal(data, &aux)
 	if err == nil {
-		o.Body, err = intent.DecodeObjectWith(o.Path, aux.Body, decode)
+		o.Body, err = intent.DecodeObjectWith(o.Path, aux.Body, intent.CBORDecoding.Unmarshal)
 	}
 	if err == nil {
 		o.Body.LastGateways = o.LastGateways
@@ -85,7 +72,7 @@ type StoredVIP struct {
 	intent.VIP
 }
 
-// AppliedCommand is what the store remembers of a command with an idempotency
+// AppliedCommand is the store's record of a command with an idempotency
 // key.
 type AppliedCommand struct {
 	ID       string          `json:"id"`
@@ -177,7 +164,7 @@ func (s *Set) yieldHistory(yield func(Record) bool) bool {
 }
 
 // WithoutPendingRestore returns s without the parts of an unfinished restore.
-// This is what a backup contains.
+// A backup contains this Set.
 func (s *Set) WithoutPendingRestore() *Set {
 	next := *s
 	next.pendingRestore = nil
@@ -218,7 +205,7 @@ func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
 func (s *Set) add(r Record) error {
 	switch {
 	case r.Header != nil:
-		s.format = max(r.Header.Format, firstFormat)
+		s.format = r.Header.Format
 		s.revision, s.at = r.Header.Revision, r.Header.At
 		s.settings, s.nextVIP, s.storeID = r.Header.Settings, r.Header.NextVIP, r.Header.StoreID
 	case r.Object != nil:
@@ -256,31 +243,21 @@ func (s *Set) load(o *intent.Object) {
 }
 
 // Append appends the encoded record to a block of records.
-func (r Record) Append(block []byte, f intent.Format) ([]byte, error) {
-	data, err := codecOf(f).marshal(r)
+func (r Record) Append(block []byte) ([]byte, error) {
+	data, err := intent.CBOREncoding.Marshal(r)
 	if err != nil {
 		return block, fmt.Errorf("encode record: %w", err)
 	}
-	block = append(block, data...)
-	if f == firstFormat {
-		block = append(block, '\n')
-	}
-	return block, nil
+	return append(block, data...), nil
 }
 
 // DecodeRecords decodes a block of records.
-func DecodeRecords(block []byte, f intent.Format) ([]Record, error) {
+func DecodeRecords(block []byte) ([]Record, error) {
 	var records []Record
 	for len(block) > 0 {
 		var r Record
 		var err error
-		if f == firstFormat {
-			line, rest, _ := bytes.Cut(block, []byte{'\n'})
-			err, block = decodeStrict(line, &r), rest
-		} else {
-			block, err = intent.CBORDecoding.UnmarshalFirst(block, &r)
-		}
-		if err != nil {
+		if block, err = intent.CBORDecoding.UnmarshalFirst(block, &r); err != nil {
 			return nil, fmt.Errorf("decode record: %w", err)
 		}
 		records = append(records, r)

@@ -37,16 +37,14 @@ func TestDecodeRecordsRefuses(t *testing.T) {
 		`{"object":{"path":"/v2/cluster-providers/a/clusters/b","body":[]}}`: "decode record: decode Cluster /v2/cluster-providers/a/clusters/b: ",
 		`{"header":{"color":"red"}}`:                                         "decode record: ",
 	} {
-		for f, block := range map[intent.Format][]byte{1: []byte(text), 2: inCBOR(t, text)} {
-			if r, err := DecodeRecords(block, f); err == nil || !strings.HasPrefix(err.Error(), want) {
-				t.Errorf("format %d, %s: %v, %v; want %s", f, text, r, err, want)
-			}
+		if r, err := DecodeRecords(inCBOR(t, text)); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%s: %v, %v; want %s", text, r, err, want)
 		}
 	}
 }
 
 // inCBOR encodes a JSON value in CBOR.
-func inCBOR(t *testing.T, text string) []byte {
+func inCBOR(t testing.TB, text string) []byte {
 	t.Helper()
 	var v any
 	if err := json.Unmarshal([]byte(text), &v); err != nil {

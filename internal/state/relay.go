@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Relay returns what the store knows of the relays of a cluster. It is empty before the
+// Relay returns the relay record of a cluster. It is empty before the
 // first one can join.
 func (s *Set) Relay(cluster intent.Path) intent.RelaySpec {
 	if o := s.Get(intent.RelayPath(cluster)); o != nil {
@@ -32,8 +32,8 @@ func (s *Set) HasSameRelays(other *Set) bool {
 	return s.tree(intent.KindRelay) == other.tree(intent.KindRelay) && s.tree(intent.KindRelayAuthority) == other.tree(intent.KindRelayAuthority)
 }
 
-// PutRelay returns the operation that replaces what the store knows of the relays of a
-// cluster. It fails with [intent.Precondition] if that has changed since s.
+// PutRelay returns the operation that replaces the relay record of a cluster. It fails
+// with [intent.Precondition] if that has changed since s.
 func (s *Set) PutRelay(cluster intent.Path, spec intent.RelaySpec) intent.Op {
 	p := intent.RelayPath(cluster)
 	op := intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: &spec}, IfNoneMatch: true}

@@ -111,9 +111,6 @@ func (s *Set) Restore(backup *Set, at time.Time) (*Set, Result, error) {
 
 // restoreBackup replaces the content of s with that of a backup.
 func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
-	if backup.format < s.format {
-		backup, _, _ = backup.upgrade(Command{Kind: Upgrade, Format: s.format, At: backup.at})
-	}
 	tx := begin(s, c.At)
 	if err := tx.adoptBackup(backup); err != nil {
 		return s, Result{Revision: s.revision}, err
@@ -132,7 +129,7 @@ func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 }
 
 // RecordsToRestore yields the records of a backup that have to be sent to restore it to
-// s. They leave out what [txn.adoptBackup] does not use: the leases, and the history if s
+// s. They leave out those that [txn.adoptBackup] does not use: the leases, and the history if s
 // has one.
 func (s *Set) RecordsToRestore(backup *Set) iter.Seq[Record] {
 	hasHistory := s.history != (history{})

@@ -73,9 +73,6 @@ func (s *Set) restrictsService(inbound *intent.Object) bool {
 	case intent.AuthorizeOpen:
 		return false
 	case intent.AuthorizeClients:
-		if s.format < 3 { // see migrateAuthorization
-			return true
-		}
 	default:
 		kind, by = intent.KindAccessPoint, accessPointsOf(inbound.Path)
 	}
@@ -85,13 +82,10 @@ func (s *Set) restrictsService(inbound *intent.Object) bool {
 	return s.isRestricted(by)
 }
 
-// RestrictsClient reports whether a client may call only what its ALLOW access
+// RestrictsClient reports whether a client is limited to the calls that its ALLOW access
 // points name. It matters only if the inbound restricts its callers.
 func (s *Set) RestrictsClient(client *intent.Object) bool {
 	byClients := s.Get(client.Path.Inbound()).Spec.(*intent.InboundSpec).Authorization == intent.AuthorizeClients
-	if byClients && s.format < 3 {
-		return false
-	}
 	hasAccessPoint := false
 	for ap := range s.List(intent.KindAccessPoint, client.Path) {
 		if ap.Spec.(*intent.AccessPointSpec).Action == intent.Allow {
@@ -109,11 +103,11 @@ func (s *Set) HasLostPlacement(client *intent.Object) bool {
 	return s.isRestricted(placementOf(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)) && len(s.ClientClusters(client)) == 0
 }
 
-// keepRestrictions keeps what the old version of an object restricted. The new
+// keepRestrictions keeps the restrictions of the old version of an object. The new
 // version o is nil if the object is deleted. An object that is deleted itself
 // needs no restrictions any more.
 func (tx *txn) keepRestrictions(old, o *intent.Object) {
-	if tx.next.format < 3 || old == nil {
+	if old == nil {
 		return
 	}
 	p := old.Path
@@ -176,7 +170,7 @@ func (s *Set) restrictionsBelow(prefix intent.Path) []intent.Path {
 // keepPlacements keeps the restrictions of apps that a change of a group or
 // cluster leaves without a cluster.
 func (tx *txn) keepPlacements(c Change) {
-	if tx.next.format < 3 || c.Old == nil {
+	if c.Old == nil {
 		return
 	}
 	switch c.Path.Kind() {
@@ -213,7 +207,7 @@ const admitsMore = "it would admit callers that are refused now"
 // checkEmptied refuses a change that empties a list if callers would be
 // admitted that the list excluded.
 func (tx *txn) checkEmptied(old, o *intent.Object) error {
-	if tx.next.format < 3 || old == nil {
+	if old == nil {
 		return nil
 	}
 	placed := *o
@@ -281,7 +275,7 @@ func (s *Set) identityNamespaces(client *intent.Object) []string {
 // client is identified by it. Without one the client would be identified by its
 // namespace, which it shares with others.
 func (tx *txn) checkLostAccounts(c Change) error {
-	if tx.next.format < 3 || c.Old == nil {
+	if c.Old == nil {
 		return nil
 	}
 	var v field.Violations

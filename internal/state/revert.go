@@ -6,9 +6,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// OpsToRestore returns the operations that make a group, and everything below it, what it is in an
-// earlier Set. They fail if somebody changes one of their objects first. A host that exists keeps
-// its virtual addresses.
+// OpsToRestore returns the operations that revert a group, and everything below it, to an
+// earlier Set. They fail if somebody changes one of their objects first. A host that exists
+// keeps its virtual addresses.
 func (s *Set) OpsToRestore(earlier *Set, group intent.Path) []intent.Op {
 	ops := s.opsToRestore(earlier, group, func(*intent.Object) bool { return false })
 	trial, _, err := s.Apply(Command{Kind: Transact, Ops: ops})

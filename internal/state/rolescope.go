@@ -53,9 +53,9 @@ func (tx *txn) checkRoleScope(by string, ops []intent.Op) error {
 	return nil
 }
 
-// checkLabelScope refuses changes of a cluster's labels. Groups place their
-// apps, with their keys, by label, so an installer could otherwise choose what
-// its cluster receives.
+// checkLabelScope refuses changes of a cluster's labels. Groups place their apps, with
+// their keys, by label, so an installer could otherwise choose the apps and keys that its
+// cluster receives.
 func checkLabelScope(c Change) string {
 	var old map[string]string
 	if c.Old != nil {

@@ -199,14 +199,14 @@ func (s *Set) reportedFailures(steps []waves.Step) map[string]intent.Failures {
 				if out == nil {
 					out = map[string]intent.Failures{}
 				}
-				out[name] = intent.Failures{reports[intent.BundleType].Failed + reports[intent.RelayType].Relay.UnusedCount(), failures}
+				out[name] = intent.Failures{Count: reports[intent.BundleType].Failed + reports[intent.RelayType].Relay.UnusedCount(), Objects: failures}
 			}
 		}
 	}
 	return out
 }
 
-// controlRollout applies a ControlRollout command. It returns the author of what that changes:
+// controlRollout applies a ControlRollout command. It returns the author of the changes:
 // when a rollout succeeds, its operations become a write of whoever started it.
 func (tx *txn) controlRollout(c Command) (author string, err error) {
 	control := cmp.Or(c.Control, &RolloutControl{})
@@ -248,7 +248,7 @@ func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
 	tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: &r}}, tx.next.Get(p))
 }
 
-// carryRollouts checks the active rollouts against what the command has changed. The command always
+// carryRollouts checks the active rollouts against the changes of the command. The command always
 // wins, because it may be the repair of an outage: a rollout that no longer fits is superseded.
 func (tx *txn) carryRollouts(c Command) error {
 	var together *Set // with the changes of all rollouts so far
@@ -310,7 +310,7 @@ func (s *Set) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
 }
 
 // pauseRestoredRollouts pauses the rollouts that a backup brings back. Somebody may have aborted
-// them since, and what clusters have confirmed no longer counts.
+// them since, and the confirmations of clusters no longer count.
 func (tx *txn) pauseRestoredRollouts() {
 	for _, o := range tx.next.ActiveRollouts() {
 		if o == tx.base.Get(o.Path) {

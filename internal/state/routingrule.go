@@ -72,7 +72,7 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 	inbound := in.Spec.(*intent.InboundSpec)
 	var v field.Violations
 	at := v.In("spec")
-	if other := tx.next.Get(o.Spec.(*intent.RoutingRuleSpec).MirrorTarget(o.Path)); other != nil && tx.next.IsSameService(in, other) {
+	if other := tx.next.Get(o.Spec.(*intent.RoutingRuleSpec).MirrorTarget(o.Path)); other != nil && intent.IsSameService(in, other) {
 		at.In("mirror").In("inbound").Add("%s is the service itself: name a version of it with mirror.version", other.Path.Name())
 	}
 	if inbound.ServiceMesh == "none" {

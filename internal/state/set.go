@@ -43,11 +43,11 @@ type Set struct {
 	stagedPaths map[intent.Path][]intent.Path // by rollout; nil unless the Set has changes of rollouts
 }
 
-// InitialSet returns the Set before the first log entry. It is at the first
-// format in every release, so that all nodes start alike.
+// InitialSet returns the Set before the first log entry. It is at the oldest
+// format, so that the nodes of different releases start alike.
 func InitialSet() *Set {
 	s := NewSet()
-	s.format = firstFormat
+	s.format = OldestFormat
 	return s
 }
 

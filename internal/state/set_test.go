@@ -41,21 +41,21 @@ func TestSetQueries(t *testing.T) {
 	group := func(ns string, placements ...intent.Placement) *intent.GroupSpec {
 		return &intent.GroupSpec{Namespace: ns, Placements: placements}
 	}
-	web := &intent.GroupRef{"p", "a", "v1", "web"}
+	web := &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: "web"}
 	s := testSet(t,
 		with("C/acme/c", &intent.ClusterSpec{}, labels("prod")), with("C/acme/a", &intent.ClusterSpec{}, labels("prod")),
 		with("C/acme/b", &intent.ClusterSpec{}, labels("test")), with("C/acme/d", &intent.ClusterSpec{}, nil),
 		with("G/web", group("shop",
-			intent.Placement{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "d"}, {ClusterProvider: "acme", Cluster: "a"}}, Selector: &intent.Selector{map[string]string{"tier": "edge", "env": "prod"}}},
+			intent.Placement{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "d"}, {ClusterProvider: "acme", Cluster: "a"}}, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "edge", "env": "prod"}}},
 			intent.Placement{App: "front", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "b"}}}), nil),
-		with("G/web-1", group("pay", intent.Placement{App: "front", Selector: &intent.Selector{map[string]string{"env": "test"}}}), nil),
+		with("G/web-1", group("pay", intent.Placement{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
 		with("G/web/T/t", &intent.TrafficGroupSpec{}, nil), with("G/web-1/T/t", &intent.TrafficGroupSpec{}, nil),
 		with("G/web/T/t/I/cart", &intent.InboundSpec{App: "cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
 		with("G/web/T/t/I/cart-2", &intent.InboundSpec{App: "none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
 		with("G/web-1/T/t/I/pay", &intent.InboundSpec{App: "front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
 		with("G/web/T/t/I/cart/K/front", &intent.ClientSpec{App: "front"}, nil),
 		with("G/web-1/T/t/I/pay/K/front", &intent.ClientSpec{App: "front", Group: web}, nil),
-		with("G/web/T/t/X/one", &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Selector: &intent.Selector{map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
+		with("G/web/T/t/X/one", &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
 		with("G/web/T/t/X/two", &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
 	)
 	object := func(o *intent.Object) intent.Path { return o.Path }

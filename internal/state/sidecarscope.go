@@ -22,8 +22,7 @@ func selectsWorkloads(o *intent.KubernetesObject) bool {
 const networkingAPI = "networking.istio.io"
 
 // checkSidecarScope requires that a namespace has at most one Sidecar without a
-// workloadSelector on each cluster. Istio does not define what happens with
-// two.
+// workloadSelector on each cluster. Istio does not define the behavior of two.
 func (tx *txn) checkSidecarScope(o *intent.Object, v *field.Violations) {
 	spec := o.Spec.(*intent.IstioResourceSpec)
 	namespace := tx.next.ResourceNamespace(o)

@@ -140,7 +140,7 @@ func (tx *txn) checkParent(p intent.Path) error {
 func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	o := *op.Object
 	o.Path = op.Path
-	tx.defaultAuthorization(&o)
+	defaultAuthorization(&o)
 	tx.permitDeletions(&o)
 	m := &o.Metadata
 	m.ResourceVersion, m.Generation = "", 0
@@ -172,8 +172,8 @@ func sameUserMetadata(a, b intent.Metadata) bool {
 		slices.EqualFunc(a.ManagedFields, b.ManagedFields, func(a, b intent.FieldManager) bool { return reflect.DeepEqual(a, b) })
 }
 
-// delete removes an object, and with Cascade everything below it. What Meshwright itself
-// has written does not stand in the way: the results of generators go with their generator
+// delete removes an object, and with Cascade everything below it. Objects that Meshwright
+// itself has written don't prevent it: the results of generators go with their generator
 // and their cluster, and the relay record goes with its cluster.
 func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	if old == nil {

@@ -26,7 +26,7 @@ func newTree[K cmp.Ordered, V any](degree int) tree[K, V] {
 // a command uses [writable].
 func open[K cmp.Ordered, V any](t tree[K, V]) *btree.Map[K, V] { return t.btree.(*btree.Map[K, V]) }
 
-// treeDegree is half of what a node of the large trees holds. A write copies a node of
+// treeDegree is half the capacity of a node of the large trees. A write copies a node of
 // each level, so small nodes make writes cheap, and large ones save memory.
 const treeDegree = 8
 

@@ -86,14 +86,13 @@ func (tx *txn) changes() []Change {
 	return out
 }
 
-// replace puts o in the place of old; either may be nil. It also keeps what old
-// restricted.
+// replace puts o in the place of old; either may be nil. It also keeps the restrictions of old.
 func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
 	tx.replaceObject(p, old, o)
 	tx.keepRestrictions(old, o)
 }
 
-// replaceObject is replace without the restrictions. It updates what follows from
+// replaceObject is replace without the restrictions. It updates the data that derives from
 // the object: its index keys, and the acknowledgments of a cluster. When a group's
 // namespace changes, the index keys of the objects in it change too.
 func (tx *txn) replaceObject(p intent.Path, old, o *intent.Object) {

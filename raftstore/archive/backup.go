@@ -10,13 +10,13 @@ import (
 	"hash"
 	"io"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // WriteBackup writes a Set as a backup, which is encrypted if there is a key. The last 32
 // bytes of each backup are the SHA-256 of the others, so that a client can verify it without
 // the key. A plain stream ends like that by itself.
-func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, set *intent.Set) error {
+func (k Keyring) WriteBackup(ctx context.Context, w io.Writer, set *state.Set) error {
 	sum := sha256.New()
 	content, err := k.NewWriter(io.MultiWriter(w, sum))
 	if err != nil {

@@ -148,7 +148,7 @@ func (k Keyring) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 	return k.Decrypt(stanzas[0].Body, nil)
 }
 
-// NewWriter returns a writer that encrypts what it writes to w. Close it to complete
+// NewWriter returns a writer that encrypts its input and writes it to w. Close it to complete
 // the stream; w stays open. Without a key it writes everything as it is.
 func (k Keyring) NewWriter(w io.Writer) (io.WriteCloser, error) {
 	if len(k) == 0 {

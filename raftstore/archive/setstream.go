@@ -1,6 +1,3 @@
-// This file writes and reads the format that Raft snapshots and backups have on disk.
-// What they hold is decided in internal/state/record.go.
-
 package archive
 
 import (
@@ -18,7 +15,8 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Raft snapshots and backups hold a whole Set as a stream:
@@ -26,12 +24,13 @@ import (
 //	magic    7 bytes
 //	format   the Set's, 1 byte
 //	blocks   length (4 bytes), CRC-32C (4 bytes), then length bytes of s2:
-//	         records, as the format encodes them
+//	         encoded records
 //	end      length 0 (4 bytes)
 //	trailer  SHA-256 of everything before it
 //
 // Numbers are big-endian. The CRC is that of the compressed bytes. Nothing may follow
-// the trailer, and no record is split between blocks.
+// the trailer, and no record is split between blocks. The records are defined in
+// internal/state/record.go.
 const (
 	setMagic     = "MWSET\r\n"
 	blockSize    = 256 << 10 // uncompressed bytes that make a block full
@@ -46,13 +45,13 @@ var (
 )
 
 // WriteSet writes a Set and returns the number of bytes. It gives up when ctx is done.
-func WriteSet(ctx context.Context, w io.Writer, set *intent.Set) (int64, error) {
+func WriteSet(ctx context.Context, w io.Writer, set *state.Set) (int64, error) {
 	sw := &setWriter{ctx: ctx, w: w, sum: sha256.New()}
 	sw.write(append([]byte(setMagic), byte(set.Format())))
 	var block []byte
 	for r := range set.Records() {
 		var err error
-		if block, err = r.Append(block, set.Format()); err != nil {
+		if block, err = r.Append(block); err != nil {
 			return sw.n, err
 		}
 		if len(block) >= blockSize {
@@ -105,9 +104,9 @@ func (w *setWriter) writeBlock(block []byte) {
 
 // ReadSet reads a stream to its end, and returns the Set only when all checksums and
 // records are correct. newest is the newest format that the caller can read.
-func ReadSet(r io.Reader, newest intent.Format) (*intent.Set, error) {
+func ReadSet(r io.Reader, newest intent.Format) (*state.Set, error) {
 	sr := newSetReader(r, newest)
-	set, err := intent.FromRecords(sr.records)
+	set, err := state.FromRecords(sr.records)
 	if err == nil && set.Format() != sr.format {
 		err = fmt.Errorf("%w: it has format %d, and its header says %d", errCorrupt, sr.format, set.Format())
 	}
@@ -127,7 +126,7 @@ func VerifySet(r io.Reader, newest intent.Format) error {
 type setReader struct {
 	newest intent.Format
 	format intent.Format // the stream's
-	r      io.Reader     // adds what it reads to sum
+	r      io.Reader     // adds the bytes that it reads to sum
 	sum    hash.Hash
 }
 
@@ -137,14 +136,14 @@ func newSetReader(r io.Reader, newest intent.Format) *setReader {
 }
 
 type decodedBlock struct {
-	records []intent.Record
+	records []state.Record
 	err     error
 }
 
 // records yields the stream's records. An error is the last thing that it yields.
 // Decoding takes most of the time, so the next blocks are decoded while the caller works
 // on the records of one.
-func (r *setReader) records(yield func(intent.Record, error) bool) {
+func (r *setReader) records(yield func(state.Record, error) bool) {
 	err := r.readMagic()
 	var decoding []chan decodedBlock // in the stream's order
 	for err == nil || len(decoding) > 0 {
@@ -152,7 +151,7 @@ func (r *setReader) records(yield func(intent.Record, error) bool) {
 			var packed []byte
 			if packed, err = r.readBlock(); err == nil {
 				decoded := make(chan decodedBlock, 1)
-				go func() { decoded <- decodeBlock(packed, r.format) }()
+				go func() { decoded <- decodeBlock(packed) }()
 				decoding = append(decoding, decoded)
 			}
 			continue
@@ -170,19 +169,19 @@ func (r *setReader) records(yield func(intent.Record, error) bool) {
 		}
 	}
 	if err != io.EOF { //nolint:errorlint // readBlock returns it bare
-		yield(intent.Record{}, err)
+		yield(state.Record{}, err)
 	}
 }
 
 // decodeBlock decodes a block whose checksum is correct.
-func decodeBlock(packed []byte, f intent.Format) (b decodedBlock) {
+func decodeBlock(packed []byte) (b decodedBlock) {
 	if n, err := s2.DecodedLen(packed); err != nil || n == 0 || n > maxBlockSize {
 		b.err = errors.New("the uncompressed size of a block is not legal")
 		return b
 	}
 	block, err := s2.Decode(nil, packed)
 	if err == nil {
-		b.records, err = intent.DecodeRecords(block, f)
+		b.records, err = state.DecodeRecords(block)
 	}
 	if err != nil {
 		b.err = fmt.Errorf("%w: %w", errCorrupt, err)
@@ -198,6 +197,9 @@ func (r *setReader) readMagic() error {
 	r.format = intent.Format(head[len(setMagic)])
 	if string(head[:len(setMagic)]) != setMagic || r.format == 0 {
 		return fmt.Errorf("%w: it does not start like a snapshot", errCorrupt)
+	}
+	if r.format < state.OldestFormat {
+		return fmt.Errorf("the file has format %d: %w", r.format, state.ErrEarlierFormat)
 	}
 	if r.format > r.newest {
 		return fmt.Errorf("a newer release wrote the file: it has format %d, and this release reads formats up to %d", r.format, r.newest)

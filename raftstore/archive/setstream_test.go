@@ -15,18 +15,19 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // testMagic is the start of a stream of the newest format.
-var testMagic = setMagic + string([]byte{byte(intent.NewestFormat)})
+var testMagic = setMagic + string([]byte{byte(state.NewestFormat)})
 
 // newSet returns a Set with n clusters.
-func newSet(t testing.TB, n int) *intent.Set {
+func newSet(t testing.TB, n int) *state.Set {
 	t.Helper()
-	set := intent.NewSet()
+	set := state.NewSet()
 	for start := 0; start < n; start += intent.MaxOps {
-		c := intent.Command{Kind: intent.Transact, At: time.Now().UTC()}
+		c := state.Command{Kind: state.Transact, At: time.Now().UTC()}
 		for i := start; i < min(n, start+intent.MaxOps); i++ {
 			name := fmt.Sprintf("c%06d", i)
 			o := &intent.Object{Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Network: "net-" + name}}
@@ -42,7 +43,7 @@ func newSet(t testing.TB, n int) *intent.Set {
 	return set
 }
 
-func encode(t testing.TB, set *intent.Set) []byte {
+func encode(t testing.TB, set *state.Set) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	n, err := WriteSet(context.Background(), &b, set)
@@ -55,8 +56,8 @@ func encode(t testing.TB, set *intent.Set) []byte {
 	return b.Bytes()
 }
 
-func decode(stream []byte) (*intent.Set, error) {
-	return ReadSet(bytes.NewReader(stream), intent.NewestFormat)
+func decode(stream []byte) (*state.Set, error) {
+	return ReadSet(bytes.NewReader(stream), state.NewestFormat)
 }
 
 // countBlocks returns the number of blocks in a stream.
@@ -122,6 +123,11 @@ func TestReadDamagedSet(t *testing.T) {
 		if err == nil || errors.Is(err, errCorrupt) || !strings.Contains(err.Error(), "newer") {
 			t.Errorf("error %v, want that a newer release wrote it", err)
 		}
+		earlier := bytes.Clone(stream)
+		earlier[len(testMagic)-1] = byte(state.OldestFormat - 1)
+		if _, err := decode(earlier); !errors.Is(err, state.ErrEarlierFormat) {
+			t.Errorf("error %v, want the advice to export and apply", err)
+		}
 	})
 }
 
@@ -139,16 +145,16 @@ func newStream(blocks ...[]byte) []byte {
 }
 
 func TestReadMalformedSet(t *testing.T) {
-	record := func(r intent.Record) []byte {
-		block, err := r.Append(nil, intent.NewestFormat)
+	record := func(r state.Record) []byte {
+		block, err := r.Append(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return block
 	}
-	header := record(intent.Record{Header: &intent.Header{Format: intent.NewestFormat, Settings: intent.DefaultSettings()}})
-	older := record(intent.Record{Header: &intent.Header{Settings: intent.DefaultSettings()}})
-	vip := record(intent.Record{VIP: &intent.StoredVIP{}})
+	header := record(state.Record{Header: &state.Header{Format: state.NewestFormat, Settings: intent.DefaultSettings()}})
+	older := record(state.Record{Header: &state.Header{Settings: intent.DefaultSettings()}})
+	vip := record(state.Record{VIP: &state.StoredVIP{}})
 	if _, err := decode(newStream(s2.Encode(nil, header))); err != nil {
 		t.Errorf("a correct stream: %v", err)
 	}
@@ -162,7 +168,7 @@ func TestReadMalformedSet(t *testing.T) {
 		"no header":                    newStream(),
 		"a header of another format":   newStream(s2.Encode(nil, older)),
 		"an address before the header": newStream(s2.Encode(nil, vip)),
-		"a record of unknown content":  newStream(s2.Encode(nil, append(bytes.Clone(header), record(intent.Record{})...))),
+		"a record of unknown content":  newStream(s2.Encode(nil, append(bytes.Clone(header), record(state.Record{})...))),
 	} {
 		if set, err := decode(stream); err == nil {
 			t.Errorf("%s: no error, but a set at revision %d", name, set.Revision())

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -80,7 +79,7 @@ func (s *SnapshotStore) List() ([]*raft.SnapshotMeta, error) {
 		if err == nil && string(sum) != checksumMeta(meta.Version, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex) {
 			err = errors.New("its checksum does not match")
 		}
-		if err == nil || errors.Is(err, fs.ErrNotExist) { // earlier releases wrote no checksum
+		if err == nil {
 			err = s.checkLogContinues(meta.Index)
 		}
 		if err != nil {
@@ -224,7 +223,7 @@ func (s *SnapshotStore) copy(id string) (string, error) {
 // disk would stay full.
 type snapshotSink struct {
 	raft.SnapshotSink
-	content io.WriteCloser // encrypts what it writes to the SnapshotSink
+	content io.WriteCloser // encrypts, and writes to the SnapshotSink
 	path    string
 }
 

@@ -11,7 +11,7 @@ var dnsLabelRE = regexp.MustCompile(`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`)
 // maxName is the length of a DNS label.
 const maxName = 63
 
-// CheckName returns what is wrong with the name of a project, composite app,
+// CheckName returns the violation in the name of a project, composite app,
 // cluster or intent, or "" if it is legal.
 func CheckName(name string) string {
 	switch {

@@ -25,7 +25,7 @@ func CheckRequired(list []string, example string) string {
 	return ""
 }
 
-// Emptied is what is wrong with an empty list or map where a missing one means
+// Emptied is the message for an empty list or map where a missing one means
 // that there is no limit.
 const Emptied = "must not be empty: leave it out if there is no limit"
 

@@ -1,6 +1,6 @@
-// Package field checks the values of fields, and collects what is wrong with them.
+// Package field checks the values of fields, and collects the violations.
 //
-// Each Check function returns what is wrong with a value, or "" if it is legal. None of
+// Each Check function returns the violation in a value, or "" if it is legal. None of
 // them repeats a secret.
 package field
 
@@ -18,7 +18,7 @@ type Violation struct {
 	Message string `json:"message"`
 }
 
-// Violations collects what is wrong with a body. Each value stands for a place
+// Violations collects the violations of a body. Each value stands for a place
 // in the body and adds to the collection of the root, which is the zero value.
 // Most bodies are legal, so the JSON pointer of a place is computed only when a
 // violation is added.
@@ -61,7 +61,7 @@ func (v *Violations) OneOf(got string, want ...string) {
 	}
 }
 
-// All returns what was added, in that order. Call it on the root.
+// All returns the violations in the order in which they were added. Call it on the root.
 func (v *Violations) All() []Violation { return v.found }
 
 // maxLabels bounds the labels of one object.

@@ -54,7 +54,7 @@ type Progress struct {
 	Events  []Event   `json:"events"`  // the latest ones, oldest first
 }
 
-// Action is what moves a rollout to another phase or step.
+// Action moves a rollout to another phase or step.
 type Action string
 
 // The actions.

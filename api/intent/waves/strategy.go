@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// Strategy says in which waves clusters get a change, and what must hold before the next wave.
+// Strategy has the waves in which clusters get a change, and the conditions for the next wave.
 // Durations are written as in Go, such as 90s.
 type Strategy struct {
 	Description string      `json:"description,omitempty"`
@@ -27,7 +27,7 @@ type Wave struct {
 	Percent     int               `json:"percent,omitempty"` // of the affected clusters that have the change after this wave
 }
 
-// Requirement is what a cluster must report to confirm a change.
+// Requirement is the report by which a cluster confirms a change.
 type Requirement string
 
 // The requirements. Each includes those before it.
@@ -37,7 +37,7 @@ const (
 	ProxiesInSync Requirement = "proxies-in-sync" // a relay reports that all proxies have them
 )
 
-// Absence says what it means for a wave that some of its clusters are not connected.
+// Absence says how a wave treats clusters that are not connected.
 type Absence struct {
 	Policy  AbsencePolicy `json:"policy,omitempty"`  // default Wait
 	WaitFor int           `json:"waitFor,omitempty"` // with Wait: how many clusters of a wave must confirm; default all
@@ -45,7 +45,7 @@ type Absence struct {
 }
 
 // AbsencePolicy says how long a wave waits for an absent cluster. With each policy the cluster
-// gets what its wave has when it returns.
+// gets the configuration of its wave when it returns.
 type AbsencePolicy string
 
 // The policies.

@@ -1,6 +1,3 @@
-// Package logstore keeps raft's log, term and vote on the disk: in a raft-boltdb
-// file, with checksums and encryption, and with an answer to a disk that fails,
-// stalls or is full.
 package logstore
 
 import (
@@ -73,10 +70,7 @@ func Open(dir string) (*BoltStore, error) {
 }
 
 func (s *BoltStore) open(dir string) error {
-	if old := filepath.Join(dir, "log"); exists(old) {
-		return fmt.Errorf("%s holds the log of an earlier version, which this version can't read: make a backup with the earlier version, and restore it into a new data directory", old)
-	}
-	if !exists(s.path) {
+	if _, err := os.Stat(s.path); errors.Is(err, fs.ErrNotExist) {
 		if err := Replace(dir, func(*BoltStore) error { return nil }); err != nil {
 			return err
 		}
@@ -100,11 +94,6 @@ func (s *BoltStore) open(dir string) error {
 		}
 	}
 	return nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return !errors.Is(err, fs.ErrNotExist)
 }
 
 func (s *BoltStore) openBolt(noSync bool) error {
@@ -140,7 +129,7 @@ func Replace(dir string, fill func(*BoltStore) error) error {
 
 // Copy copies all values and entries into an empty store.
 func Copy(to, from Store) error {
-	for _, name := range []string{TermKey, "LastVoteTerm", "LastVoteCand", NodeIDKey, StoreIDKey, PromisedStoreIDKey} {
+	for _, name := range []string{TermKey, "LastVoteTerm", "LastVoteCand", FormatKey, NodeIDKey, StoreIDKey, PromisedStoreIDKey} {
 		value, err := from.Get([]byte(name))
 		if err == nil {
 			err = to.Set([]byte(name), value)
@@ -177,7 +166,7 @@ func (s *BoltStore) Close() (err error) {
 // ErrDamaged says that the file holds something else than was written to it.
 var ErrDamaged = errors.New("the log is damaged")
 
-// DamagedError says what to do about a damaged file.
+// DamagedError returns the error for a damaged file, with the fix.
 func DamagedError(path string, err error) error {
 	return fmt.Errorf("%s is damaged: %w. This node serves nothing of it. If the store has other members, start this node with an empty data directory and --replace, and it gets everything from them; if not, restore a backup into an empty one", path, err)
 }
@@ -322,3 +311,19 @@ func (s *BoltStore) GetUint64(name []byte) (uint64, error) {
 	}
 	return binary.BigEndian.Uint64(value), nil
 }
+
+// Cipher encrypts the data of entries for the disk. The context, which is not
+// secret, has to be the same again for decryption.
+type Cipher interface {
+	Encrypt(data, context []byte) ([]byte, error)
+	Decrypt(data, context []byte) ([]byte, error)
+}
+
+// Names of values beside the log.
+const (
+	TermKey            = "CurrentTerm" // raft's
+	FormatKey          = "Format"      // at which the data directory began
+	NodeIDKey          = "NodeID"
+	StoreIDKey         = "StoreID"         // of the store that the node is a member of
+	PromisedStoreIDKey = "PromisedStoreID" // of the store that the node has promised to join
+)

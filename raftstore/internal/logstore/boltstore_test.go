@@ -40,7 +40,7 @@ func randomLog(index uint64) *raft.Log {
 	return l
 }
 
-// Whatever raft does to its log, the store holds what a map would.
+// Whatever raft does to its log, the store holds the same entries as a map.
 func TestBoltStoreKeepsEntries(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)

@@ -11,18 +11,10 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Names of values beside the log.
-const (
-	TermKey            = "CurrentTerm" // raft's
-	NodeIDKey          = "NodeID"
-	StoreIDKey         = "StoreID"         // of the store that the node is a member of
-	PromisedStoreIDKey = "PromisedStoreID" // of the store that the node has promised to join
-)
-
-// Store is what raft needs for its log, term and vote.
+// Store is the storage for raft's log, term and vote.
 type Store interface {
 	raft.LogStore
 	raft.StableStore
@@ -38,7 +30,7 @@ type Config struct {
 }
 
 // DiskWatchdog stands between raft and its log. It never repeats a write that
-// failed: after a failed sync nobody knows what the disk holds, and a second sync
+// failed: after a failed sync nobody knows the content of the disk, and a second sync
 // that succeeds proves nothing about the first one. The node fails instead, and
 // finds out at its next start. It also fails when a write takes longer than
 // Patience: raft would wait forever, and go on telling its followers that it
@@ -98,7 +90,7 @@ func (w *DiskWatchdog) end(err error) error {
 	return *w.failed.Load()
 }
 
-// writeOrFail is write for what raft can't do without: a full disk fails the node.
+// writeOrFail is like write, for data that raft can't do without: a full disk fails the node.
 func (w *DiskWatchdog) writeOrFail(what string, f func() error) error {
 	err := w.write(what, f)
 	if errors.Is(err, intent.ErrDiskFull) {
@@ -129,7 +121,7 @@ func (w *DiskWatchdog) await(f func() error) error {
 }
 
 // isFull reports that a write found no room, and that the log is as it was. When a
-// sync finds no room, nobody knows what it left: bolt returns that error bare.
+// sync finds no room, nobody knows the content of the file: bolt returns that error bare.
 func isFull(err error) bool {
 	var op *fs.PathError
 	return errors.As(err, &op) && op.Op != "sync" && (errors.Is(op.Err, syscall.ENOSPC) || errors.Is(op.Err, syscall.EDQUOT))

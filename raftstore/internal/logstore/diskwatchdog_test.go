@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // newWatchdog returns a watchdog on a log, and the errors that failed it.
@@ -154,7 +154,7 @@ func TestDeleteRange(t *testing.T) {
 }
 
 // With the reserve spent as well, entries are refused and nothing else is lost.
-// What raft can't do without ends the node.
+// A failed write that raft can't do without ends the node.
 func TestFullDiskWithoutReserve(t *testing.T) {
 	for name, tc := range map[string]struct {
 		write func(*DiskWatchdog) error

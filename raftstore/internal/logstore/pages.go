@@ -20,7 +20,7 @@ const (
 	leafPage    = 2
 )
 
-// metaPage is what pages 0 and 1 hold: the two newest transactions.
+// metaPage is the content of pages 0 and 1, which describe the two newest transactions.
 type metaPage struct {
 	Magic, Version, PageSize, Flags               uint32
 	Root, Sequence, Freelist, Pages, Tx, Checksum uint64

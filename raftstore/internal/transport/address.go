@@ -10,7 +10,7 @@ import (
 )
 
 // FormatAddress returns a node's address in raft's configuration: ID@HOST:PORT. When
-// another node gets the same HOST:PORT, it refuses what is meant for this one, and so
+// another node gets the same HOST:PORT, it refuses the requests for this one, and so
 // can't vote twice.
 func FormatAddress(id raft.ServerID, hostPort string) raft.ServerAddress {
 	return raft.ServerAddress(string(id) + "@" + hostPort)
@@ -54,7 +54,7 @@ func (t *Transport) RememberAddress(a raft.ServerAddress) {
 	}
 }
 
-// ForgetAddress drops what [Transport.RememberAddress] noted about a node.
+// ForgetAddress drops the address that [Transport.RememberAddress] noted for a node.
 func (t *Transport) ForgetAddress(a raft.ServerAddress) {
 	id, _ := ParseAddress(a)
 	t.lastAddresses.Delete(id)

@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Errors that end the node which gets them from the leader.

@@ -8,7 +8,7 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // checkRequest refuses requests that are meant for another node, or of a protocol
@@ -50,7 +50,7 @@ func (t *Transport) HandleMembers(pattern string, handler http.HandlerFunc) {
 }
 
 // HandleJSON returns a handler that decodes the JSON body of a request, if it has one,
-// and responds with what handle returns.
+// and responds with the result of handle.
 func HandleJSON[Request any](handle func(context.Context, Request) (response any, err error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var request Request

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// streamProtocol is what an HTTP/1.1 connection is upgraded to for raft.
+// streamProtocol is the protocol to which an HTTP/1.1 connection is upgraded for raft.
 const streamProtocol = "meshwright-raft"
 
 // Dial opens a stream to another node, for raft.

@@ -55,7 +55,7 @@ func serve(t *testing.T, node, store string) (tr *Transport, log *logBuffer, req
 }
 
 // TestRefuseRequests sends requests that are not from a member of the store, for this
-// node, and of this protocol version. The response and the log say what is wrong.
+// node, and of this protocol version. The response and the log name the mismatch.
 func TestRefuseRequests(t *testing.T) {
 	tr, log, requests := serve(t, "a", "store-a")
 	for name, tc := range map[string]struct {

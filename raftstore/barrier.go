@@ -1,0 +1,100 @@
+package raftstore
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// barrierQueue has those who wait for a barrier: each sends the channel for its result.
+type barrierQueue chan chan<- error
+
+// serve calls commit for all who wait at that moment, so that they share one log entry.
+// Whoever comes later needs another one.
+func (q barrierQueue) serve(ctx context.Context, commit func(context.Context) error) {
+	for {
+		var waiting []chan<- error
+		select {
+		case caller := <-q:
+			waiting = append(waiting, caller)
+		case <-ctx.Done():
+			return
+		}
+		for isEmpty := false; !isEmpty; {
+			select {
+			case caller := <-q:
+				waiting = append(waiting, caller)
+			default:
+				isEmpty = true
+			}
+		}
+		err := commit(ctx)
+		for _, caller := range waiting {
+			caller <- err
+		}
+	}
+}
+
+// barrierEntry is a log entry that changes nothing. Once this node has applied it, it
+// has applied all that was committed before. raft's own barrier would wait for the
+// leader alone.
+var barrierEntry = func() []byte {
+	entry, err := state.Command{Kind: state.Acknowledge}.Encode(state.OldestFormat)
+	if err != nil {
+		panic(err) // a constant
+	}
+	return entry
+}()
+
+// commitBarrier puts a barrierEntry into the log and waits until it is applied here.
+func (s *Store) commitBarrier(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	deadline := time.Now().Add(leaderTimeout)
+	for {
+		_, err := s.submitOnce(ctx, barrierEntry, false)
+		if err == nil || !s.waitToRetry(ctx, deadline) {
+			return err
+		}
+	}
+}
+
+// Barrier returns once this node has applied everything that was committed when it
+// was called. A read of Set after it is linearizable. The error is
+// [intent.ErrUnavailable]; a barrier may always be repeated.
+func (s *Store) Barrier(ctx context.Context) error {
+	err := s.Ready()
+	if err == nil {
+		err = ctx.Err() // otherwise select below might choose a result over a canceled context
+	}
+	queue, result := s.barriers, make(chan error, 1)
+	for err == nil {
+		select {
+		case queue <- result:
+			queue = nil
+		case err = <-result:
+			if err == nil {
+				return nil
+			}
+		case <-ctx.Done():
+			err = ctx.Err()
+		case <-s.running.Done():
+			err = s.Ready()
+		}
+	}
+	return fmt.Errorf("barrier: %w: %w", intent.ErrUnavailable, err)
+}
+
+// WaitCurrent is a [Store.Barrier] for readers who prefer old data to none: it returns
+// without one when the node is degraded.
+func (s *Store) WaitCurrent(ctx context.Context) error {
+	for s.Degraded() == nil {
+		if err := s.Barrier(ctx); err == nil || !s.sleep(ctx, retryPause) {
+			return err
+		}
+	}
+	return nil
+}

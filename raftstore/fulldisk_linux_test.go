@@ -1,0 +1,133 @@
+package raftstore
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
+)
+
+// smallDisk mounts a disk of 16 MiB.
+func smallDisk(t *testing.T, dir string) {
+	t.Helper()
+	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=16m"); err != nil {
+		t.Skipf("this test mounts a small disk, which takes root: %v", err)
+	}
+	t.Cleanup(func() {
+		// raft leaves the file of a snapshot that failed to the garbage collector.
+		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// fillDisk leaves room for some bytes, until the file that it returns is removed.
+func fillDisk(t *testing.T, dir string, room int) (ballast string) {
+	t.Helper()
+	ballast = filepath.Join(dir, "ballast")
+	if err := os.WriteFile(ballast, make([]byte, 16<<20), 0o600); err == nil {
+		t.Fatal("the disk is not full")
+	}
+	info, err := os.Stat(ballast)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Truncate(ballast, info.Size()-int64(room)); err != nil {
+		t.Fatal(err)
+	}
+	return ballast
+}
+
+// TestSnapshotOnFullDisk takes snapshots for which there is no room. They must leave no
+// files, or the disk would stay full.
+func TestSnapshotOnFullDisk(t *testing.T) {
+	c := testConfig(t.TempDir())
+	smallDisk(t, c.Dir)
+	s := mustBeReady(t, c)
+	mustPropose(t, s, cluster("a"))
+	for _, room := range []int{0, 1 << 12, 1 << 13, 1 << 14} { // for more and more of its files
+		fillDisk(t, c.Dir, room)
+		failed := s.raft.Snapshot().Error()
+		left, err := filepath.Glob(filepath.Join(c.Dir, "snapshots", "*.tmp"))
+		if err != nil || len(left) > 0 {
+			t.Errorf("with room for %d bytes, a snapshot ends with %v, and leaves %v, %v", room, failed, left, err)
+		}
+		t.Logf("room for %d bytes: %v", room, failed)
+	}
+}
+
+// A log that finds no room is as it was before the write. The node goes on reading,
+// and writes again once there is room.
+func TestLogOnFullDisk(t *testing.T) {
+	c := testConfig(t.TempDir())
+	smallDisk(t, c.Dir)
+	room := uint64(0)
+	c.disk.freeSpace = func(string) (uint64, error) { return atomic.LoadUint64(&room), nil }
+	s := mustBeReady(t, c)
+	mustPropose(t, s, cluster("a"))
+	ballast := fillDisk(t, c.Dir, 0)
+	written := 0
+	for ; ; written++ { // the log's file has some room left, then there is the reserve
+		big := cluster(fmt.Sprint("b", written))
+		big.Ops[0].Object.Metadata.Description = strings.Repeat("long ", 40_000)
+		if _, err := s.Propose(t.Context(), big); errors.Is(err, intent.ErrDiskFull) {
+			break
+		} else if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := os.Stat(filepath.Join(c.Dir, logstore.ReserveName)); !os.IsNotExist(err) {
+		t.Errorf("the reserve is still there: %v", err)
+	}
+	if err := errors.Join(s.Ready(), s.Barrier(t.Context())); err != nil {
+		t.Errorf("a node with a full disk does not serve reads: %v", err)
+	}
+	if err := os.Remove(ballast); err != nil {
+		t.Fatal(err)
+	}
+	atomic.StoreUint64(&room, logstore.RoomNeeded)
+	eventually(t, "the node takes writes again", func() bool {
+		_, err := s.Propose(t.Context(), cluster("c"))
+		return err == nil
+	})
+	want := records(t, s.Set())
+	mustClose(t, s)
+	if diff := cmp.Diff(want, records(t, mustBeReady(t, c).Set())); diff != "" {
+		t.Errorf("set after a restart (-want +got):\n%s", diff)
+	}
+	if written == 0 {
+		t.Error("the write that found the disk full was lost")
+	}
+}
+
+// TestRotateKeyOnFullDisk changes the key without room for a second log. The data
+// directory must stay readable with the old key.
+func TestRotateKeyOnFullDisk(t *testing.T) {
+	c := testConfig(t.TempDir())
+	smallDisk(t, c.Dir)
+	one, two := newKey(), newKey()
+	c.EncryptionKeyFile = keyFile(t, one)
+	want := writeSecret(t, c, "secret")
+	ballast := fillDisk(t, c.Dir, 1<<14) // the snapshot's copy fits in
+	c.EncryptionKeyFile = keyFile(t, two, one)
+	if _, err := Open(c); !errors.Is(err, syscall.ENOSPC) {
+		t.Fatalf("error %v, want that there is no room for another log", err)
+	}
+	if err := os.Remove(ballast); err != nil {
+		t.Fatal(err)
+	}
+	c.EncryptionKeyFile = keyFile(t, one)
+	s := mustBeReady(t, c)
+	if diff := cmp.Diff(want, records(t, s.Set())[1:]); diff != "" {
+		t.Errorf("set (-want +got):\n%s", diff)
+	}
+}

@@ -1,0 +1,271 @@
+package raftstore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// call is an operation on one object: a read, a write, or a write on condition that the
+// object still has the value that the client saw.
+type call struct {
+	key       string
+	write     string // "": a read
+	condition *string
+}
+
+// outcome is the result of a call. A call that certainly did nothing is left out of a
+// history.
+type outcome struct {
+	value   string // read
+	missed  bool   // the condition did not hold
+	unknown bool   // perhaps it was done, perhaps it will be
+}
+
+// register is the model of one object: a value that changes at one moment between the
+// call of a write and its result.
+var register = porcupine.Model{
+	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
+		byKey := map[string][]porcupine.Operation{}
+		for _, op := range history {
+			key := op.Input.(call).key
+			byKey[key] = append(byKey[key], op)
+		}
+		var parts [][]porcupine.Operation
+		for _, part := range byKey {
+			parts = append(parts, part)
+		}
+		return parts
+	},
+	Init: func() any { return "" },
+	Step: func(state, input, output any) (bool, any) {
+		in, out := input.(call), output.(outcome)
+		holds := in.condition == nil || *in.condition == state
+		switch {
+		case in.write == "":
+			return out.value == state, state
+		case out.unknown && !holds:
+			return true, state
+		case out.missed:
+			return !holds, state
+		}
+		return holds, in.write
+	},
+	DescribeOperation: func(input, output any) string {
+		in, out := input.(call), output.(outcome)
+		if in.condition != nil {
+			return fmt.Sprintf("%s: %q → %q: %+v", in.key, *in.condition, in.write, out)
+		}
+		return fmt.Sprintf("%s = %q: %+v", in.key, in.write, out)
+	},
+}
+
+// history collects the calls of clients and their outcomes.
+type history struct {
+	clock atomic.Int64 // counts: in a bubble much happens at the same time
+
+	mu  sync.Mutex // guards ops
+	ops []porcupine.Operation
+}
+
+func (h *history) add(client int, in call, called int64, out outcome) {
+	op := porcupine.Operation{ClientId: client, Input: in, Call: called, Output: out, Return: h.clock.Add(1)}
+	if out.unknown {
+		op.Return = math.MaxInt64
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.ops = append(h.ops, op)
+}
+
+// fault breaks the store on purpose, to see that histories show it.
+type fault string
+
+const (
+	sound          fault = ""
+	staleReads     fault = "reads without a barrier"
+	earlyAnswers   fault = "answers before the commit"
+	noConditions   fault = "conditions that nobody looks at"
+	doubledRepeats fault = "a write that is sent again is carried out again"
+)
+
+// client reads and writes through any node.
+type client struct {
+	*history
+	id     int
+	random *rand.Rand
+	nodes  func() []*Store // that are up
+	broken fault
+	seen   map[string]*intent.Object
+	writes int
+}
+
+const keys = 2
+
+// run makes calls until ctx ends.
+func (c *client) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		key := fmt.Sprint("k", c.random.IntN(keys))
+		switch c.random.IntN(5) {
+		case 0, 1:
+			c.read(ctx, key)
+		case 2, 3:
+			c.write(ctx, key, false)
+		default:
+			c.write(ctx, key, true)
+		}
+		time.Sleep(time.Duration(c.random.Int64N(int64(100 * time.Millisecond)))) // the bubble's time
+	}
+}
+
+func (c *client) node() *Store {
+	up := c.nodes()
+	if len(up) == 0 {
+		return nil
+	}
+	return up[c.random.IntN(len(up))]
+}
+
+func (c *client) read(ctx context.Context, key string) {
+	node := c.node()
+	if node == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	called := c.clock.Add(1)
+	if c.broken != staleReads {
+		if node.Barrier(ctx) != nil {
+			return
+		}
+	} else if node.Ready() != nil {
+		return
+	}
+	o := node.Set().Get(clusterPath(key))
+	c.seen[key] = o
+	c.add(c.id, call{key: key}, called, outcome{value: valueOf(o)})
+}
+
+func valueOf(o *intent.Object) string {
+	if o == nil {
+		return ""
+	}
+	return o.Metadata.Description
+}
+
+// write writes a unique value. When the outcome is unknown it sends the same command
+// again, to any node. It must be applied once.
+func (c *client) write(ctx context.Context, key string, conditional bool) {
+	c.writes++
+	in := call{key: key, write: fmt.Sprintf("%d.%d", c.id, c.writes)}
+	o := &intent.Object{Metadata: intent.Metadata{Name: key, Description: in.write}, Spec: &intent.ClusterSpec{}}
+	o.Normalize()
+	op := intent.Op{Method: intent.Put, Path: clusterPath(key), Object: o}
+	if conditional {
+		was := c.seen[key]
+		value := valueOf(was)
+		if in.condition = &value; was == nil {
+			op.IfNoneMatch = true
+		} else {
+			op.IfMatch = []string{was.Metadata.ResourceVersion}
+		}
+	}
+	if c.broken == noConditions {
+		op.IfMatch, op.IfNoneMatch = nil, false
+	}
+	command := state.Command{Kind: state.Transact, Ops: []intent.Op{op}, ID: in.write}
+	called := c.clock.Add(1)
+	unknown := false
+	for range 3 {
+		node := c.node()
+		if node == nil || ctx.Err() != nil {
+			break
+		}
+		if c.broken == doubledRepeats {
+			command.ID = ""
+		}
+		out, done := c.propose(ctx, node, command)
+		if done {
+			if !out.missed && !out.unknown {
+				c.seen[key] = node.Set().Get(clusterPath(key))
+			}
+			c.add(c.id, in, called, out)
+			return
+		}
+		unknown = unknown || out.unknown
+	}
+	if unknown {
+		c.add(c.id, in, called, outcome{unknown: true})
+	}
+}
+
+// propose sends a command once. done is false when the command may be sent again.
+func (c *client) propose(ctx context.Context, node *Store, command state.Command) (out outcome, done bool) {
+	command.At = time.Now()
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if c.broken == earlyAnswers {
+		early, cancel := context.WithTimeout(ctx, 30*time.Millisecond)
+		defer cancel()
+		ctx = early
+	}
+	_, err := node.Propose(ctx, command)
+	var refusal *intent.Error
+	switch {
+	case err == nil:
+		return out, true
+	case errors.As(err, &refusal):
+		return outcome{missed: true}, true
+	case errors.Is(err, intent.ErrUnavailable):
+		return out, false
+	case c.broken == earlyAnswers:
+		return out, true
+	}
+	return outcome{unknown: true}, false
+}
+
+// check reports whether a history is linearizable, and logs the operations that have no
+// order.
+func (h *history) check(t testing.TB) bool {
+	t.Helper()
+	legal := true
+	for _, part := range register.Partition(h.ops) {
+		switch result, info := porcupine.CheckOperationsVerbose(register, part, time.Minute); result {
+		case porcupine.Unknown:
+			t.Errorf("a history of %d operations is too long to be judged", len(part))
+		case porcupine.Illegal:
+			legal = false
+			t.Log(stuck(part, info))
+		}
+	}
+	return legal
+}
+
+// stuck returns the operations around the first one that fits into no order.
+func stuck(part []porcupine.Operation, info porcupine.LinearizationInfo) string {
+	slices.SortFunc(part, func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
+	furthest := 0
+	for _, order := range info.PartialLinearizationsOperations()[0] {
+		furthest = max(furthest, len(order))
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "an order was found for %d of %d operations\n", furthest, len(part))
+	for _, op := range part[max(0, furthest-15):min(len(part), furthest+15)] {
+		fmt.Fprintf(&b, "client %d, %d to %d: %s\n", op.ClientId, op.Call, op.Return, register.DescribeOperation(op.Input, op.Output))
+	}
+	return b.String()
+}

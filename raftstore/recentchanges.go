@@ -1,0 +1,43 @@
+package raftstore
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// recentChanges holds the newest transactions, one for each revision. It is an
+// immutable value. A value and those appended to it share one array, so an append
+// costs as much as for a slice; a reader never looks beyond its own length. Only
+// one goroutine at a time may append, and only to the newest value.
+type recentChanges struct {
+	before       intent.Revision // the revision before the first transaction
+	transactions []state.Transaction
+	changeCount  int // in all transactions
+}
+
+// append returns the value with one more transaction. It drops the oldest ones
+// beyond maxTransactions and maxChanges, but keeps the newest one, however large.
+// Where revisions leap it starts anew: clients at an earlier revision must compare
+// everything.
+func (r recentChanges) append(tx state.Transaction, maxTransactions, maxChanges int) recentChanges {
+	if tx.Revision != r.before+intent.Revision(len(r.transactions))+1 {
+		return recentChanges{before: tx.Revision}
+	}
+	r.transactions = append(r.transactions, tx)
+	r.changeCount += len(tx.Changes)
+	for len(r.transactions) > 1 && (len(r.transactions) > maxTransactions || r.changeCount > maxChanges) {
+		r.before = r.transactions[0].Revision
+		r.changeCount -= len(r.transactions[0].Changes)
+		r.transactions = r.transactions[1:] // the head of the array is freed when append next copies
+	}
+	return r
+}
+
+// since returns the transactions after a revision, oldest first. It returns false for
+// a revision that is too old, or in the future.
+func (r recentChanges) since(rev intent.Revision) ([]state.Transaction, bool) {
+	if rev < r.before || rev > r.before+intent.Revision(len(r.transactions)) {
+		return nil, false
+	}
+	return r.transactions[rev-r.before : len(r.transactions) : len(r.transactions)], true
+}

@@ -1,0 +1,51 @@
+package raftstore
+
+import (
+	"context"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/raftstore/archive"
+)
+
+// fsmSnapshot is a Set that raft writes to the disk, in the background.
+type fsmSnapshot struct {
+	set     *state.Set
+	closing context.Context
+	metrics *metrics
+}
+
+// Persist writes the Set. raft closes the sink, or cancels it on an error.
+func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
+	start := time.Now()
+	n, err := archive.WriteSet(s.closing, sink, s.set)
+	if err != nil {
+		return err
+	}
+	s.metrics.snapshotBytes.Set(float64(n))
+	s.metrics.snapshotSeconds.Observe(time.Since(start).Seconds())
+	return nil
+}
+
+// Release has nothing to free.
+func (s *fsmSnapshot) Release() {}
+
+// snapshotAfterReplay takes a snapshot when the start had to apply a long log. raft
+// checks whether one is due only after SnapshotInterval. A node that is killed more
+// often would take longer at each start.
+func (s *Store) snapshotAfterReplay(ctx context.Context) {
+	index := uint64(0)
+	if list, err := s.snapshots.List(); err == nil && len(list) > 0 {
+		index = list[0].Index
+	}
+	if s.raft.AppliedIndex()-index < s.config.SnapshotThreshold {
+		return
+	}
+	for range 3 { // raft takes none while the members change
+		if s.raft.Snapshot().Error() == nil || !s.sleep(ctx, 500*time.Millisecond) {
+			return
+		}
+	}
+}

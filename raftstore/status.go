@@ -1,0 +1,102 @@
+package raftstore
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// nodeStatus is the status that a node reports to other nodes.
+type nodeStatus struct {
+	ID                raft.ServerID      `json:"id"`
+	Address           raft.ServerAddress `json:"address"`
+	Store             string             `json:"store"`             // that it belongs to, or has promised to join
+	Joined            bool               `json:"joined"`            // it has a part of that store's log
+	Leader            raft.ServerAddress `json:"leader"`            // "" when it knows none
+	NotReady          string             `json:"notReady"`          // why it is not ready; "" when it is
+	Revision          intent.Revision    `json:"revision"`          // that it has applied
+	LastIndex         uint64             `json:"lastIndex"`         // of its log
+	Format            intent.Format      `json:"format"`            // the newest that it can read
+	Time              time.Time          `json:"time"`              // its clock's
+	DiskFull          bool               `json:"diskFull"`          // so it takes no writes
+	WaitsForBootstrap bool               `json:"waitsForBootstrap"` // it does not bootstrap a store itself
+	Replace           bool               `json:"replace"`           // it may replace the member that has its address
+
+	at time.Time // when it was asked, by this node's monotonic clock
+}
+
+func (s *Store) status() nodeStatus {
+	leader, _ := s.raft.LeaderWithID()
+	status := nodeStatus{
+		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
+		Revision: s.Set().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
+		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace,
+	}
+	if err := s.Available(); err != nil {
+		status.NotReady = err.Error()
+	}
+	return status
+}
+
+// queryStatus asks another node for its status.
+func (s *Store) queryStatus(ctx context.Context, address raft.ServerAddress) (status nodeStatus, err error) {
+	start := time.Now()
+	err = s.transport.Call(ctx, http.MethodGet, address, "/status", nil, nil, &status)
+	status.at = start.Add(time.Since(start) / 2)
+	return status, err
+}
+
+// queryStatuses returns all members, and the status of those that answer, this one included.
+func (s *Store) queryStatuses(ctx context.Context) ([]raft.Server, map[raft.ServerID]nodeStatus) {
+	members := s.raftMembers()
+	var addresses []raft.ServerAddress
+	for _, m := range members {
+		addresses = append(addresses, m.Address)
+	}
+	statuses, _ := s.queryNodes(ctx, addresses)
+	statuses[s.transport.NodeID] = s.status()
+	return members, statuses
+}
+
+// queryNodes asks the nodes at some addresses for their status, in parallel, but not this
+// node itself. unreachable has an error for each address where none answers.
+func (s *Store) queryNodes(ctx context.Context, addresses []raft.ServerAddress) (statuses map[raft.ServerID]nodeStatus, unreachable []error) {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	statuses = map[raft.ServerID]nodeStatus{}
+	var mu sync.Mutex // guards the results
+	var queries sync.WaitGroup
+	for _, address := range addresses {
+		if address == s.transport.Address {
+			continue
+		}
+		queries.Go(func() {
+			status, err := s.queryStatus(ctx, address)
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil {
+				unreachable = append(unreachable, err)
+				return
+			}
+			s.transport.RememberAddress(status.Address)
+			statuses[status.ID] = status
+		})
+	}
+	queries.Wait()
+	return statuses, unreachable
+}
+
+// countUnreachable returns how many members have no status.
+func countUnreachable(members []raft.Server, statuses map[raft.ServerID]nodeStatus) (n int) {
+	for _, m := range members {
+		if _, ok := statuses[m.ID]; !ok {
+			n++
+		}
+	}
+	return n
+}
