@@ -31,5 +31,6 @@
 //  3. Carry it into the plan, in package snapshot/plan.
 //  4. Render it in package snapshot/generate, in the file of the kind that it changes.
 //
-// Then run the tests. They name the test cases that the field still lacks.
+// Then run the tests. They name the test cases that the field still lacks. A field
+// with a private key must also be hidden from answers, in intentapi/codec/privatekey.go.
 package intent
