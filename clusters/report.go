@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // MemberReport is what one node reports to another: the status of each cluster
 // that has been connected to it since it started.
-type MemberReport map[intent.Path]Status
+type MemberReport map[intent.Path]response.XDSStatus
 
 // Report returns the statuses of some clusters, as this node's own connections
 // show them. Without any named cluster it returns those of all, without connections,
@@ -20,7 +21,7 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	report := MemberReport{}
 	if len(only) == 0 {
 		for cluster, history := range t.clusters {
-			report[cluster] = Status{Connectivity: history.connectivity(), Since: history.since, ViaRelay: history.hasRelay(), Types: history.rejectedTypes()}
+			report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaRelay: history.hasRelay(), Types: history.rejectedTypes()}
 		}
 	}
 	for _, cluster := range only {
@@ -33,33 +34,33 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 
 // rejectedTypes returns the types of which an edge has rejected the last version. The
 // caller holds the Tracker's mu.
-func (h *connectionHistory) rejectedTypes() []TypeStatus {
-	var out []TypeStatus
+func (h *connectionHistory) rejectedTypes() []response.TypeStatus {
+	var out []response.TypeStatus
 	for c := range h.connections {
 		for _, state := range c.types {
 			if state.rejected != nil {
-				out = append(out, TypeStatus{Type: state.name, Sent: new(state.sent), Rejected: state.rejected})
+				out = append(out, response.TypeStatus{Type: state.name, Sent: new(state.sent), Rejected: state.rejected})
 			}
 		}
 	}
 	return out
 }
 
-// Merge merges what another node reports of the same cluster into the status.
-func (s *Status) Merge(other Status) {
+// Merge merges another node's status of the same cluster into s.
+func Merge(s *response.XDSStatus, other response.XDSStatus) {
 	switch {
-	case s.Connectivity != other.Connectivity && other.Connectivity == Connected,
-		s.Connectivity == NeverSeen:
+	case s.Connectivity != other.Connectivity && other.Connectivity == response.Connected,
+		s.Connectivity == response.NeverSeen:
 		s.Connectivity, s.Since = other.Connectivity, other.Since
 	case s.Connectivity != other.Connectivity:
-	case s.Connectivity == Connected && other.Since.Before(s.Since),
-		s.Connectivity == Disconnected && other.Since.After(s.Since):
+	case s.Connectivity == response.Connected && other.Since.Before(s.Since),
+		s.Connectivity == response.Disconnected && other.Since.After(s.Since):
 		s.Since = other.Since
 	}
 	s.ViaRelay = s.ViaRelay || other.ViaRelay
 	s.Connections = append(s.Connections, other.Connections...)
 	slices.SortFunc(s.Connections, compareConnections)
-	types := map[string]*TypeStatus{}
+	types := map[string]*response.TypeStatus{}
 	for _, t := range s.Types {
 		types[t.Type] = &t
 	}
@@ -69,28 +70,28 @@ func (s *Status) Merge(other Status) {
 			types[t.Type] = &t
 			continue
 		}
-		known.updateSent(t.Sent)
-		known.updateRejected(t.Rejected)
+		updateSent(known, t.Sent)
+		updateRejected(known, t.Rejected)
 		// The store may be behind what an edge has told its node.
 		if t.Acknowledged != nil && (known.Acknowledged == nil || known.Acknowledged.Revision <= t.Acknowledged.Revision) {
 			known.Acknowledged = t.Acknowledged
 		}
 	}
 	for name, t := range types {
-		if oldest := s.oldestAcknowledged(name); oldest != nil {
+		if oldest := oldestAcknowledged(s, name); oldest != nil {
 			t.Acknowledged = oldest
 		}
 	}
-	s.setTypes(types)
+	setTypes(s, types)
 }
 
 // oldestAcknowledged returns the oldest version of a type that a connection has
 // acknowledged last: what all connections have. It returns nil when a connection
 // has acknowledged none, and when no connection subscribes to the type.
-func (s *Status) oldestAcknowledged(name string) *VersionAt {
-	var oldest *VersionAt
+func oldestAcknowledged(s *response.XDSStatus, name string) *response.VersionAt {
+	var oldest *response.VersionAt
 	for _, c := range s.Connections {
-		i := slices.IndexFunc(c.Types, func(t TypeStatus) bool { return t.Type == name })
+		i := slices.IndexFunc(c.Types, func(t response.TypeStatus) bool { return t.Type == name })
 		if i < 0 {
 			continue
 		}
@@ -105,7 +106,7 @@ func (s *Status) oldestAcknowledged(name string) *VersionAt {
 	return oldest
 }
 
-func (s *Status) setTypes(types map[string]*TypeStatus) {
+func setTypes(s *response.XDSStatus, types map[string]*response.TypeStatus) {
 	s.Types = s.Types[:0]
 	for _, t := range types {
 		s.Types = append(s.Types, *t)
@@ -114,21 +115,21 @@ func (s *Status) setTypes(types map[string]*TypeStatus) {
 }
 
 // updateSent keeps the version that was sent last.
-func (s *TypeStatus) updateSent(v *VersionAt) {
+func updateSent(s *response.TypeStatus, v *response.VersionAt) {
 	if v != nil && (s.Sent == nil || s.Sent.At.Before(v.At)) {
 		s.Sent = v
 	}
 }
 
 // updateRejected keeps the latest rejection.
-func (s *TypeStatus) updateRejected(r *Rejection) {
+func updateRejected(s *response.TypeStatus, r *response.Rejection) {
 	if r != nil && (s.Rejected == nil || s.Rejected.At.Before(r.At)) {
 		s.Rejected = r
 	}
 }
 
-func compareConnections(a, b ConnectionStatus) int {
+func compareConnections(a, b response.ConnectionStatus) int {
 	return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Address, b.Address))
 }
 
-func compareTypes(a, b TypeStatus) int { return cmp.Compare(a.Type, b.Type) }
+func compareTypes(a, b response.TypeStatus) int { return cmp.Compare(a.Type, b.Type) }

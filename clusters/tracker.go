@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -44,8 +45,8 @@ type acknowledgmentKey struct {
 // which versions it has.
 type connectionHistory struct {
 	connections  map[*Connection]struct{}
-	since        time.Time            // when the cluster was connected or disconnected
-	acknowledged map[string]VersionAt // the version that all connections have, by type
+	since        time.Time                     // when the cluster was connected or disconnected
+	acknowledged map[string]response.VersionAt // the version that all connections have, by type
 }
 
 // NewTracker returns an empty Tracker.
@@ -57,17 +58,6 @@ func NewTracker(c TrackerConfig) *Tracker {
 		store: c.Store, member: c.Member, now: c.Now,
 		clusters: map[intent.Path]*connectionHistory{}, pending: map[acknowledgmentKey]intent.Acknowledgment{},
 	}
-}
-
-// Peer describes the client of a connection. Only Address and Protocol are certain;
-// the client chose the rest.
-type Peer struct {
-	Address   string `json:"address"`
-	Protocol  string `json:"protocol"` // sotw, delta or RelayProtocol
-	SNI       string `json:"sni,omitempty"`
-	Authority string `json:"authority,omitempty"`
-	Node      string `json:"node,omitempty"`          // xDS node id
-	Revision  string `json:"istioRevision,omitempty"` // ISTIO_REVISION in the node's metadata
 }
 
 // RelayProtocol is the protocol of a relay's connection.
@@ -88,7 +78,7 @@ func truncate(s string) string {
 type Connection struct {
 	tracker *Tracker
 	cluster intent.Path
-	peer    Peer
+	peer    response.Peer
 	since   time.Time
 	types   []typeState // a slice, because a connection has few types
 }
@@ -96,13 +86,13 @@ type Connection struct {
 // typeState is the ACK state of one type on one connection.
 type typeState struct {
 	name         string
-	sent         VersionAt
-	acknowledged VersionAt // zero before the first acknowledgment
-	rejected     *Rejection
+	sent         response.VersionAt
+	acknowledged response.VersionAt // zero before the first acknowledgment
+	rejected     *response.Rejection
 }
 
 // Connect records a new connection of a cluster. The caller must Close it.
-func (t *Tracker) Connect(cluster intent.Path, p Peer) *Connection {
+func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {
 	for _, s := range []*string{&p.SNI, &p.Authority, &p.Node, &p.Revision} {
 		*s = truncate(*s)
 	}
@@ -111,7 +101,7 @@ func (t *Tracker) Connect(cluster intent.Path, p Peer) *Connection {
 	c := &Connection{tracker: t, cluster: cluster, peer: p, since: t.now()}
 	history := t.clusters[cluster]
 	if history == nil {
-		history = &connectionHistory{connections: map[*Connection]struct{}{}, acknowledged: map[string]VersionAt{}}
+		history = &connectionHistory{connections: map[*Connection]struct{}{}, acknowledged: map[string]response.VersionAt{}}
 		t.clusters[cluster] = history
 	}
 	if len(history.connections) == 0 {
@@ -138,7 +128,7 @@ func (c *Connection) Sent(typeName, version string, revision intent.Revision) {
 		c.types = append(c.types, typeState{name: typeName})
 		state = &c.types[len(c.types)-1]
 	}
-	state.sent = VersionAt{version, revision, t.now()}
+	state.sent = response.VersionAt{Version: version, Revision: revision, At: t.now()}
 }
 
 // Acknowledged records that the client has a version of a type. It ignores a version
@@ -151,7 +141,7 @@ func (c *Connection) Acknowledged(typeName, version string) {
 	if state == nil || state.sent.Version != version {
 		return
 	}
-	state.acknowledged, state.rejected = VersionAt{version, state.sent.Revision, t.now()}, nil
+	state.acknowledged, state.rejected = response.VersionAt{Version: version, Revision: state.sent.Revision, At: t.now()}, nil
 	t.updateAcknowledged(c.cluster, typeName)
 }
 
@@ -161,7 +151,7 @@ func (c *Connection) Rejected(typeName, version, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if state := c.typeState(typeName); state != nil {
-		state.rejected = &Rejection{truncate(version), truncate(message), t.now()}
+		state.rejected = &response.Rejection{Version: truncate(version), Message: truncate(message), At: t.now()}
 	}
 }
 
@@ -201,7 +191,7 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	if history == nil {
 		return
 	}
-	var oldest VersionAt
+	var oldest response.VersionAt
 	for c := range history.connections {
 		state := c.typeState(typeName)
 		if state == nil {

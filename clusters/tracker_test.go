@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -40,10 +41,10 @@ func diff(t *testing.T, what string, want, got any) {
 
 func TestStatusOfOneConnection(t *testing.T) {
 	tr := newTracker(newStore(t, map[string][]string{"a": nil}))
-	none := Status{Connectivity: NeverSeen, Connections: []ConnectionStatus{}, Types: []TypeStatus{}}
+	none := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	diff(t, "status before", none, tr.Status(clusterA))
 
-	c := tr.Connect(clusterA, Peer{Address: "192.0.2.1:4000", Protocol: "sotw", Authority: "a.example:15010"}) // second 1
+	c := tr.Connect(clusterA, response.Peer{Address: "192.0.2.1:4000", Protocol: "sotw", Authority: "a.example:15010"}) // second 1
 	c.Identify("sidecar~1.2.3.4~istiod-0.istio-system~x", "canary")
 	c.Sent(virtualServices, "v1", 4)                      // 2
 	c.Acknowledged(virtualServices, "v1")                 // 3
@@ -51,14 +52,14 @@ func TestStatusOfOneConnection(t *testing.T) {
 	c.Acknowledged(virtualServices, "v1")                 // stale: v2 was sent meanwhile
 	c.Sent(serviceEntries, "s1", 7)                       // 5
 	c.Rejected(serviceEntries, "s1", "it is no \xff use") // 6
-	types := []TypeStatus{
-		{Type: serviceEntries, Sent: &VersionAt{"s1", 7, at(5)}, Rejected: &Rejection{"s1", "it is no � use", at(6)}},
-		{Type: virtualServices, Sent: &VersionAt{"v2", 7, at(4)}, Acknowledged: &VersionAt{"v1", 4, at(3)}},
+	types := []response.TypeStatus{
+		{Type: serviceEntries, Sent: &response.VersionAt{Version: "s1", Revision: 7, At: at(5)}, Rejected: &response.Rejection{Version: "s1", Message: "it is no � use", At: at(6)}},
+		{Type: virtualServices, Sent: &response.VersionAt{Version: "v2", Revision: 7, At: at(4)}, Acknowledged: &response.VersionAt{Version: "v1", Revision: 4, At: at(3)}},
 	}
-	want := Status{
-		Connectivity: Connected, Since: at(1),
-		Connections: []ConnectionStatus{{
-			Peer: Peer{
+	want := response.XDSStatus{
+		Connectivity: response.Connected, Since: at(1),
+		Connections: []response.ConnectionStatus{{
+			Peer: response.Peer{
 				Address: "192.0.2.1:4000", Protocol: "sotw", Authority: "a.example:15010",
 				Node: "sidecar~1.2.3.4~istiod-0.istio-system~x", Revision: "canary",
 			},
@@ -70,18 +71,18 @@ func TestStatusOfOneConnection(t *testing.T) {
 
 	c.Acknowledged(serviceEntries, "s1") // 7: after the rejection
 	c.Close()                            // 8
-	diff(t, "status afterwards", Status{
-		Connectivity: Disconnected, Since: at(8), Connections: []ConnectionStatus{},
-		Types: []TypeStatus{
-			{Type: serviceEntries, Acknowledged: &VersionAt{"s1", 7, at(7)}},
-			{Type: virtualServices, Acknowledged: &VersionAt{"v1", 4, at(3)}},
+	diff(t, "status afterwards", response.XDSStatus{
+		Connectivity: response.Disconnected, Since: at(8), Connections: []response.ConnectionStatus{},
+		Types: []response.TypeStatus{
+			{Type: serviceEntries, Acknowledged: &response.VersionAt{Version: "s1", Revision: 7, At: at(7)}},
+			{Type: virtualServices, Acknowledged: &response.VersionAt{Version: "v1", Revision: 4, At: at(3)}},
 		},
 	}, tr.Status(clusterA))
 }
 
 func TestStatusJSON(t *testing.T) {
 	tr := newTracker(newStore(t, map[string][]string{"a": nil}))
-	c := tr.Connect(clusterA, Peer{Address: "192.0.2.1:4000", Protocol: "delta", SNI: "a.example"})
+	c := tr.Connect(clusterA, response.Peer{Address: "192.0.2.1:4000", Protocol: "delta", SNI: "a.example"})
 	c.Sent(virtualServices, "v1", 4)
 	c.Acknowledged(virtualServices, "v1")
 	got, err := json.MarshalIndent(tr.Status(clusterA), "", " ")
@@ -125,7 +126,7 @@ func TestStatusJSON(t *testing.T) {
 // version only when all its connections have.
 func TestAcknowledgedByAllConnections(t *testing.T) {
 	tr := newTracker(newStore(t, map[string][]string{"a": nil}))
-	one, two := tr.Connect(clusterA, Peer{Address: "one"}), tr.Connect(clusterA, Peer{Address: "two"})
+	one, two := tr.Connect(clusterA, response.Peer{Address: "one"}), tr.Connect(clusterA, response.Peer{Address: "two"})
 	acknowledged := func() string {
 		for _, s := range tr.Status(clusterA).Types {
 			if s.Acknowledged != nil {
@@ -148,7 +149,7 @@ func TestAcknowledgedByAllConnections(t *testing.T) {
 		}, "v1"},
 		{func() { two.Rejected(virtualServices, "v2", "no") }, "v1"},
 		{func() { two.Close() }, "v2"},
-		{func() { two = tr.Connect(clusterA, Peer{Address: "two again"}) }, "v2"},
+		{func() { two = tr.Connect(clusterA, response.Peer{Address: "two again"}) }, "v2"},
 		{func() { two.Sent(virtualServices, "v2", 3) }, "v2"},
 		{func() { one.Sent(virtualServices, "v3", 4); one.Acknowledged(virtualServices, "v3") }, "v2"},
 		{func() { two.Sent(virtualServices, "v3", 4); two.Acknowledged(virtualServices, "v3") }, "v3"},
@@ -166,7 +167,7 @@ func TestAcknowledgedByAllConnections(t *testing.T) {
 func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	m := newStore(t, map[string][]string{"a": nil, "b": nil})
 	tr := newTracker(m)
-	c := tr.Connect(clusterA, Peer{}) // second 1
+	c := tr.Connect(clusterA, response.Peer{}) // second 1
 	c.Sent(virtualServices, "v1", 4)
 	c.Acknowledged(virtualServices, "v1")
 	c.Sent(virtualServices, "v2", 5)
@@ -191,16 +192,16 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	m.apply(t, intent.Command{Kind: intent.Acknowledge, Acknowledgments: taken})
 
 	tr = NewTracker(TrackerConfig{Store: m, Now: newClock()})
-	diff(t, "status after a restart", Status{
-		Connectivity: Disconnected, Since: at(9), Connections: []ConnectionStatus{},
-		Types: []TypeStatus{
-			{Type: serviceEntries, Acknowledged: &VersionAt{"s2", 5, at(7)}},
-			{Type: virtualServices, Acknowledged: &VersionAt{"v3", 6, at(9)}},
+	diff(t, "status after a restart", response.XDSStatus{
+		Connectivity: response.Disconnected, Since: at(9), Connections: []response.ConnectionStatus{},
+		Types: []response.TypeStatus{
+			{Type: serviceEntries, Acknowledged: &response.VersionAt{Version: "s2", Revision: 5, At: at(7)}},
+			{Type: virtualServices, Acknowledged: &response.VersionAt{Version: "v3", Revision: 6, At: at(9)}},
 		},
 	}, tr.Status(clusterA))
 
 	// The edge reconnects and acknowledges the version that the store has.
-	c = tr.Connect(clusterA, Peer{})
+	c = tr.Connect(clusterA, response.Peer{})
 	c.Sent(virtualServices, "v3", 6)
 	c.Acknowledged(virtualServices, "v3")
 	diff(t, "acknowledgments after a restart", []intent.Acknowledgment(nil), tr.TakeAcknowledgments())
@@ -219,10 +220,10 @@ func TestDeletedClustersAreForgotten(t *testing.T) {
 	}
 	m := newStore(t, names)
 	tr := newTracker(m)
-	keep := tr.Connect(intent.ClusterPath("edge", "keep"), Peer{})
+	keep := tr.Connect(intent.ClusterPath("edge", "keep"), response.Peer{})
 	defer keep.Close()
 	for i := range 20 {
-		c := tr.Connect(intent.ClusterPath("edge", fmt.Sprint("c", i)), Peer{})
+		c := tr.Connect(intent.ClusterPath("edge", fmt.Sprint("c", i)), response.Peer{})
 		c.Sent(virtualServices, "v1", 1)
 		c.Acknowledged(virtualServices, "v1")
 		if i%2 == 0 { // its connection ends before the cluster does
@@ -244,7 +245,7 @@ func TestDeletedClustersAreForgotten(t *testing.T) {
 func TestLongTextsAreTruncated(t *testing.T) {
 	tr := newTracker(newStore(t, map[string][]string{"a": nil}))
 	long := strings.Repeat("x", 1<<20)
-	c := tr.Connect(clusterA, Peer{SNI: long, Authority: long})
+	c := tr.Connect(clusterA, response.Peer{SNI: long, Authority: long})
 	c.Identify(long, long)
 	c.Sent(virtualServices, "v1", 1)
 	c.Rejected(virtualServices, long, long)
@@ -325,9 +326,9 @@ func TestRelayAtOtherMember(t *testing.T) {
 	m := newStore(t, map[string][]string{"a": nil})
 	for protocol, want := range map[string]bool{RelayProtocol: true, "sotw": false} {
 		other := NewTracker(TrackerConfig{Store: m})
-		other.Connect(clusterA, Peer{Protocol: protocol})
+		other.Connect(clusterA, response.Peer{Protocol: protocol})
 		status := NewTracker(TrackerConfig{Store: m}).Status(clusterA)
-		status.Merge(other.Report(nil)[clusterA])
-		diff(t, "a relay with the protocol "+protocol, want, status.HasRelay(m.Set(), clusterA))
+		Merge(&status, other.Report(nil)[clusterA])
+		diff(t, "a relay with the protocol "+protocol, want, status.ViaRelay)
 	}
 }

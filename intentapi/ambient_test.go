@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -28,7 +28,7 @@ func TestAmbientStatus(t *testing.T) {
 	diff(t, "an undeclared ztunnel", true, warns("ztunnel runs there"))
 
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-	snap, edge := s.snapshots.Build(s.store.Set(), path), s.tracker.Connect(path, clusters.Peer{Protocol: "sotw"})
+	snap, edge := s.snapshots.Build(s.store.Set(), path), s.tracker.Connect(path, response.Peer{Protocol: "sotw"})
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
@@ -41,7 +41,7 @@ func TestAmbientStatus(t *testing.T) {
 	bundle := s.must(200, "GET", edge1+"/bundle?channel=bundle-only", "", "Accept: application/yaml")
 	diff(t, "the installer gets policies", true, strings.Contains(bundle.body, "kind: PeerAuthentication"))
 	s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
-	diff(t, "after the installer", []any{"Acknowledged", false, false}, state())
+	diff(t, "after the installer", []any{"InSync", false, false}, state())
 
 	relaySees(intent.Sidecar)
 	diff(t, "a missing ztunnel", true, warns("no ztunnel is connected"))

@@ -12,59 +12,36 @@ import (
 	"github.com/gin-gonic/gin"
 	lru "github.com/hashicorp/golang-lru/v2"
 
-	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/clusters/dnsupdate"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
-	"github.com/meshwright/meshwright/snapshot/plugin"
 )
-
-// Tracker knows what this node has sent to each cluster, and what the clusters have
-// acknowledged.
-type Tracker interface {
-	Status(cluster intent.Path) clusters.Status
-}
-
-// OtherMembers asks the other nodes about the clusters that are connected to them.
-type OtherMembers interface {
-	// Reports returns a report of each node about some clusters. Without any it is
-	// about all clusters, in less detail. Silent names the nodes that did not answer.
-	Reports(ctx context.Context, only []intent.Path) (reports []clusters.MemberReport, silent []string)
-}
 
 // DNSNames knows the external names that the server itself publishes.
 type DNSNames interface {
 	// Status returns the state of those names that the server publishes.
-	Status(ctx context.Context, set *intent.Set, names []string) []dnsupdate.NameStatus
-}
-
-// Generators knows which external generators fail, and which have not answered yet.
-type Generators interface {
-	// GeneratorReport returns what the leader of the store knows.
-	GeneratorReport(context.Context, plugin.Query) plugin.Report
+	Status(ctx context.Context, set *intent.Set, names []string) []response.DNSName
 }
 
 // Config configures the API. The fields are required, except those that may be nil.
 type Config struct {
 	rest.Config
-	Snapshots    *snapshot.Cache
-	Tracker      Tracker
-	Backups      Backups
-	Members      Members
-	OtherMembers OtherMembers   // nil: there are none
-	DNSNames     DNSNames       // nil: the server publishes none
-	Generators   Generators     // nil: nobody asks them
-	Member       string         // the name of this node
-	Metrics      http.Handler   // serves /metrics
-	LogLevel     *slog.LevelVar // of all loggers of this node; admins may change it
+	Snapshots *snapshot.Cache
+	Delivery  *delivery.Observer
+	Backups   Backups
+	Members   Members
+	DNSNames  DNSNames       // nil: the server publishes none
+	Member    string         // the name of this node
+	Metrics   http.Handler   // serves /metrics
+	LogLevel  *slog.LevelVar // of all loggers of this node; admins may change it
 
 	// Orchestrators returns what orchestrators know of this node. nil: there are none.
-	Orchestrators func() []lifecycle.Report
+	Orchestrators func() []response.OrchestratorStatus
 
 	// SigningKey signs bundles. nil: they are not signed.
 	SigningKey ed25519.PrivateKey
@@ -99,7 +76,7 @@ func (c Config) Validate() error {
 	}
 	return rest.CheckFields([]rest.RequiredField{
 		{Name: "Snapshots", IsValid: c.Snapshots != nil},
-		{Name: "Tracker", IsValid: c.Tracker != nil},
+		{Name: "Delivery", IsValid: c.Delivery != nil},
 		{Name: "Backups", IsValid: c.Backups != nil},
 		{Name: "Members", IsValid: c.Members != nil},
 		{Name: "Member", IsValid: c.Member != ""},
@@ -140,7 +117,6 @@ func New(config Config) (*API, error) {
 	}
 	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, merger: codec.NewMerger(doc), repositories: repositories}
 	a.engine = a.newEngine()
-	config.Registerer.MustRegister(&fleetCollector{api: a})
 	return a, nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
@@ -75,7 +76,7 @@ func inMemory(b testing.TB) *intentapi.API {
 	c := intentapi.DefaultConfig()
 	c.Store, c.Backups, c.Members, c.Snapshots = m, unused, unused, snapshot.New(snapshots)
 	c.Member = "node-1"
-	c.Tracker = clusters.NewTracker(clusters.TrackerConfig{Store: m})
+	c.Delivery = &delivery.Observer{Snapshots: c.Snapshots, Tracker: clusters.NewTracker(clusters.TrackerConfig{Store: m}), Now: c.Now}
 	c.Metrics, c.Registerer, c.Logger = http.NotFoundHandler(), registry, slog.New(slog.NewJSONHandler(io.Discard, nil))
 	api, err := intentapi.New(c)
 	if err != nil {

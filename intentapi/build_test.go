@@ -145,7 +145,7 @@ func TestNewClustersNotBuilt(t *testing.T) {
 
 	gate.open()
 	eventually(t, "the build", s.snapshots.IsComplete)
-	diff(t, "after the build", map[string]string{"acme/edge-1": "Acknowledged", "acme/edge-2": "Pending"}, s.states(inboundPath))
+	diff(t, "after the build", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(inboundPath))
 }
 
 // TestRevisionNotBuilt asks for everything when the cache still has the configuration before a
@@ -165,7 +165,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	}
 	s.must(504, "GET", edge1+"/bundle", "") // and never the old one
 	s.checkNotBuilt(rollout)
-	diff(t, "the cluster", "Behind", s.must(200, "GET", edge1+"/status", "").member(t, "state"))
+	diff(t, "the cluster", "Pending", s.must(200, "GET", edge1+"/status", "").member(t, "state"))
 }
 
 // startCanary starts a rollout whose first wave is edge-1, and returns its path.

@@ -189,7 +189,7 @@ func completeMetadata(p intent.Path, body any) (keepsMetadata bool) {
 // nothing has changed, and the status can tell whether an installer has the latest bundle.
 func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
 	revision, set := r.Snapshots.Revision(), r.Store.Set()
-	snap := r.clusterSnapshot(set, p)
+	snap := r.Delivery.Snapshot(set, p)
 	if snap == nil || set.Get(p) == nil {
 		return nil, objectNotFound(p)
 	}

@@ -24,7 +24,7 @@ type bundleReport struct {
 	Hash     string          `json:"hash"`
 	Objects  []struct {
 		intent.FailedObject
-		State deliveryState `json:"state"`
+		State string `json:"state"`
 	} `json:"objects"`
 }
 
@@ -73,8 +73,8 @@ func (r *request) readReport(cluster intent.Path) (intent.Acknowledgment, error)
 	next.Version, _, _ = strings.Cut(strings.Trim(report.Hash, `"`), ".") // the same for all formats
 	for i, o := range report.Objects {
 		switch o.State {
-		case stateApplied, "Deleted":
-		case stateFailed:
+		case "Applied", "Deleted":
+		case "Failed":
 			next.Failed++
 			next.Failures = append(next.Failures, o.FailedObject)
 		default:

@@ -3,6 +3,7 @@ package intentapi
 import (
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/conflict"
@@ -121,9 +122,9 @@ func (r *request) commitOperations(ops []intent.Op) (commitResult, error) {
 // commitResult is the result of a command, or of its dry run.
 type commitResult struct {
 	intent.Result
-	warnings []string       // for the author of the command
-	preview  *preview       // of a dry run
-	rollout  *rolloutReport // that the command has started
+	warnings []string          // for the author of the command
+	preview  *preview          // of a dry run
+	rollout  *response.Rollout // that the command has started
 }
 
 // isStored reports whether the objects are now as the command says.

@@ -3,46 +3,29 @@ package intentapi
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// clusterState is the state of a cluster in a line.
-type clusterState struct {
-	Cluster  string            `json:"cluster"` // provider/cluster
-	State    syncState         `json:"state"`
-	Since    time.Time         `json:"since,omitzero"` // of the connection, or of its loss
-	Region   string            `json:"region,omitempty"`
-	Zone     string            `json:"zone,omitempty"`
-	Labels   map[string]string `json:"labels,omitempty"`
-	Message  string            `json:"message,omitempty"` // why the cluster has the state
-	Problems int               `json:"problems,omitempty"`
-}
-
 // fleetMoment is the state of every cluster at one moment. It is immutable, but for next.
 type fleetMoment struct {
 	revision intent.Revision
-	states   map[string]json.RawMessage // a clusterState, by provider/cluster
+	states   map[string]response.FleetCluster // by provider/cluster
 	silent   []string
 	change   []byte       // the event that leads here from the moment before
 	next     *fleetMoment // nil: this is the latest. The feed's mu guards it
-}
-
-// fleetEvent is what changes from one moment to the next.
-type fleetEvent struct {
-	Revision intent.Revision   `json:"revision"`
-	All      bool              `json:"all,omitempty"`
-	Clusters []json.RawMessage `json:"clusters"`
-	Removed  []string          `json:"removed,omitempty"`
-	Silent   []string          `json:"silentMembers,omitempty"`
 }
 
 // fleetFeed keeps the states of all clusters for those who watch the fleet. All watchers
@@ -68,9 +51,9 @@ func (f *fleetFeed) advance(a *API) *fleetMoment {
 		return f.latest
 	}
 	ctx, set := context.Background(), a.Store.Set() // both calls have time limits of their own
-	a.waitForBuild(ctx, set.Revision())
+	a.Delivery.WaitForBuild(ctx, set.Revision())
 	start := time.Now()
-	next := newFleetMoment(a.newFleetView(ctx, set))
+	next := newFleetMoment(ctx, a.Delivery, set)
 	if f.latest == nil {
 		f.latest = next
 	} else if next.change = f.latest.eventTo(next); next.change != nil {
@@ -90,58 +73,49 @@ func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 }
 
 // newFleetMoment computes the present state of every cluster.
-func newFleetMoment(v *fleetView) *fleetMoment {
-	out := &fleetMoment{revision: v.set.Revision(), states: make(map[string]json.RawMessage, v.set.Len(intent.KindCluster)), silent: v.members.Silent}
-	for o := range v.set.List(intent.KindCluster, "") {
+func newFleetMoment(ctx context.Context, observer *delivery.Observer, set *intent.Set) *fleetMoment {
+	out := &fleetMoment{revision: set.Revision(), states: make(map[string]response.FleetCluster, set.Len(intent.KindCluster))}
+	out.silent = observer.VisitFleet(ctx, set, func(o *intent.Object, status *response.ClusterStatus, problems int) {
 		spec := o.Spec.(*intent.ClusterSpec)
-		report, problems := v.report(o.Path)
-		state := clusterState{
-			Cluster: report.Cluster, State: report.State, Message: report.Message, Problems: problems, Since: report.Since,
+		out.states[status.Cluster] = response.FleetCluster{
+			Cluster: status.Cluster, State: status.State, Message: status.Message, Problems: problems, Since: status.Since,
 			Region: spec.Region, Zone: spec.Zone, Labels: o.Metadata.Labels,
 		}
-		text, err := manifest.EncodeJSON(state)
-		if err != nil {
-			panic(err) // a clusterState has only texts and numbers
-		}
-		out.states[state.Cluster] = bytes.TrimSpace(text)
-	}
+	})
 	return out
 }
 
 // eventTo returns the event that leads to a later moment, or nil if nothing has changed.
 func (m *fleetMoment) eventTo(next *fleetMoment) []byte {
-	e := fleetEvent{Revision: next.revision, Clusters: []json.RawMessage{}, Silent: next.silent}
+	e := response.FleetEvent{Revision: next.revision, Clusters: []response.FleetCluster{}, SilentMembers: next.silent}
 	for name, state := range next.states {
-		if !bytes.Equal(m.states[name], state) {
+		if !reflect.DeepEqual(m.states[name], state) {
 			e.Clusters = append(e.Clusters, state)
 		}
 	}
 	for name := range m.states {
-		if next.states[name] == nil {
+		if _, exists := next.states[name]; !exists {
 			e.Removed = append(e.Removed, name)
 		}
 	}
 	if len(e.Clusters)+len(e.Removed) == 0 && m.revision == next.revision && slices.Equal(m.silent, next.silent) {
 		return nil
 	}
-	return e.encode()
+	return encodeFleetEvent(e)
 }
 
 // all returns the event that has all clusters.
 func (m *fleetMoment) all() []byte {
-	e := fleetEvent{Revision: m.revision, All: true, Clusters: make([]json.RawMessage, 0, len(m.states)), Silent: m.silent}
-	for _, state := range m.states {
-		e.Clusters = append(e.Clusters, state)
-	}
-	return e.encode()
+	clusters := slices.AppendSeq(make([]response.FleetCluster, 0, len(m.states)), maps.Values(m.states))
+	return encodeFleetEvent(response.FleetEvent{Revision: m.revision, All: true, Clusters: clusters, SilentMembers: m.silent})
 }
 
-func (e *fleetEvent) encode() []byte {
-	slices.SortFunc(e.Clusters, func(a, b json.RawMessage) int { return bytes.Compare(a, b) }) // begins with the name
+func encodeFleetEvent(e response.FleetEvent) []byte {
+	slices.SortFunc(e.Clusters, func(a, b response.FleetCluster) int { return strings.Compare(a.Cluster, b.Cluster) })
 	slices.Sort(e.Removed)
 	text, err := manifest.EncodeJSON(e)
 	if err != nil {
-		panic(err) // its parts are JSON
+		panic(err) // an event has only texts, numbers and times
 	}
 	return fmt.Appendf(nil, "data: %s\n\n", bytes.TrimSpace(text))
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore"
@@ -57,8 +57,8 @@ func TestWatchFleet(t *testing.T) {
 	w.until(map[string]string{"acme/edge-1": "NeverSeen ", "acme/edge-2": "NeverSeen "})
 
 	path := intent.ClusterPath("acme", "edge-1")
-	edge := s.tracker.Connect(path, clusters.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
-	w.until(map[string]string{"acme/edge-1": "Behind ", "acme/edge-2": "NeverSeen "})
+	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
+	w.until(map[string]string{"acme/edge-1": "Pending ", "acme/edge-2": "NeverSeen "})
 
 	snap := s.snapshots.Build(s.store.Set(), path)
 	for _, typ := range resource.XDSTypes {
@@ -70,16 +70,16 @@ func TestWatchFleet(t *testing.T) {
 	gateways := resource.Types[resource.Gateway]
 	edge.Sent(gateways.GroupKind(), "next", snap.Revision)
 	edge.Rejected(gateways.GroupKind(), "next", "no such port")
-	w.until(map[string]string{"acme/edge-1": "Refused no such port", "acme/edge-2": "NeverSeen "})
+	w.until(map[string]string{"acme/edge-1": "Rejected no such port", "acme/edge-2": "NeverSeen "})
 
 	edge.Close()
 	s.must(204, "DELETE", groupPath+"?cascade=true", "")
 	s.must(204, "DELETE", clustersPath+"/edge-2", "")
-	w.until(map[string]string{"acme/edge-1": "Away "})
+	w.until(map[string]string{"acme/edge-1": "Disconnected "})
 
 	// Who comes later gets everything at once.
 	later := &fleetWatcher{t: t, events: s.stream(t.Context(), "/v2/status/watch")}
-	later.until(map[string]string{"acme/edge-1": "Away "})
+	later.until(map[string]string{"acme/edge-1": "Disconnected "})
 }
 
 // TestWatchFleetEnds checks that a caller who has lost its role hears nothing more.

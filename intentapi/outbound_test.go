@@ -85,7 +85,7 @@ func TestOutbound(t *testing.T) {
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	kinds, on = s.kinds(outboundsPath + "/pay")
 	diff(t, "kinds without the gateway", all, kinds)
-	diff(t, "state without the gateway", "Failed", on["state"])
+	diff(t, "state without the gateway", "Incomplete", on["state"])
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "no longer has an egress gateway") {
 		t.Errorf("problems: %v", problems)
 	}
@@ -106,7 +106,7 @@ func TestOutboundWithoutBundles(t *testing.T) {
 	s.must(201, "POST", outboundsPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)
 	_, on := s.kinds(outboundsPath + "/pay")
-	diff(t, "state", "Failed", on["state"])
+	diff(t, "state", "Incomplete", on["state"])
 	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "takes no bundles") {
 		t.Errorf("problems: %v", problems)
 	}

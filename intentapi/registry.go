@@ -110,7 +110,7 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return "", nil, err
 	}
-	snap := r.clusterSnapshot(r.Set, p)
+	snap := r.Delivery.Snapshot(r.Set, p)
 	if snap == nil {
 		return "", nil, objectNotFound(p)
 	}

@@ -11,8 +11,6 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // The lifetime of join tokens.
@@ -152,20 +150,4 @@ func (r *request) changeRelay(cluster intent.Path, change func(*intent.RelaySpec
 		return err
 	})
 	return done, err
-}
-
-// dataPlaneWarnings compares the data plane that the intents give a cluster with what it reports.
-func (c *clusterReport) dataPlaneWarnings(summary *snapshot.Summary) (out []resource.Problem) {
-	warn := func(message string) { out = append(out, resource.Problem{Intent: summary.Cluster, Message: message}) }
-	if summary.HasAmbientPods() && c.Installer == nil {
-		warn("it has ambient pods, and no installer has reported: ztunnel enforces nothing until the bundle is in the API server")
-	}
-	switch {
-	case c.Relay == nil:
-	case c.Relay.DataPlane == intent.Sidecar && summary.HasAmbientPods():
-		warn("the intents say that it has ambient pods, and no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
-	case c.Relay.DataPlane.HasZtunnel() && !summary.HasAmbientPods():
-		warn("ztunnel runs there, and the intents say that all their apps have sidecars: set dataPlane for those that don't, or nothing protects them")
-	}
-	return out
 }

@@ -2,14 +2,13 @@ package intentapi
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -18,33 +17,16 @@ import (
 	"github.com/meshwright/meshwright/internal/problem"
 )
 
-// rolloutReport is a rollout as clients see it.
-type rolloutReport struct {
-	Name      string             `json:"name"`
-	By        string             `json:"by,omitempty"`
-	CreatedAt time.Time          `json:"createdAt"`
-	Changes   []rolloutOperation `json:"changes"`
-	Strategy  waves.Strategy     `json:"strategy"`
-	waves.Progress
-
-	// Only the answer about one rollout has these, while it is active.
-	Message  string                          `json:"message,omitempty"`  // what it waits for
-	Clusters map[string]rollout.ClusterState `json:"clusters,omitempty"` // that have got the change
-
-	Warnings []string `json:"warnings,omitempty"` // of the write that has started it
-}
-
-type rolloutOperation struct {
-	Method intent.Method  `json:"method"`
-	Path   intent.Path    `json:"path"`
-	Object *intent.Object `json:"object,omitempty"`
-}
-
-func newRolloutReport(o *intent.Object) *rolloutReport {
+// describeRollout returns a rollout as clients see it, without the states of its clusters.
+func describeRollout(o *intent.Object) *response.Rollout {
 	spec := o.Spec.(*intent.RolloutSpec)
-	out := &rolloutReport{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
+	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	for _, op := range spec.Ops {
-		out.Changes = append(out.Changes, rolloutOperation{op.Method, op.Path, codec.RedactKeys(op.Object)})
+		change := response.RolloutChange{Method: op.Method, Path: op.Path}
+		if op.Object != nil {
+			change.Object, _ = manifest.EncodeJSON(codec.RedactKeys(op.Object)) // the store has encoded it before
+		}
+		out.Changes = append(out.Changes, change)
 	}
 	return out
 }
@@ -77,8 +59,8 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 	return &s, nil
 }
 
-// planRollout makes a rollout of a command if the request asks for one. next and done are what the
-// command would lead to as a plain write.
+// planRollout makes a rollout of a command if the request asks for one. next and done are the
+// outcome of the command as a plain write.
 func (r *request) planRollout(command *intent.Command, next *intent.Set, done *commitResult) error {
 	strategy, err := r.readStrategy()
 	if err != nil || done.Repeated {
@@ -116,10 +98,10 @@ func describeSuperseded(changes []intent.Change) (out []string) {
 }
 
 // startedRollout returns the rollout that a command has started, or nil.
-func (r *request) startedRollout(done intent.Result) *rolloutReport {
+func (r *request) startedRollout(done intent.Result) *response.Rollout {
 	hasChanges := slices.ContainsFunc(done.Effects, func(e intent.Effect) bool { return e != intent.Unchanged })
 	if o := r.Store.Set().Get(intent.RolloutPath(done.Revision)); o != nil && hasChanges { // else the revision is that of another command
-		return newRolloutReport(o)
+		return describeRollout(o)
 	}
 	return nil
 }
@@ -129,8 +111,8 @@ func (r *request) canReadRollout(o *intent.Object) bool {
 	return !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return !r.CanRead(op.Path) })
 }
 
-// canAudit reports whether the audit shows an entry to the caller. Of a rollout it shows what people
-// have done.
+// canAudit reports whether the audit shows an entry to the caller. Of a rollout it shows the
+// actions of people.
 func (r *request) canAudit(e *intent.HistoryEntry) bool {
 	if e.Path.Kind() != intent.KindRollout {
 		return r.CanRead(e.Path)
@@ -152,10 +134,10 @@ func (r *request) rolloutsWithin(p intent.Path) []*intent.Object {
 
 // listRollouts returns the rollouts that the caller may read, the newest first.
 func listRollouts(r *request) (*rest.Response, error) {
-	out := []*rolloutReport{}
+	out := []*response.Rollout{}
 	for _, o := range slices.Backward(r.Set.Rollouts()) {
 		if r.canReadRollout(o) {
-			out = append(out, newRolloutReport(o))
+			out = append(out, describeRollout(o))
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
@@ -182,14 +164,11 @@ func getRollout(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, spec := newRolloutReport(o), o.Spec.(*intent.RolloutSpec)
+	out, spec := describeRollout(o), o.Spec.(*intent.RolloutSpec)
 	if !out.Phase.IsFinal() {
-		r.waitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
-		out.Clusters = r.RolloutStates(r.Context, r.Set, o)
-		d := rollout.Decide(spec, out.Clusters, r.Now())
-		if out.Message = d.Reason; d.Action == waves.Promote && out.Phase == waves.Soaking && out.Strategy.Metric != nil {
-			out.Message = "it waits for a value of the metric"
-		}
+		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
+		out.Clusters = r.Delivery.Rollout(r.Context, r.Set, o)
+		out.Message = rollout.Explain(spec, out.Clusters, r.Now())
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, ETag: o.Metadata.ResourceVersion}, nil
 }
@@ -222,39 +201,4 @@ func controlRollout(action waves.Action) handler {
 		r.Set = r.Store.Set()
 		return getRollout(r)
 	}
-}
-
-// maxDetailedReports is the number of clusters up to which the other nodes are asked what these have
-// acknowledged. The store knows it a few seconds later.
-const maxDetailedReports = 200
-
-// RolloutStates returns the states of the clusters that have got the change of a rollout, by
-// provider/cluster.
-func (a *API) RolloutStates(ctx context.Context, set *intent.Set, o *intent.Object) map[string]rollout.ClusterState {
-	spec, isBuilt := o.Spec.(*intent.RolloutSpec), a.isBuilt(o.Revision())
-	watched := rollout.WatchedClusters(set, spec)
-	detailed := watched
-	if len(detailed) > maxDetailedReports {
-		detailed = nil
-	}
-	known, out := a.collectReports(ctx, detailed...), map[string]rollout.ClusterState{}
-	for _, cluster := range watched {
-		summary := a.Snapshots.Summary(cluster)
-		if summary == nil || !isBuilt {
-			out[cluster.ClusterName()] = rollout.ClusterState{State: rollout.Pending, Message: notBuiltMessage}
-			continue
-		}
-		report := newClusterReport(set, summary, known.status(cluster))
-		out[cluster.ClusterName()] = rollout.StateOf(set, spec, cluster, rollout.Delivery{
-			Status: report.Status, NeedsInstaller: summary.HasAmbientPods(),
-			IsBundleCurrent: report.Installer != nil && report.Installer.State != statePending,
-			IsReportCurrent: report.Relay.isAbout(summary),
-			CanName: func(f intent.FailedObject) bool { // whoever reads the rollout may read the groups that it changes
-				return !slices.ContainsFunc(originsOf(a.clusterSnapshot(set, cluster), f), func(origin intent.Path) bool {
-					return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })
-				})
-			},
-		})
-	}
-	return out
 }

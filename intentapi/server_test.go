@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
@@ -149,7 +150,9 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	} else {
 		config.Store = store
 	}
-	config.Backups, config.Members, config.Snapshots, config.Tracker = store, store, snapshots, tracker
+	config.Backups, config.Members, config.Snapshots = store, store, snapshots
+	config.Delivery = &delivery.Observer{Snapshots: snapshots, Tracker: tracker, Now: config.Now, BuildTimeout: config.RevisionTimeout}
+	registry.MustRegister(delivery.NewCollector(config.Delivery, store))
 	config.Member = "node-1"
 	config.Metrics = promhttp.HandlerFor(registry, promhttp.HandlerOpts{})
 	config.Registerer, config.Logger = registry, logger

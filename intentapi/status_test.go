@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore"
@@ -58,7 +58,7 @@ func TestStatus(t *testing.T) {
 	diff(t, "objects", parse(t, `{"AccessPoint":1,"Client":1,"Cluster":2,"DeploymentIntentGroup":1,"Generator":0,"InboundIntent":1,"IstioResource":0,"LogicalCloud":0,"OutboundIntent":0,"RoleBinding":0,"RoutingRule":0,"TrafficGroupIntent":1}`), fleet["objects"])
 
 	path := intent.ClusterPath("acme", "edge-1")
-	edge := s.tracker.Connect(path, clusters.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
+	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
 	snap := s.snapshots.Build(s.store.Set(), path)
 	var names []string
 	for _, typ := range resource.XDSTypes {
@@ -77,7 +77,7 @@ func TestStatus(t *testing.T) {
 		}
 		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
-	diff(t, "rejected", "Failed", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "rejected", "Rejected", s.states(inboundPath)["acme/edge-1"])
 	status := s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
 	diff(t, "connectivity", "Connected", status["connectivity"])
 	diff(t, "types behind", 1.0, status["lag"].(map[string]any)["types"])
@@ -85,8 +85,8 @@ func TestStatus(t *testing.T) {
 		typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Group+"/"+t.Kind == name })]
 		edge.Acknowledged(name, snap.Resources(typ.ID).Version())
 	}
-	diff(t, "acknowledged", map[string]string{"acme/edge-1": "Acknowledged", "acme/edge-2": "Pending"}, s.states(inboundPath))
-	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "Acknowledged", "acme/edge-2": "Pending"}, s.states(groupPath))
+	diff(t, "acknowledged", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(inboundPath))
+	diff(t, "with the group's namespace", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(groupPath))
 	status = s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
 	diff(t, "lag", parse(t, `{"types":0}`), status["lag"])
 	for _, typ := range status["types"].([]any) {
@@ -165,9 +165,9 @@ func TestInstallerReports(t *testing.T) {
 	diff(t, "before any report", nil, installer())
 	report("")
 	applied := installer().(map[string]any)
-	diff(t, "applied", []any{"Applied", 0.0, []any{}}, []any{applied["state"], applied["failed"], applied["objects"]})
-	diff(t, "intent", "Applied", s.states(inboundPath)["acme/edge-1"])
-	if metrics := s.must(200, "GET", "/metrics", "").body; !strings.Contains(metrics, `meshwright_fleet_installers{state="Applied"} 1`) {
+	diff(t, "applied", []any{"InSync", 0.0, []any{}}, []any{applied["state"], applied["failed"], applied["objects"]})
+	diff(t, "intent", "InSync", s.states(inboundPath)["acme/edge-1"])
+	if metrics := s.must(200, "GET", "/metrics", "").body; !strings.Contains(metrics, `meshwright_fleet_installers{state="InSync"} 1`) {
 		t.Error("the installer is not in the metrics")
 	}
 
@@ -183,8 +183,8 @@ func TestInstallerReports(t *testing.T) {
 	}
 	failed := `{"kind":"PeerAuthentication","namespace":"` + item["namespace"].(string) + `","name":"` + item["name"].(string) + `","state":"Failed","message":"is owned by kubectl"}`
 	report(failed + `,{"kind":"Service","namespace":"a","name":"b","state":"Deleted"}`)
-	diff(t, "failed", []any{"Failed", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
-	diff(t, "intent with a failed object", "Failed", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "failed", []any{"Rejected", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
+	diff(t, "intent with a failed object", "Rejected", s.states(inboundPath)["acme/edge-1"])
 	diff(t, "revision", revision, s.store.Set().Revision())
 	diff(t, "lag", 1.0, s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["lag"].(map[string]any)["types"])
 
@@ -207,7 +207,7 @@ func TestRelayReports(t *testing.T) {
 	s.fleet()
 	path := intent.ClusterPath("acme", "edge-1")
 	snap := s.snapshots.Build(s.store.Set(), path)
-	edge := s.tracker.Connect(path, clusters.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
+	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "delta"})
 	for _, typ := range resource.XDSTypes {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
@@ -243,7 +243,7 @@ func TestRelayReports(t *testing.T) {
 	report(snap.Revision, used)
 	diff(t, "all objects are used", parse(t, `{"version":"1.4.0","revision":`+strconv.Itoa(int(snap.Revision))+`,"at":"2026-01-02T03:04:06Z",
 		"istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":40,"unused":[]}`), relay())
-	diff(t, "intent whose objects are used", "Acknowledged", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "intent whose objects are used", "InSync", s.states(inboundPath)["acme/edge-1"])
 
 	unused := used
 	unused.Used, unused.HeldBack = 38, "the update deletes 30 of 40 objects"
@@ -256,9 +256,9 @@ func TestRelayReports(t *testing.T) {
 	diff(t, "unused objects", parse(t, `[{"kind":"PeerAuthentication","namespace":"`+first.Namespace+`","name":"`+first.Name+`","message":"istiod has another one","state":"Shadowed"},
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
-	diff(t, "fleet", "Refused the relay keeps an older configuration: the update deletes 30 of 40 objects", fleet())
+	diff(t, "fleet", "Rejected the relay keeps an older configuration: the update deletes 30 of 40 objects", fleet())
 	status := s.must(200, "GET", inboundPath+"/status", "").decoded(t).(map[string]any)["clusters"].([]any)[0].(map[string]any)
-	diff(t, "intent with an unused object", []any{"Failed", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
+	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
 		if !strings.Contains(metrics, line+"\n") {
@@ -279,7 +279,7 @@ func TestRelayReports(t *testing.T) {
 		edge.Sent(typ.GroupKind(), snap.Resources(typ.ID).Version(), snap.Revision)
 		edge.Acknowledged(typ.GroupKind(), snap.Resources(typ.ID).Version())
 	}
-	diff(t, "intent after a change", "Acknowledged", s.states(inboundPath)["acme/edge-1"])
+	diff(t, "intent after a change", "InSync", s.states(inboundPath)["acme/edge-1"])
 }
 
 // TestUnusedObjectsOfOthers checks that only those who may read an intent hear that its objects
@@ -320,7 +320,7 @@ func TestWaitForDelivery(t *testing.T) {
 			t.Errorf("the response comes before %s has its configuration", name)
 		}
 		path := intent.ClusterPath("acme", name)
-		edge := s.tracker.Connect(path, clusters.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
+		edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
 		snap := s.snapshots.Build(s.store.Set(), path)
 		for _, typ := range resource.XDSTypes {
 			if all := snap.Resources(typ.ID); all.Len() > 0 {
@@ -330,7 +330,7 @@ func TestWaitForDelivery(t *testing.T) {
 		}
 	}
 	for _, c := range (<-held).decoded(t).(map[string]any)["clusters"].([]any) {
-		diff(t, "state", "Acknowledged", c.(map[string]any)["state"])
+		diff(t, "state", "InSync", c.(map[string]any)["state"])
 	}
 }
 

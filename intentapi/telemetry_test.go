@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore"
@@ -34,7 +34,7 @@ func TestFleetMetrics(t *testing.T) {
 	expect("before any edge", `clusters{connectivity="NeverSeen"} 2`, "behind_clusters 0\n", "longest_lag_seconds 0\n")
 
 	path := intent.ClusterPath("acme", "edge-1")
-	edge := s.tracker.Connect(path, clusters.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
+	edge := s.tracker.Connect(path, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"})
 	expect("connected", `clusters{connectivity="Connected"} 1`, "behind_clusters 1\n", "longest_lag_seconds 0\n")
 	later.Store(int64(time.Minute))
 	expect("a minute later", "behind_clusters 1\n", "longest_lag_seconds 60")

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -112,7 +112,7 @@ func TestStreamsPerClusterAreLimited(t *testing.T) {
 		t.Fatal(err)
 	}
 	wait.True(t, "the first is served", func() bool {
-		return h.tracker.Status(clusterPath("a")).Connectivity == clusters.Connected
+		return h.tracker.Status(clusterPath("a")).Connectivity == response.Connected
 	})
 	second := h.connect(t, "a.example")
 	second.ask(virtualServices)

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -56,7 +56,7 @@ func TestClusterBySNI(t *testing.T) {
 		diff(t, test.sni+" "+test.authority, []string{test.want}, names(t, c.next()))
 	}
 	peer := h.tracker.Status(clusterPath("b")).Connections[0].Peer
-	diff(t, "peer", clusters.Peer{Address: peer.Address, Protocol: "sotw", SNI: "lb.example", Authority: "b.example:15012", Node: peer.Node, Revision: "canary"}, peer)
+	diff(t, "peer", response.Peer{Address: peer.Address, Protocol: "sotw", SNI: "lb.example", Authority: "b.example:15012", Node: peer.Node, Revision: "canary"}, peer)
 }
 
 // fixedSNI is TLS credentials with a fixed SNI, whatever the authority is.

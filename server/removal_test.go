@@ -9,7 +9,7 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -161,7 +161,7 @@ type manualStream struct {
 
 func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStream {
 	t.Helper()
-	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+	connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
 	t.Cleanup(connection.Close)
 	s := &manualStream{t: t, h: h, subs: map[string]*subscription{}}
 	s.stream = &stream{

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -90,7 +91,7 @@ func (s *Server) openSession(ctx context.Context, p *protocol) (*session, error)
 	}
 	session := &session{
 		protocol: p, cluster: cluster, client: c, endSignal: make(chan struct{}), recheck: make(chan struct{}, 1),
-		connection: s.config.Tracker.Connect(cluster, clusters.Peer{Address: c.address, Protocol: p.name, SNI: c.sni, Authority: c.authority}),
+		connection: s.config.Tracker.Connect(cluster, response.Peer{Address: c.address, Protocol: p.name, SNI: c.sni, Authority: c.authority}),
 		logger:     s.config.Logger.With("cluster", cluster.ClusterName(), "peer", c.address, "protocol", p.name),
 	}
 	s.metrics.streams.WithLabelValues(p.name).Inc()

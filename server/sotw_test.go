@@ -17,7 +17,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
@@ -220,28 +220,28 @@ func TestACKAndNACK(t *testing.T) {
 		TypeUrl: virtualServices, VersionInfo: first.VersionInfo, ResponseNonce: second.Nonce,
 		ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no such host"},
 	})
-	var got clusters.Status
+	var got response.XDSStatus
 	wait.True(t, "the second version is rejected", func() bool {
 		got = h.tracker.Status(clusterPath("a"))
 		return got.Types[0].Rejected != nil
 	})
 	peer := got.Connections[0].Peer
 	peer.Address = ""
-	diff(t, "peer", clusters.Peer{
+	diff(t, "peer", response.Peer{
 		Protocol: "sotw", Authority: "a.example:15010",
 		Node: "sidecar~10.0.0.1~istiod-0.istio-system~istio-system.svc.cluster.local", Revision: "canary",
 	}, peer)
 	at := got.Types[0]
-	for _, mark := range []*clusters.VersionAt{at.Sent, at.Acknowledged} {
+	for _, mark := range []*response.VersionAt{at.Sent, at.Acknowledged} {
 		mark.At = time.Time{}
 	}
 	at.Rejected.At = time.Time{}
 	revision := m.Set().Revision()
-	diff(t, "status", clusters.TypeStatus{
+	diff(t, "status", response.TypeStatus{
 		Type:         "networking.istio.io/VirtualService",
-		Sent:         &clusters.VersionAt{Version: second.VersionInfo, Revision: revision},
-		Acknowledged: &clusters.VersionAt{Version: first.VersionInfo, Revision: revision - 1},
-		Rejected:     &clusters.Rejection{Version: second.VersionInfo, Message: "no such host"},
+		Sent:         &response.VersionAt{Version: second.VersionInfo, Revision: revision},
+		Acknowledged: &response.VersionAt{Version: first.VersionInfo, Revision: revision - 1},
+		Rejected:     &response.Rejection{Version: second.VersionInfo, Message: "no such host"},
 	}, at)
 	// The refused version is not sent again, but the next one is.
 	m.apply(t, route(t, "r", "three", "a"))
@@ -267,7 +267,7 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 	c.ask(virtualServices)
 	wait.True(t, "the stream waits", func() bool { return goroutines("(*Server).waitUntilCurrent") > 0 })
 	m.apply(t, cluster(t, "a"))
-	if h.tracker.Status(clusterPath("a")).Connectivity != clusters.NeverSeen {
+	if h.tracker.Status(clusterPath("a")).Connectivity != response.NeverSeen {
 		t.Error("the stream was admitted before the store was loaded")
 	}
 	m.apply(t, cluster(t, "b"),

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -60,7 +60,7 @@ func FuzzRequests(f *testing.F) {
 			again = encode(&discovery.DeltaDiscoveryRequest{TypeUrl: typeURL, ResponseNonce: nonce})
 		}
 		transport := &requestScript{requests: [][]byte{first, second, again, first, second, first}}
-		connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+		connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
 		defer connection.Close()
 		sent := 0
 		s := &stream{
@@ -117,7 +117,7 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+	connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
 	defer connection.Close()
 	sent := []string{}
 	s := &stream{
@@ -152,7 +152,7 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 func TestSubscriptionsAreLimited(t *testing.T) {
 	h := startServer(t, newStore(t))
 	h.waitUntilBuilt(t)
-	connection := h.tracker.Connect(clusterPath("a"), clusters.Peer{})
+	connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
 	defer connection.Close()
 	s := &stream{
 		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},

@@ -180,10 +180,10 @@ func TestUnusedObjects(t *testing.T) {
 			return nil
 		})
 	}
-	const isDropped = "1 [{Gateway other Dropped} {Sidecar own Shadowed}] 2 Failed Failed Acknowledged"
+	const isDropped = "1 [{Gateway other Dropped} {Sidecar own Shadowed}] 2 Rejected Rejected InSync"
 	waitForStates(isDropped)
 	put(gateway("stable"))
-	waitForStates("1 [{Sidecar own Shadowed}] 1 Acknowledged Failed Acknowledged")
+	waitForStates("1 [{Sidecar own Shadowed}] 1 InSync Rejected InSync")
 	put(gateway("canary"))
 	pushed := time.Now()
 	waitForStates(isDropped)

@@ -129,14 +129,14 @@ func TestRolloutRefused(t *testing.T) {
 	f := startRolloutFleet(t)
 	before := f.hashes(t)
 	rollout := f.rollOutServices(t, byRing, reservedPort, "a", "b", "c", "d", "e", "f")
-	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/sim-07 in wave 2 refuses the change: ServiceEntry: ")
+	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/sim-07 in wave 2 rejects the change: ServiceEntry: ")
 	f.waitForHashes(t, before)
 
 	// A real istiod acknowledges an object of another revision, and drops it.
 	rollout = f.node.StartRollout(t, http.MethodPut, webIntents+"/istio-resources/other", `{metadata: {name: other}, spec: {clusters: {clusters: [`+edge2+`], selector: {matchLabels: {simulated: 'yes'}}},
   resource: {apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: other, labels: {istio.io/rev: canary}}, spec: {egress: [{hosts: [./*]}]}}}}`,
 		`{"waves":[{"matchLabels":{"ring":"0"}},{"clusters":["edge/shop-2"]}]}`)
-	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/shop-2 in wave 2 refuses the change: istiod does not use Sidecar shop/other")
+	f.node.WaitForRollout(t, rollout, "RolledBack", "edge/shop-2 in wave 2 rejects the change: istiod does not use Sidecar shop/other")
 	f.waitForHashes(t, before)
 }
 

@@ -6,43 +6,41 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"github.com/meshwright/meshwright/api/response"
 )
 
 // publishedName is a name that is published, or has to be withdrawn.
 type publishedName struct {
-	records []Record // that it should have; none if it has to be withdrawn
-	isOurs  bool     // it has our mark, as far as known
-	isTaken bool     // it has records of somebody else, as far as known
+	records []response.DNSRecord // that it should have; none if it has to be withdrawn
+	isOurs  bool                 // it has our mark, as far as known
+	isTaken bool                 // it has records of somebody else, as far as known
 	// isRefused is true after the name server has refused to change the name for another
 	// reason.
 	isRefused bool
-	state     State
+	state     response.DNSState
 	message   string
 	since     time.Time // when it got into the state
 }
 
-func (n *publishedName) setState(s State, message string) {
+func (n *publishedName) setState(s response.DNSState, message string) {
 	if n.state != s {
 		n.since = time.Now()
 	}
 	n.state, n.message = s, message
 }
 
-// Record is all records of one type that a name has.
-type Record struct {
-	Type   string   `json:"type"` // A, AAAA or CNAME
-	Values []string `json:"values"`
-}
-
-func equalRecords(a, b []Record) bool {
-	return slices.EqualFunc(a, b, func(r, s Record) bool { return r.Type == s.Type && slices.Equal(r.Values, s.Values) })
+func equalRecords(a, b []response.DNSRecord) bool {
+	return slices.EqualFunc(a, b, func(r, s response.DNSRecord) bool { return r.Type == s.Type && slices.Equal(r.Values, s.Values) })
 }
 
 // isAlias reports whether records lead to another name.
-func isAlias(records []Record) bool { return len(records) == 1 && records[0].Type == "CNAME" }
+func isAlias(records []response.DNSRecord) bool {
+	return len(records) == 1 && records[0].Type == "CNAME"
+}
 
 // resourceRecords returns records as package dns has them.
-func resourceRecords(name string, ttl uint32, records []Record) []dns.RR {
+func resourceRecords(name string, ttl uint32, records []response.DNSRecord) []dns.RR {
 	var out []dns.RR
 	for _, r := range records {
 		header := newHeader(name, dns.StringToType[r.Type], ttl)

@@ -11,6 +11,8 @@ import (
 
 	"github.com/miekg/dns"
 	"golang.org/x/time/rate"
+
+	"github.com/meshwright/meshwright/api/response"
 )
 
 const (
@@ -256,8 +258,8 @@ func (c *content) add(rr dns.RR, names map[string]bool) {
 // change is the update of one name.
 type change struct {
 	name    string
-	records []Record // that the name should have; none if it is withdrawn
-	isOurs  bool     // the name has our mark
+	records []response.DNSRecord // that the name should have; none if it is withdrawn
+	isOurs  bool                 // the name has our mark
 }
 
 // update changes names, all or none.

@@ -4,47 +4,28 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
-// State tells how far the records of a name have come.
-type State string
-
-// The states.
-const (
-	Published State = "Published" // the name server has the records
-	Pending   State = "Pending"   // they are on their way, or the name server can't be reached
-	Failed    State = "Failed"    // the name server refuses them, or somebody else has the name
-)
-
-// NameStatus is the state of the DNS records of one external name.
-type NameStatus struct {
-	Name    string    `json:"name"`
-	Records []Record  `json:"records"` // that the name should have
-	State   State     `json:"state"`
-	Message string    `json:"message,omitempty"` // what is wrong, and what to do about it
-	Since   time.Time `json:"since,omitzero"`
-}
-
 // Report is what one member knows about some names. Only the leader knows anything.
 type Report struct {
-	IsLeader bool                  `json:"isLeader,omitempty"`
-	Names    map[string]NameStatus `json:"names,omitempty"`
+	IsLeader bool                        `json:"isLeader,omitempty"`
+	Names    map[string]response.DNSName `json:"names,omitempty"`
 }
 
 // Report returns what this member knows about some names.
 func (u *Updater) Report(names []string) Report {
-	r := Report{IsLeader: u.config.Store.IsLeader(), Names: map[string]NameStatus{}}
+	r := Report{IsLeader: u.config.Store.IsLeader(), Names: map[string]response.DNSName{}}
 	zones := u.currentZones()
 	for _, name := range names {
 		z := zoneOf(zones, name)
 		if z == nil {
 			if zones != nil || len(u.config.Settings.Zones) == 0 {
-				r.Names[name] = NameStatus{Name: name, State: Failed, Message: "the DNS settings of the leader have no zone for this name: add one to the file that --dns-config names"}
+				r.Names[name] = response.DNSName{Name: name, State: response.DNSFailed, Message: "the DNS settings of the leader have no zone for this name: add one to the file that --dns-config names"}
 			}
 			continue
 		}
@@ -57,15 +38,15 @@ func (u *Updater) Report(names []string) Report {
 
 // Status returns the state of those names that the server publishes itself, in order. It
 // asks the leader.
-func (u *Updater) Status(ctx context.Context, set *intent.Set, names []string) []NameStatus {
-	var out []NameStatus
+func (u *Updater) Status(ctx context.Context, set *intent.Set, names []string) []response.DNSName {
+	var out []response.DNSName
 	notes := map[string]string{}
 	for _, name := range names {
 		records, omitted := recordsOf(set, name)
 		if len(records) == 0 {
 			continue // no cluster has provider rfc2136, or the problems of the cluster say what is missing
 		}
-		out = append(out, NameStatus{Name: name, Records: records, State: Pending})
+		out = append(out, response.DNSName{Name: name, Records: records, State: response.DNSPending})
 		if len(omitted) > 0 {
 			notes[name] = fmt.Sprintf("the gateways at %s are left out: a DNS name has either addresses or one other name", strings.Join(omitted, ", "))
 		}
@@ -80,7 +61,7 @@ func (u *Updater) Status(ctx context.Context, set *intent.Set, names []string) [
 		switch {
 		case !leader.IsLeader:
 			s.Message = "the leader of the store does not answer: try again"
-		case ok && (known.State == Failed || equalRecords(known.Records, s.Records)):
+		case ok && (known.State == response.DNSFailed || equalRecords(known.Records, s.Records)):
 			s.State, s.Message, s.Since = known.State, known.Message, known.Since
 		}
 		if s.Message == "" {
@@ -90,7 +71,7 @@ func (u *Updater) Status(ctx context.Context, set *intent.Set, names []string) [
 	return out
 }
 
-func (u *Updater) askLeader(ctx context.Context, of []NameStatus) Report {
+func (u *Updater) askLeader(ctx context.Context, of []response.DNSName) Report {
 	names := make([]string, len(of))
 	for i, s := range of {
 		names[i] = s.Name

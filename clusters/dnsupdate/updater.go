@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -162,10 +163,10 @@ func zoneOf(zones []*zone, name string) *zone {
 
 // recordsOf returns the records that a name should have, and the host names of gateways
 // that they can't lead to.
-func recordsOf(set *intent.Set, name string) (records []Record, omitted []string) {
+func recordsOf(set *intent.Set, name string) (records []response.DNSRecord, omitted []string) {
 	wanted, omitted := generate.DNSRecords(set, name)
 	for _, r := range wanted {
-		records = append(records, Record{Type: r.RecordType, Values: slices.Clone(r.Targets)})
+		records = append(records, response.DNSRecord{Type: r.RecordType, Values: slices.Clone(r.Targets)})
 	}
 	return records, omitted
 }

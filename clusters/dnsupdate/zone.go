@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
@@ -60,7 +61,7 @@ func markOf(owner string) string { return "heritage=meshwright,meshwright/owner=
 
 // set tells the zone which records a name should have. Without any, the name is
 // withdrawn.
-func (z *zone) set(name string, records []Record) {
+func (z *zone) set(name string, records []response.DNSRecord) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	known := z.names[name]
@@ -74,7 +75,7 @@ func (z *zone) set(name string, records []Record) {
 		return
 	}
 	known.records = records
-	known.setState(Pending, "")
+	known.setState(response.DNSPending, "")
 	select {
 	case z.changed <- struct{}{}:
 	default:
@@ -173,8 +174,8 @@ func (z *zone) retryRefused() {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	for _, n := range z.names {
-		if n.isRefused && n.state == Failed {
-			n.setState(Pending, n.message)
+		if n.isRefused && n.state == response.DNSFailed {
+			n.setState(response.DNSPending, n.message)
 		}
 	}
 }
@@ -186,7 +187,7 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 	defer z.mu.Unlock()
 	for name, mark := range found.marks {
 		if z.names[name] == nil && mark == z.server.mark {
-			z.names[name] = &publishedName{since: time.Now(), state: Pending, isOurs: true} // no intent asks for it any more
+			z.names[name] = &publishedName{since: time.Now(), state: response.DNSPending, isOurs: true} // no intent asks for it any more
 		}
 	}
 	for name, n := range z.names {
@@ -203,13 +204,13 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 				delete(z.names, name)
 			}
 		case n.isOurs && slices.Equal(records, sortedTexts(resourceRecords(name, z.settings.TTL, n.records))):
-			n.setState(Published, "")
+			n.setState(response.DNSPublished, "")
 		case n.isTaken && !n.isOurs && mark != "":
-			n.setState(Failed, fmt.Sprintf("the name belongs to another store: %s has the text %q. If that store no longer exists, set its owner in the DNS settings", markPrefix+name, mark))
+			n.setState(response.DNSFailed, fmt.Sprintf("the name belongs to another store: %s has the text %q. If that store no longer exists, set its owner in the DNS settings", markPrefix+name, mark))
 		case n.isTaken:
-			n.setState(Failed, z.conflictMessage(name, n))
+			n.setState(response.DNSFailed, z.conflictMessage(name, n))
 		default:
-			n.setState(Pending, n.message)
+			n.setState(response.DNSPending, n.message)
 		}
 	}
 }
@@ -222,7 +223,7 @@ func (z *zone) conflictMessage(name string, n *publishedName) string {
 	return fmt.Sprintf("the name has records that somebody else has made, and they stay as they are: delete them, or hand the name over with the record %s TXT %q", markPrefix+name, z.server.mark)
 }
 
-func countValues(records []Record) int {
+func countValues(records []response.DNSRecord) int {
 	n := 0
 	for _, r := range records {
 		n += len(r.Values)
@@ -240,7 +241,7 @@ func (z *zone) pendingChanges() []change {
 	records := 0
 	for name, n := range z.names {
 		isAlone := n.isRefused || n.isTaken
-		if n.state != Pending || len(changes) > 0 && (isAlone || records+countValues(n.records) > maxRecords) {
+		if n.state != response.DNSPending || len(changes) > 0 && (isAlone || records+countValues(n.records) > maxRecords) {
 			continue
 		}
 		c := change{name: name, records: n.records, isOurs: n.isOurs || len(n.records) == 0}
@@ -303,7 +304,7 @@ func (z *zone) refuse(c change, refused *refusal) error {
 		z.log.Warn("the DNS records of a name can't be changed", "name", c.name, "reason", message)
 	}
 	n.isOurs, n.isTaken, n.isRefused = false, refused.isUnmetPrerequisite(), !refused.isUnmetPrerequisite()
-	n.setState(Failed, message)
+	n.setState(response.DNSFailed, message)
 	z.mu.Unlock()
 	if refused.isUnmetPrerequisite() {
 		return nil
@@ -328,41 +329,41 @@ func (z *zone) finish(changes []change) {
 		case len(n.records) == 0:
 			delete(z.names, c.name)
 		default:
-			n.setState(Published, "")
+			n.setState(response.DNSPublished, "")
 		}
 	}
 }
 
 // status returns the state of a name.
-func (z *zone) status(name string) (NameStatus, bool) {
+func (z *zone) status(name string) (response.DNSName, bool) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	n := z.names[name]
 	if n == nil {
-		return NameStatus{}, false
+		return response.DNSName{}, false
 	}
 	state, message := z.effectiveState(n)
-	return NameStatus{Name: name, Records: n.records, State: state, Message: message, Since: n.since}, true
+	return response.DNSName{Name: name, Records: n.records, State: state, Message: message, Since: n.since}, true
 }
 
 // effectiveState returns the state of a name. If the zone can't be updated, that is the
 // reason why a name is pending. The caller holds mu.
-func (z *zone) effectiveState(n *publishedName) (State, string) {
+func (z *zone) effectiveState(n *publishedName) (response.DNSState, string) {
 	refused := (*refusal)(nil)
 	switch {
-	case n.state != Pending || z.err == nil:
+	case n.state != response.DNSPending || z.err == nil:
 		return n.state, n.message
 	case errors.As(z.err, &refused):
-		return Failed, z.err.Error()
+		return response.DNSFailed, z.err.Error()
 	}
-	return Pending, z.err.Error()
+	return response.DNSPending, z.err.Error()
 }
 
 // counts returns the number of names in each state.
-func (z *zone) counts() map[State]int {
+func (z *zone) counts() map[response.DNSState]int {
 	z.mu.Lock()
 	defer z.mu.Unlock()
-	counts := map[State]int{Published: 0, Pending: 0, Failed: 0}
+	counts := map[response.DNSState]int{response.DNSPublished: 0, response.DNSPending: 0, response.DNSFailed: 0}
 	for _, n := range z.names {
 		state, _ := z.effectiveState(n)
 		counts[state]++

@@ -14,6 +14,7 @@ import (
 	"github.com/miekg/dns"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -32,15 +33,15 @@ func newTestZone(t testing.TB) *zone {
 }
 
 var (
-	oneAddress = []Record{{Type: "A", Values: []string{"203.0.113.10"}}}
-	oneAlias   = []Record{{Type: "CNAME", Values: []string{"LB.cloud.example"}}}
+	oneAddress = []response.DNSRecord{{Type: "A", Values: []string{"203.0.113.10"}}}
+	oneAlias   = []response.DNSRecord{{Type: "CNAME", Values: []string{"LB.cloud.example"}}}
 )
 
 // TestUpdateMessage checks the prerequisites, which protect the records of others, and the
 // changes of an update.
 func TestUpdateMessage(t *testing.T) {
 	m := newTestZone(t).server.newUpdate([]change{
-		{name: "new.example.com", records: []Record{oneAddress[0], {Type: "AAAA", Values: []string{"2001:db8::a"}}}},
+		{name: "new.example.com", records: []response.DNSRecord{oneAddress[0], {Type: "AAAA", Values: []string{"2001:db8::a"}}}},
 		{name: "alias.example.com", records: oneAlias},
 		{name: "ours.example.com", records: oneAddress, isOurs: true},
 		{name: "gone.example.com", isOurs: true},
@@ -77,7 +78,7 @@ func TestUpdateMessage(t *testing.T) {
 // TestAdoptContent compares the names of a zone with what the name server has.
 func TestAdoptContent(t *testing.T) {
 	z := newTestZone(t)
-	wanted := map[string][]Record{
+	wanted := map[string][]response.DNSRecord{
 		"same.example.com": oneAddress, "other-address.example.com": oneAddress, "missing.example.com": oneAddress,
 		"foreign.example.com": oneAddress, "other-store.example.com": oneAddress, "alias-beside-mail.example.com": oneAlias, "example.com": oneAlias,
 	}
@@ -109,15 +110,15 @@ func TestAdoptContent(t *testing.T) {
 	}
 	z.adopt(found, compared)
 
-	got := map[string]State{}
+	got := map[string]response.DNSState{}
 	for _, name := range z.publishedNames() {
 		s, _ := z.status(name)
 		got[name] = s.State
 	}
-	if diff := cmp.Diff(map[string]State{
-		"same.example.com": Published, "other-address.example.com": Pending, "missing.example.com": Pending, "new.example.com": Pending,
-		"foreign.example.com": Failed, "other-store.example.com": Failed, "alias-beside-mail.example.com": Failed, "example.com": Failed,
-		"left.example.com": Pending,
+	if diff := cmp.Diff(map[string]response.DNSState{
+		"same.example.com": response.DNSPublished, "other-address.example.com": response.DNSPending, "missing.example.com": response.DNSPending, "new.example.com": response.DNSPending,
+		"foreign.example.com": response.DNSFailed, "other-store.example.com": response.DNSFailed, "alias-beside-mail.example.com": response.DNSFailed, "example.com": response.DNSFailed,
+		"left.example.com": response.DNSPending,
 	}, got); diff != "" {
 		t.Errorf("states (-want +got):\n%s", diff)
 	}
@@ -164,10 +165,10 @@ func TestZoneError(t *testing.T) {
 	z.set("web.example.com", oneAddress)
 	for _, test := range []struct {
 		err  error
-		want State
+		want response.DNSState
 	}{
-		{errors.New("no route to host"), Pending},
-		{&refusal{dns.RcodeNotAuth, "it does not know the key"}, Failed},
+		{errors.New("no route to host"), response.DNSPending},
+		{&refusal{dns.RcodeNotAuth, "it does not know the key"}, response.DNSFailed},
 	} {
 		z.setError(context.Background(), test.err)
 		s, _ := z.status("web.example.com")

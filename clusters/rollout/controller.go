@@ -13,9 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
@@ -28,10 +29,8 @@ type Store interface {
 
 // Config holds what a Controller needs.
 type Config struct {
-	Store     Store
-	Snapshots *snapshot.Cache
-	// States returns the states of the [WatchedClusters] of a rollout, by provider/cluster.
-	States        func(context.Context, *intent.Set, *intent.Object) map[string]ClusterState
+	Store         Store
+	Delivery      *delivery.Observer
 	PrometheusURL string // "" if there is none
 	Logger        *slog.Logger
 	Registerer    prometheus.Registerer
@@ -57,8 +56,8 @@ type Controller struct {
 
 // watch is what this leader has seen of an active rollout.
 type watch struct {
-	verified *intent.Set                        // at which its steps were safe
-	lasted   map[string]map[State]time.Duration // by cluster
+	verified *intent.Set                                 // at which its steps were safe
+	lasted   map[string]map[response.State]time.Duration // by cluster
 	seenAt   time.Time
 	phase    waves.Phase
 
@@ -91,14 +90,14 @@ func (c *Controller) Run(ctx context.Context) error {
 }
 
 func (c *Controller) check(ctx context.Context) {
-	if !c.config.Snapshots.IsReady() {
+	if !c.config.Delivery.Snapshots.IsReady() {
 		return
 	}
 	set, known := c.config.Store.Set(), c.watches
 	c.watches = map[intent.Path]*watch{}
 	for _, o := range set.ActiveRollouts() {
 		c.watches[o.Path] = cmp.Or(known[o.Path], &watch{})
-		if c.config.Snapshots.Revision() < o.Revision() {
+		if c.config.Delivery.Snapshots.Revision() < o.Revision() {
 			continue // the clusters would seem to have what they should
 		}
 		if d := c.decide(ctx, set, o, c.watches[o.Path]); d.Action != "" {
@@ -120,8 +119,7 @@ func (c *Controller) decide(ctx context.Context, set *intent.Set, o *intent.Obje
 		}
 	}
 	w.verified = set
-	states := c.config.States(ctx, set, o)
-	w.observe(r.Progress.Phase, states, time.Now())
+	states := w.observe(r.Progress.Phase, c.config.Delivery.Rollout(ctx, set, o), time.Now())
 	d := Decide(r, states, time.Now())
 	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
 		return c.applyMetric(ctx, r, w, d)
@@ -141,27 +139,28 @@ func (c *Controller) isAffected(old, set *intent.Set, o *intent.Object) bool {
 	return !isKnown || slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 
-// observe adds to the states how long each has lasted since the cluster last confirmed, so that a
+// observe returns the states with how long each has lasted since the cluster last confirmed, so that a
 // cluster whose connection flaps is late some time, too. A rollback starts the clocks again.
-func (w *watch) observe(phase waves.Phase, states map[string]ClusterState, now time.Time) {
+func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
 	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
-		w.lasted = map[string]map[State]time.Duration{}
+		w.lasted = map[string]map[response.State]time.Duration{}
 	}
+	out := make(map[string]ClusterState, len(states))
 	for name, c := range states {
 		switch lasted := w.lasted[name]; {
-		case c.State == Confirmed:
+		case c.State == response.StateInSync:
 			delete(w.lasted, name)
 		case lasted == nil:
-			w.lasted[name] = map[State]time.Duration{}
+			w.lasted[name] = map[response.State]time.Duration{}
 		default:
 			lasted[c.State] += now.Sub(w.seenAt)
-			c.For = lasted[c.State]
-			states[name] = c
 		}
+		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State]}
 	}
 	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
 		w.failingAt = time.Time{}
 	}
+	return out
 }
 
 // applyMetric asks Prometheus now and then while a wave soaks, and once more at the end. A wave

@@ -6,13 +6,21 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
-// Decision is what a rollout should do next.
+// ClusterState is the state of one cluster in a rollout.
+type ClusterState struct {
+	State   response.State
+	Message string
+	For     time.Duration // how long the controller has seen the state
+}
+
+// Decision is the next action of a rollout.
 type Decision struct {
 	Action waves.Action // "" to wait
-	Reason string       // for the action, or what the rollout waits for
+	Reason string       // for the action, or for the wait
 }
 
 func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Sprintf(format, args...)} }
@@ -20,8 +28,8 @@ func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Spr
 // maxRollbackWait is how long a rollback waits for a connected cluster that no other depends on.
 const maxRollbackWait = 30 * time.Second
 
-// Decide returns what an active rollout should do, given the states of its [WatchedClusters]. It
-// does not know the strategy's metric. It is pure.
+// Decide returns the next action of an active rollout, given the states of the clusters that have
+// got its change. It does not know the strategy's metric. It is pure.
 func Decide(r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
 	p := &r.Progress
 	switch p.Phase {
@@ -42,25 +50,35 @@ func Decide(r *intent.RolloutSpec, states map[string]ClusterState, now time.Time
 	return Decision{waves.Promote, fmt.Sprintf("wave %d has soaked", p.CurrentStep().Wave)}
 }
 
+// Explain returns the reason for which an active rollout waits or moves, given the states of its
+// clusters.
+func Explain(r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
+	d := Decide(r, new(watch).observe(r.Progress.Phase, states, now), now)
+	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
+		return "it waits for a value of the metric"
+	}
+	return d.Reason
+}
+
 // failure returns why a cluster that gets the change has failed, or "".
 func (c ClusterState) failure(s *waves.Strategy) string {
 	switch isLate := c.For >= waves.Duration(s.Timeout); {
-	case c.State == Refused:
-		return "refuses the change: " + c.Message
-	case (c.State == Pending || c.State == Unverified) && isLate:
+	case c.State == response.StateRejected:
+		return "rejects the change: " + c.Message
+	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
 		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
 	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
-		return "has been away for " + s.Timeout
+		return "has been disconnected for " + s.Timeout
 	}
 	return ""
 }
 
 func (c ClusterState) isAbsent(s *waves.Strategy) bool {
-	return c.State == Away && c.For >= waves.Duration(s.Absent.After)
+	return c.State == response.StateDisconnected && c.For >= waves.Duration(s.Absent.After)
 }
 
 // findFailure returns why the rollout has failed, or "". Earlier waves count, too: a cluster may
-// refuse the change when it returns.
+// reject the change when it returns.
 func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 	failures := 0
 	for _, step := range r.Progress.Steps[:r.Progress.Reached] {
@@ -85,7 +103,7 @@ func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision 
 	}
 	confirmed, confirmedInWave := 0, 0
 	for _, reached := range p.Steps[:p.Reached] {
-		n := len(slices.DeleteFunc(slices.Clone(reached.Clusters), func(name string) bool { return states[name].State != Confirmed }))
+		n := len(slices.DeleteFunc(slices.Clone(reached.Clusters), func(name string) bool { return states[name].State != response.StateInSync }))
 		if confirmed += n; reached.Wave == step.Wave {
 			confirmedInWave += n
 		}
@@ -132,6 +150,6 @@ func decideRollback(r *intent.RolloutSpec, states map[string]ClusterState) Decis
 func unconfirmed(names []string, states map[string]ClusterState) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		c, exists := states[name]
-		return !exists || c.State == Confirmed
+		return !exists || c.State == response.StateInSync
 	})
 }

@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
 func TestDecide(t *testing.T) {
-	confirmed, refused := ClusterState{State: Confirmed}, ClusterState{State: Refused, Message: "no"}
-	reconnecting, absent, gone := ClusterState{State: Away}, ClusterState{State: Away, For: 3 * time.Minute}, ClusterState{State: Away, For: time.Hour}
+	confirmed, refused := ClusterState{State: response.StateInSync}, ClusterState{State: response.StateRejected, Message: "no"}
+	reconnecting, absent, gone := ClusterState{State: response.StateDisconnected}, ClusterState{State: response.StateDisconnected, For: 3 * time.Minute}, ClusterState{State: response.StateDisconnected, For: time.Hour}
 	for _, tc := range []struct {
 		strategy string
 		a, b     ClusterState
@@ -22,19 +23,19 @@ func TestDecide(t *testing.T) {
 	}{
 		{`{}`, confirmed, confirmed, "{promote a, b confirmed the change}"},
 		{`{}`, confirmed, gone, "{ it waits for b}"},
-		{`{}`, confirmed, refused, "{abort b in wave 1 refuses the change: no}"},
-		{`{}`, confirmed, ClusterState{Pending, "it is mute", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: it is mute}"},
-		{`{}`, confirmed, ClusterState{Unverified, "no istiod", time.Minute}, "{ it waits for b}"},
-		{`{}`, confirmed, ClusterState{Unverified, "no istiod", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: no istiod}"},
+		{`{}`, confirmed, refused, "{abort b in wave 1 rejects the change: no}"},
+		{`{}`, confirmed, ClusterState{response.StatePending, "it is mute", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: it is mute}"},
+		{`{}`, confirmed, ClusterState{response.StateUnverified, "no istiod", time.Minute}, "{ it waits for b}"},
+		{`{}`, confirmed, ClusterState{response.StateUnverified, "no istiod", time.Hour}, "{abort b in wave 1 has not confirmed the change within 10m: no istiod}"},
 		{`{"maxFailures":1}`, confirmed, refused, "{promote wave 1 goes on without b}"},
-		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has confirmed the change, and a refuses the change: no}"},
+		{`{"maxFailures":2}`, refused, refused, "{abort no cluster has confirmed the change, and a rejects the change: no}"},
 		{`{"absent":{"waitFor":1}}`, confirmed, absent, "{promote wave 1 goes on without b}"},
 		{`{"absent":{"waitFor":2}}`, confirmed, absent, "{ it waits for b}"},
 		{`{"absent":{"policy":"skip"}}`, confirmed, absent, "{promote wave 1 goes on without b}"},
 		{`{"absent":{"policy":"skip"}}`, confirmed, reconnecting, "{ it waits for b}"},
 		{`{"absent":{"policy":"skip"}}`, gone, gone, "{ it waits for a, b}"},
 		{`{"absent":{"policy":"late"}}`, confirmed, absent, "{ it waits for b}"},
-		{`{"absent":{"policy":"late"}}`, confirmed, gone, "{abort b in wave 1 has been away for 10m}"},
+		{`{"absent":{"policy":"late"}}`, confirmed, gone, "{abort b in wave 1 has been disconnected for 10m}"},
 	} {
 		r := &intent.RolloutSpec{Progress: waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{Wave: 1, Clusters: []string{"a", "b"}}}}}
 		if err := json.Unmarshal([]byte(tc.strategy), &r.Strategy); err != nil {
@@ -47,11 +48,11 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// TestStateOf checks which reports of relays and installers confirm a change.
-func TestStateOf(t *testing.T) {
+// TestRolloutState checks which reports of relays and installers confirm a change.
+func TestRolloutState(t *testing.T) {
 	const before, after = 1, 100 // revisions
 	cluster, known, fresh := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}, intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "new", Message: "no"}
-	refusedBefore := clusters.TypeStatus{Wanted: "bad", Sent: &clusters.VersionAt{Version: "bad", Revision: before}, Rejected: &clusters.Rejection{Version: "bad"}}
+	refusedBefore := response.TypeStatus{Wanted: "bad", Sent: &response.VersionAt{Version: "bad", Revision: before}, Rejected: &response.Rejection{Version: "bad"}}
 	relay := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
 		report := &intent.RelayReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
 		return intent.Acknowledgment{Type: intent.RelayType, Revision: revision, Relay: report}
@@ -64,23 +65,23 @@ func TestStateOf(t *testing.T) {
 		report  intent.Acknowledgment
 		want    string
 	}{
-		{waves.Acknowledged, relay(after, 0, fresh), "Confirmed "},
+		{waves.Acknowledged, relay(after, 0, fresh), "InSync "},
 		{waves.Accepted, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
 		{waves.Acknowledged, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
 		{waves.Acknowledged, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Acknowledged, failing(intent.RelayReport{ReadError: "no token"}), "Confirmed "},
+		{waves.Acknowledged, failing(intent.RelayReport{ReadError: "no token"}), "InSync "},
 		{waves.Accepted, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
 		{waves.Accepted, failing(intent.RelayReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
 		{waves.Accepted, failing(intent.RelayReport{ReadError: "no token"}), "Unverified no token"},
-		{waves.Accepted, failing(intent.RelayReport{}), "Confirmed "}, // a relay that is not told to read back
+		{waves.Accepted, failing(intent.RelayReport{}), "InSync "}, // a relay that is not told to read back
 		{waves.ProxiesInSync, failing(intent.RelayReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
-		{waves.Accepted, relay(after, 0, known), "Confirmed "},
-		{waves.Accepted, relay(after, 2, fresh), "Refused istiod does not use Gateway shop/new: no"},
+		{waves.Accepted, relay(after, 0, known), "InSync "},
+		{waves.Accepted, relay(after, 2, fresh), "Rejected istiod does not use Gateway shop/new: no"},
 		{waves.ProxiesInSync, relay(after, 1, known), "Pending its relay has not seen all proxies in sync"},
-		{waves.ProxiesInSync, relay(after, 2, known), "Confirmed "},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Refused the installer could not apply 21 objects, more than before"},
+		{waves.ProxiesInSync, relay(after, 2, known), "InSync "},
+		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Rejected the installer could not apply 21 objects, more than before"},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: before}, "Pending its installer has not applied the bundle"},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Refused the installer could not apply Gateway shop/new: no"},
+		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Rejected the installer could not apply Gateway shop/new: no"},
 	} {
 		store, strategy := fleettest.Fleet(t, 2), firstWave("c0")
 		report := func(a intent.Acknowledgment, at time.Duration) {
@@ -93,9 +94,9 @@ func TestStateOf(t *testing.T) {
 		strategy.Require = tc.require
 		rollout := start(t, store, strategy, split(t, "v1"))
 		report(tc.report, time.Minute)
-		got := StateOf(store.Set(), specOf(store.Set(), rollout), cluster, Delivery{
-			Status:  clusters.Status{Connectivity: clusters.Connected, ViaRelay: true, Types: []clusters.TypeStatus{{Wanted: "newer", Acknowledged: &clusters.VersionAt{Revision: after}}, refusedBefore}},
-			CanName: func(intent.FailedObject) bool { return true },
+		got := delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), cluster, delivery.RolloutEvidence{
+			XDSStatus: response.XDSStatus{Connectivity: response.Connected, ViaRelay: true, Types: []response.TypeStatus{{Wanted: "newer", Acknowledged: &response.VersionAt{Revision: after}}, refusedBefore}},
+			CanName:   func(intent.FailedObject) bool { return true },
 		})
 		if string(got.State)+" "+got.Message != tc.want {
 			t.Errorf("%s: got %v, want %s", tc.require, got, tc.want)
@@ -107,25 +108,25 @@ func TestStateOf(t *testing.T) {
 func TestSilentClusters(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
-	stateOf := func(c clusters.Connectivity) State {
-		return StateOf(store.Set(), specOf(store.Set(), rollout), fleettest.ClusterPath(0), Delivery{Status: clusters.Status{Connectivity: c}}).State
+	stateOf := func(c response.Connectivity) response.State {
+		return delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), fleettest.ClusterPath(0), delivery.RolloutEvidence{XDSStatus: response.XDSStatus{Connectivity: c}}).State
 	}
-	if got := stateOf(clusters.Disconnected); got != Away {
+	if got := stateOf(response.Disconnected); got != response.StateDisconnected {
 		t.Errorf("a cluster that has not reported since the start is %s", got)
 	}
 	if d := Decide(specOf(store.Set(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("without its first wave: %v", d)
 	}
 	var w watch
-	states := map[string]ClusterState{}
+	var states map[string]ClusterState
 	for i := range 30 {
-		states["edge/c0"] = ClusterState{State: []State{Away, Pending}[i%2]}
-		w.observe(waves.Progressing, states, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
+		flapping := map[string]response.RolloutCluster{"edge/c0": {State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}
+		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
 	}
 	if d := Decide(specOf(store.Set(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("after half an hour of flapping: %v", d)
 	}
-	if err := store.Run(control(store.Set(), rollout, waves.Abort)); err != nil || stateOf(clusters.NeverSeen) != Confirmed {
+	if err := store.Run(control(store.Set(), rollout, waves.Abort)); err != nil || stateOf(response.NeverSeen) != response.StateInSync {
 		t.Errorf("the rollback waits for a cluster that never had the change: %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
 )
@@ -54,14 +55,14 @@ func (m *explorer) key(w world) string {
 func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 	states := map[string]ClusterState{}
 	for i, e := range w.edges {
-		state := Pending
+		state := response.StatePending
 		switch {
 		case e.hasChange == m.isOffered(w, i):
-			state = Confirmed
+			state = response.StateInSync
 		case e.isAway:
-			state = Away
+			state = response.StateDisconnected
 		case e.refuses && !e.hasChange:
-			state = Refused
+			state = response.StateRejected
 		}
 		states[fleettest.ClusterPath(i).ClusterName()] = ClusterState{State: state, For: lasted}
 	}

@@ -55,8 +55,8 @@ func (c *Controller) holdsBackRollback(set *intent.Set, cluster intent.Path) boo
 				continue
 			}
 			earlier, _ := set.AsOf(start - 1)
-			before := c.config.Snapshots.Build(earlier, cluster)
-			return before != nil && checkpoint.CheckDeletions(before, c.config.Snapshots.Build(set, cluster), 0) == nil
+			before := c.config.Delivery.Snapshots.Build(earlier, cluster)
+			return before != nil && checkpoint.CheckDeletions(before, c.config.Delivery.Snapshots.Build(set, cluster), 0) == nil
 		}
 	}
 	return false

@@ -70,13 +70,13 @@ func TestWait(t *testing.T) {
 	}
 
 	got := meshwright("", env, "wait", group, "--timeout", "10ms")
-	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, group+" is not accepted after 10ms\n") {
+	if got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, group+" is not in sync after 10ms\n") {
 		t.Errorf("before the report: %+v", got)
 	}
-	accepted := start(group)
+	inSync := start(group)
 	report(true)
-	if diff := cmp.Diff(result{cli.ExitOK, "accepted  " + group + "\n", ""}, <-accepted); diff != "" {
-		t.Errorf("accepted (-want +got):\n%s", diff)
+	if diff := cmp.Diff(result{cli.ExitOK, "in-sync   " + group + "\n", ""}, <-inSync); diff != "" {
+		t.Errorf("in sync (-want +got):\n%s", diff)
 	}
 	report(false)
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such kind") || !strings.HasSuffix(got.Stderr, group+" has failed on a cluster\n") {
@@ -94,9 +94,9 @@ func TestWait(t *testing.T) {
 		t.Errorf("deleted before (-want +got):\n%s", diff)
 	}
 	for want, args := range map[string][]string{
-		"must be accepted or deleted": {"wait", "--for=ready", group},
-		"delivered to no cluster":     {"wait", "/v2/role-bindings/a"},
-		"is not the path":             {"wait", "edge/a"},
+		"must be in-sync or deleted": {"wait", "--for=ready", group},
+		"delivered to no cluster":    {"wait", "/v2/role-bindings/a"},
+		"is not the path":            {"wait", "edge/a"},
 	} {
 		if got := meshwright("", env, args...); got.Code != cli.ExitUsage || !strings.Contains(got.Stderr, want) {
 			t.Errorf("%v: %+v", args, got)

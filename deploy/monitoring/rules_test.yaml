@@ -27,7 +27,7 @@ tests:
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 2x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="ack"}', values: 0+10x60 }
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 0x60 }
-      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Failed"}', values: 0x60 }
+      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Rejected"}', values: 0x60 }
       - { series: 'meshwright_fleet_unused_objects{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_fleet_held_back_clusters{job="meshwright", instance="a"}', values: 0x60 }
       - { series: 'meshwright_snapshot_problems{job="meshwright", instance="a"}', values: 0x60 }
@@ -65,7 +65,7 @@ tests:
       - { series: 'meshwright_fleet_cluster_states{job="meshwright", instance="a", state="Unverified"}', values: 2x60 }
       - { series: 'meshwright_xds_acks_total{job="meshwright", instance="a", type="networking.istio.io/Gateway", result="nack"}', values: 0x45 1x15 }
       - { series: 'meshwright_xds_waiting_streams{job="meshwright", instance="a"}', values: 1x60 }
-      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Failed"}', values: 2x60 }
+      - { series: 'meshwright_fleet_installers{job="meshwright", instance="a", state="Rejected"}', values: 2x60 }
       - { series: 'meshwright_fleet_unused_objects{job="meshwright", instance="a"}', values: 2x60 }
       - { series: 'meshwright_fleet_held_back_clusters{job="meshwright", instance="a"}', values: 2x60 }
       - { series: 'meshwright_snapshot_problems{job="meshwright", instance="a"}', values: 1x60 }

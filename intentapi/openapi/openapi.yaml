@@ -1981,7 +1981,7 @@ components:
             properties:
               state:
                 type: string
-                enum: [Confirmed, Pending, Unverified, Away, Refused]
+                enum: [Rejected, Unverified, Pending, Disconnected, InSync]
                 description: "Unverified: the cluster's relay has the change, and can't show that istiod has it. It times out like Pending."
               message: { type: string }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
@@ -2278,7 +2278,7 @@ components:
       additionalProperties: false
       description: 'What the installer of the bundle has reported last. It is missing if none has.'
       properties:
-        state: { type: string, enum: [Pending, Applied, Failed], description: 'Pending means that the bundle has changed since.' }
+        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since.' }
         revision: { type: integer, description: 'The store revision of the bundle.' }
         at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour.' }
         failed: { type: integer, description: 'The number of objects that could not be applied or deleted.' }
@@ -2366,6 +2366,10 @@ components:
       additionalProperties: false
       properties:
         type: { type: string, description: group/Kind }
+        state:
+          type: string
+          enum: [Rejected, Unverified, Pending, Sent, InSync]
+          description: 'The state of the current version, in the words of the status of an intent. The types of a connection leave it out.'
         wanted: { type: string, description: 'The version that the cluster should have.' }
         sent: { $ref: '#/components/schemas/VersionAt' }
         acknowledged: { $ref: '#/components/schemas/VersionAt' }
@@ -2379,13 +2383,13 @@ components:
             at: { type: string, format: date-time }
     SyncState:
       type: string
-      enum: [Refused, Unverified, Incomplete, Behind, Away, NeverSeen, Unknown, InSync]
+      enum: [Rejected, Unverified, Incomplete, Pending, Disconnected, NeverSeen, Unknown, InSync]
       description: |
         The state of a cluster in a word. The cluster needs attention in every state but InSync. A cluster that is present has
         the first of these states that applies.
-        Refused: it refuses or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its relay
+        Rejected: it rejects or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its relay
         has the configuration, or that its bundle was applied. Incomplete: a part of its configuration could not be generated.
-        Behind: it has not confirmed its current configuration yet. Away: it is not connected. NeverSeen: it never was.
+        Pending: it has not confirmed its current configuration yet. Disconnected: it is not connected. NeverSeen: it never was.
         Unknown: this node has not built its configuration yet. InSync: it has confirmed its current configuration.
     Connectivity: { type: string, enum: [Connected, Disconnected, NeverSeen] }
     Lag:
@@ -2488,11 +2492,12 @@ components:
               cluster: { type: string, description: provider/cluster }
               state:
                 type: string
-                enum: [Pending, Sent, Unverified, Acknowledged, Applied, Failed]
+                enum: [Incomplete, Rejected, Unverified, Pending, Sent, InSync]
                 description: >-
                   Pending: the objects are not built or not sent yet. Sent: istiod has not acknowledged them yet, or its relay has
                   not reported that yet. Unverified: the cluster's relay has them, and nothing shows that istiod does.
-                  Acknowledged: istiod has them. Applied: the installer has applied them. Failed: see the message.
+                  InSync: istiod has them, or the installer has applied them. Rejected: one of them does not take effect.
+                  Incomplete: some could not be generated.
               message: { type: string }
               objects: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
               problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
@@ -2564,7 +2569,7 @@ components:
             connected: { type: integer }
             disconnected: { type: integer }
             neverSeen: { type: integer }
-            behind: { type: integer }
+            behind: { type: integer, description: 'Clusters that have a lag, in whichever state.' }
             withProblems: { type: integer }
             needsAttention: { type: integer, description: 'Clusters whose state is not InSync.' }
             unknown:
@@ -2607,7 +2612,7 @@ components:
       properties:
         cluster: { type: string, description: provider/cluster }
         state: { $ref: '#/components/schemas/SyncState' }
-        since: { type: string, format: date-time, description: 'Since when the cluster has been connected, or away.' }
+        since: { type: string, format: date-time, description: 'Since when the cluster has been connected, or disconnected.' }
         region: { type: string }
         zone: { type: string }
         labels: { $ref: '#/components/schemas/Labels' }

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/meshwright/meshwright/api/orchestratorpb"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
@@ -53,17 +54,7 @@ type Reporter struct {
 type observerState struct {
 	Observer
 	mu   sync.Mutex // guards last
-	last Report
-}
-
-// Report says whether an observer has taken the latest event.
-type Report struct {
-	Name     string    `json:"name"`               // of the observer: its URL
-	Event    string    `json:"event,omitempty"`    // ready or stopping; "": the node has not been ready yet
-	Taken    bool      `json:"taken"`              // the observer has the event
-	Attempts int       `json:"attempts,omitempty"` // to send the event
-	At       time.Time `json:"at,omitzero"`        // of the last attempt
-	Error    string    `json:"error,omitempty"`    // of the last attempt
+	last response.OrchestratorStatus
 }
 
 // New returns a Reporter.
@@ -76,7 +67,7 @@ func New(c Config) *Reporter {
 		r.attempts.WithLabelValues("ready", result) // a series that starts with 0 lets an alert see the first event
 	}
 	for _, o := range c.Observers {
-		r.observers = append(r.observers, &observerState{Observer: o, last: Report{Name: o.Name()}})
+		r.observers = append(r.observers, &observerState{Observer: o, last: response.OrchestratorStatus{Name: o.Name()}})
 	}
 	c.Registerer.MustRegister(r.attempts, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "meshwright_orchestrator_pending_reports",
@@ -86,8 +77,8 @@ func New(c Config) *Reporter {
 }
 
 // Reports returns the latest report to each observer.
-func (r *Reporter) Reports() []Report {
-	out := []Report{}
+func (r *Reporter) Reports() []response.OrchestratorStatus {
+	out := []response.OrchestratorStatus{}
 	for _, o := range r.observers {
 		o.mu.Lock()
 		out = append(out, o.last)
@@ -140,7 +131,9 @@ func (r *Reporter) report(ctx context.Context, state orchestratorpb.LifecycleEve
 // send repeats an event until an observer has taken it, or ctx has ended.
 func (r *Reporter) send(ctx context.Context, o *observerState, event *orchestratorpb.LifecycleEvent) {
 	name := strings.ToLower(event.GetState().String())
-	o.update(func(last *Report) { *last = Report{Name: last.Name, Event: name} })
+	o.update(func(last *response.OrchestratorStatus) {
+		*last = response.OrchestratorStatus{Name: last.Name, Event: name}
+	})
 	for pauses := backoff.New(time.Second/2, maxPause); ; {
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
 		err := o.Observe(attempt, event)
@@ -162,8 +155,8 @@ func (r *Reporter) record(o *observerState, event string, err error) {
 		result, text = "failed", err.Error()
 	}
 	r.attempts.WithLabelValues(event, result).Inc()
-	var last, now Report
-	o.update(func(report *Report) {
+	var last, now response.OrchestratorStatus
+	o.update(func(report *response.OrchestratorStatus) {
 		last = *report
 		report.Taken, report.Error, report.At = err == nil, text, time.Now().UTC()
 		report.Attempts++
@@ -177,7 +170,7 @@ func (r *Reporter) record(o *observerState, event string, err error) {
 	}
 }
 
-func (o *observerState) update(change func(*Report)) {
+func (o *observerState) update(change func(*response.OrchestratorStatus)) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	change(&o.last)

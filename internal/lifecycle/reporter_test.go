@@ -23,6 +23,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"github.com/meshwright/meshwright/api/orchestratorpb"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -132,7 +133,7 @@ func TestReports(t *testing.T) {
 		}
 	}
 	wait.True(t, "all orchestrators have taken the event", func() bool {
-		return !slices.ContainsFunc(r.Reports(), func(r lifecycle.Report) bool { return !r.Taken || r.Attempts < 2 || r.Event != "ready" })
+		return !slices.ContainsFunc(r.Reports(), func(r response.OrchestratorStatus) bool { return !r.Taken || r.Attempts < 2 || r.Event != "ready" })
 	})
 	stop()
 	if err := <-done; err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -15,16 +16,16 @@ import (
 //
 // An istiod does not subscribe to a kind that its release lacks. A relay that reads back reports
 // the objects of that kind one by one, so the missing subscription is no error there.
-func checkAcknowledgments(status clusters.Status, snap *snapshot.Snapshot, readsBack bool) error {
-	istiods := slices.DeleteFunc(status.Connections, func(c clusters.ConnectionStatus) bool { return c.Protocol == clusters.RelayProtocol })
+func checkAcknowledgments(status response.XDSStatus, snap *snapshot.Snapshot, readsBack bool) error {
+	istiods := slices.DeleteFunc(status.Connections, func(c response.ConnectionStatus) bool { return c.Protocol == clusters.RelayProtocol })
 	if len(istiods) == 0 {
 		return errors.New("no istiod is connected to the relay: check that istiod runs, and that the relay is in its meshConfig.configSources")
 	}
 	for _, c := range istiods {
 		for _, t := range resource.XDSTypes {
 			wanted := snap.XDSResources(t.ID)
-			var state clusters.TypeStatus
-			if i := slices.IndexFunc(c.Types, func(s clusters.TypeStatus) bool { return s.Type == t.GroupKind() }); i >= 0 {
+			var state response.TypeStatus
+			if i := slices.IndexFunc(c.Types, func(s response.TypeStatus) bool { return s.Type == t.GroupKind() }); i >= 0 {
 				state = c.Types[i]
 			} else if readsBack || wanted.Len() == 0 {
 				continue

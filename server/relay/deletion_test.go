@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -130,7 +130,7 @@ func TestRevertedDeletion(t *testing.T) {
 	f.store.MustApply(t, restore...)
 	wait.True(t, "the relay holds nothing back", func() bool { return r.downstream.configurations[fleettest.ClusterPath(1)].refusal() == "" })
 	wait.True(t, "the hub knows that", func() bool { return !isRejected() })
-	if got := h.tracker.Status(fleettest.ClusterPath(1)).Connectivity; got != clusters.Connected {
+	if got := h.tracker.Status(fleettest.ClusterPath(1)).Connectivity; got != response.Connected {
 		t.Errorf("the cluster is %s", got)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/api/response"
 	readback "github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot"
@@ -139,9 +139,9 @@ func (m *migration) setPlane(plane string) {
 	m.check(plane + " on the stream")
 	wait.Until(m, "the streams to be done", func() error {
 		for _, s := range []*site{m.a, m.b} {
-			var status clusters.Status
+			var status response.XDSStatus
 			m.node.Get(m, path.Dir(istiodCluster)+"/"+s.name+"/status", &status)
-			if slices.ContainsFunc(status.Types, func(t clusters.TypeStatus) bool { return t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted }) {
+			if slices.ContainsFunc(status.Types, func(t response.TypeStatus) bool { return t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted }) {
 				return fmt.Errorf("%s is behind", s.name)
 			}
 		}

@@ -109,13 +109,13 @@ func TestInstaller(t *testing.T) {
 		return nil
 	})
 	c.StartAPIServer(t)
-	waitForInstaller(t, node, "Applied")
+	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 1 {
 		t.Errorf("there are %d PeerAuthentications, want 1", n)
 	}
 	var status struct{ Clusters []struct{ State string } }
-	if node.Get(t, shopIntents+"/status", &status); len(status.Clusters) != 1 || status.Clusters[0].State != "Applied" {
-		t.Errorf("the status of the intents is %+v, want Applied", status)
+	if node.Get(t, shopIntents+"/status", &status); len(status.Clusters) != 1 || status.Clusters[0].State != "InSync" {
+		t.Errorf("the status of the intents is %+v, want InSync", status)
 	}
 
 	// The installer is killed, and the next one goes on.
@@ -124,7 +124,7 @@ func TestInstaller(t *testing.T) {
 	node.Put(t, added, body)
 	c.Kubectl(t, "", "delete", "peerauthentications", "--all", "--namespace=shop") // is repaired
 	c.startInstaller(t, node)
-	waitForInstaller(t, node, "Applied")
+	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "serviceentries,peerauthentications", "shop", ""); n != 2 {
 		t.Errorf("after a restart there are %d objects, want 2", n)
 	}
@@ -137,7 +137,7 @@ func TestInstaller(t *testing.T) {
 	node.Put(t, added, body)
 	taken, body := serviceEntry(t, "taken", "taken.example")
 	node.Put(t, taken, body)
-	waitForInstaller(t, node, "Failed")
+	waitForInstaller(t, node, "Rejected")
 	if text := node.Run(t, "", "status", "edge/shop"); !strings.Contains(text, "kubectl-client-side-apply has other values in .spec") {
 		t.Errorf("the status does not explain the conflict:\n%s", text)
 	}
@@ -150,7 +150,7 @@ func TestInstaller(t *testing.T) {
 
 	// The objects that the installer has created are deleted, and nothing else.
 	node.Delete(t, shopGroup+"?cascade=true")
-	waitForInstaller(t, node, "Applied")
+	waitForInstaller(t, node, "InSync")
 	if got := hosts(); got != "mine.example mine.example" {
 		t.Errorf("after the deletion, the hosts are %s", got)
 	}
@@ -290,7 +290,7 @@ func TestInstallLargeBundle(t *testing.T) {
 	waitForObjects("old.example")
 	c.StopAPIServer()
 	c.StartAPIServer(t)
-	waitForInstaller(t, node, "Applied")
+	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "serviceentries", "shop", ""); n != size {
 		t.Errorf("there are %d objects, want %d", n, size)
 	}
@@ -300,14 +300,14 @@ func TestInstallLargeBundle(t *testing.T) {
 	node.Kill()
 	node.Launch(t)
 	node.WaitReady(t)
-	waitForInstaller(t, node, "Applied")
+	waitForInstaller(t, node, "InSync")
 	hosts := c.Kubectl(t, "", "get", "serviceentries", "--namespace=shop", "--output=jsonpath={.items[*].spec.hosts[0]}")
 	if n := strings.Count(hosts, "new.example"); n != size {
 		t.Errorf("%d objects have changed, want %d", n, size)
 	}
 
 	node.Delete(t, shopGroup+"?cascade=true")
-	waitForInstaller(t, node, "Applied")
+	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "serviceentries", "shop", ""); n != 0 {
 		t.Errorf("after the deletion there are %d objects", n)
 	}

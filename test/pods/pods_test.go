@@ -174,7 +174,7 @@ func (s *site) installInstaller(t *testing.T) {
 	s.follow(t, "install edge/shop-1 --dry-run")
 	s.follow(t, "helm install installer")
 	s.follow(t, "applyset")
-	s.await(t, "meshwright status edge/shop-1", `Applied`)
+	s.await(t, "meshwright status edge/shop-1", `REPORTED +FAILED\s+InSync`)
 
 	// An installer that gets no bundle is alive, and not ready.
 	s.shell.Exec(t, `helm install refused deploy/helm/meshwright-installer --namespace meshwright-installer --set cluster=edge/shop-2 \

@@ -1,15 +1,14 @@
 package clustercmd
 
 import (
-	"encoding/json"
+	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -31,85 +30,44 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, status, err := chooseStatus(args)
-			if err != nil {
-				return cli.Usagef("%w", err)
-			}
 			c, err := conn.Open()
 			if err != nil {
 				return err
 			}
-			body, err := c.Do(cmd.Context(), client.Request{Method: http.MethodGet, Path: path})
+			status, writeRows, err := readStatus(cmd.Context(), c, args)
 			if err != nil {
 				return err
 			}
-			if err := json.Unmarshal(body, status); err != nil {
-				return fmt.Errorf("read the answer to GET %s: %w", path, err)
-			}
-			return cli.PrintValue(cmd.OutOrStdout(), f, json.RawMessage(body), status.writeRows)
+			return cli.PrintValue(cmd.OutOrStdout(), f, status, writeRows)
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "How to print.")
 	return conn.AddTo(cmd)
 }
 
-// statusAnswer is an answer of the server that can be printed as tables.
-type statusAnswer interface{ writeRows(w io.Writer) }
-
-// chooseStatus returns the path to ask, and the type of the answer.
-func chooseStatus(args []string) (path string, status statusAnswer, err error) {
+// readStatus returns the status that the arguments name, and the function that writes its tables.
+func readStatus(ctx context.Context, c *client.Client, args []string) (status any, writeRows func(io.Writer), err error) {
 	if len(args) == 0 {
-		return "/v2/status", &fleetStatus{}, nil
+		s, err := c.FleetStatus(ctx)
+		return s, func(w io.Writer) { writeFleetStatus(w, &s) }, err
 	}
 	if cluster, err := documents.ClusterPath(args[0]); err == nil {
-		return string(cluster) + "/status", &clusterStatus{}, nil
+		s, err := c.ClusterStatus(ctx, cluster)
+		return s, func(w io.Writer) { writeClusterStatus(w, &s) }, err
 	}
 	object, _, err := intent.ParsePath(documents.RESTPath(args[0]))
 	if err != nil {
-		return "", nil, fmt.Errorf("%q is neither PROVIDER/CLUSTER nor the path of an intent", args[0])
+		return nil, nil, cli.Usagef("%q is neither PROVIDER/CLUSTER nor the path of an intent", args[0])
 	}
-	return string(object) + "/status", &intentStatus{}, nil
+	s, err := c.IntentStatus(ctx, object, false)
+	return s, func(w io.Writer) { writeIntentStatus(w, &s) }, err
 }
 
-// lag is how far a cluster is behind.
-type lag struct {
-	Types          int             `json:"types"`
-	OldestRevision intent.Revision `json:"oldestRevision"`
-}
-
-// fleetStatus is the status of all clusters.
-type fleetStatus struct {
-	Revision      intent.Revision `json:"revision"`
-	BuiltRevision intent.Revision `json:"builtRevision"`
-	Clusters      struct {
-		Total          int `json:"total"`
-		Connected      int `json:"connected"`
-		Disconnected   int `json:"disconnected"`
-		NeverSeen      int `json:"neverSeen"`
-		Behind         int `json:"behind"`
-		WithProblems   int `json:"withProblems"`
-		NeedsAttention int `json:"needsAttention"`
-	} `json:"clusters"`
-	NeedsAttention []struct {
-		Cluster string `json:"cluster"`
-		State   string `json:"state"`
-		Message string `json:"message"`
-		Lag     lag    `json:"lag"`
-	} `json:"needsAttention"`
-	Orchestrators []struct {
-		Name     string `json:"name"`
-		Event    string `json:"event"`
-		Taken    bool   `json:"taken"`
-		Attempts int    `json:"attempts"`
-		Error    string `json:"error"`
-	} `json:"orchestrators"`
-}
-
-func (s *fleetStatus) writeRows(w io.Writer) {
+func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
 	c := s.Clusters
 	cli.WriteRow(w, "CLUSTERS", "CONNECTED", "DISCONNECTED", "NEVER SEEN", "BEHIND", "WITH PROBLEMS", "REVISION", "BUILT")
 	cli.WriteRow(w, c.Total, c.Connected, c.Disconnected, c.NeverSeen, c.Behind, c.WithProblems, s.Revision, s.BuiltRevision)
-	s.writeOrchestrators(w)
+	writeOrchestrators(w, s)
 	if len(s.NeedsAttention) == 0 {
 		return
 	}
@@ -127,8 +85,8 @@ func (s *fleetStatus) writeRows(w io.Writer) {
 	}
 }
 
-// writeOrchestrators prints what orchestrators know of the node that answered.
-func (s *fleetStatus) writeOrchestrators(w io.Writer) {
+// writeOrchestrators prints whether the orchestrators have the latest event of the node that answered.
+func writeOrchestrators(w io.Writer, s *response.FleetStatus) {
 	if len(s.Orchestrators) == 0 {
 		return
 	}
@@ -139,56 +97,7 @@ func (s *fleetStatus) writeOrchestrators(w io.Writer) {
 	}
 }
 
-// versionAt is a version of a type, and when it was sent or acknowledged.
-type versionAt struct {
-	Version string    `json:"version"`
-	At      time.Time `json:"at"`
-}
-
-// clusterStatus is what a cluster's istiods were sent, and what they acknowledged.
-type clusterStatus struct {
-	Cluster      string          `json:"cluster"`
-	State        string          `json:"state"`
-	Message      string          `json:"message"`
-	Revision     intent.Revision `json:"revision"`
-	Delivery     string          `json:"delivery"`
-	Connectivity string          `json:"connectivity"`
-	Since        time.Time       `json:"since"`
-	Connections  []struct {
-		Address string    `json:"address"`
-		Node    string    `json:"node"`
-		Member  string    `json:"member"`
-		Since   time.Time `json:"since"`
-	} `json:"connections"`
-	Types []struct {
-		Type         string     `json:"type"`
-		Wanted       string     `json:"wanted"`
-		Sent         *versionAt `json:"sent"`
-		Acknowledged *versionAt `json:"acknowledged"`
-		Rejected     *struct {
-			Message string `json:"message"`
-		} `json:"rejected"`
-	} `json:"types"`
-	Installer *installerReport `json:"installer"`
-	Relay     *relayReport     `json:"relay"`
-	DNSNames  dnsNames         `json:"dnsNames"`
-	Problems  problems         `json:"problems"`
-	Warnings  problems         `json:"warnings"`
-}
-
-// installerReport is what a cluster's installer has applied.
-type installerReport struct {
-	State    string          `json:"state"`
-	Revision intent.Revision `json:"revision"`
-	At       time.Time       `json:"at"`
-	Failed   int             `json:"failed"`
-	Objects  []struct {
-		cli.Object
-		Message string `json:"message"`
-	} `json:"objects"`
-}
-
-func (r *installerReport) writeRows(w io.Writer) {
+func writeInstaller(w io.Writer, r *response.InstallerStatus) {
 	if r == nil {
 		return
 	}
@@ -208,20 +117,13 @@ func (r *installerReport) writeRows(w io.Writer) {
 	}
 }
 
-// relayReport is what a cluster's relay says of its istiods.
-type relayReport struct {
-	intent.RelayReport
-	Revision intent.Revision `json:"revision"`
-	At       time.Time       `json:"at"`
-}
-
-func (r *relayReport) writeRows(w io.Writer) {
+func writeRelay(w io.Writer, r *response.RelayStatus) {
 	if r == nil {
 		return
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "RELAY", "REVISION", "REPORTED", "OBJECTS", "USED", "HELD BACK")
-	if len(r.Istiods) == 0 { // nobody could say what is used
+	if len(r.Istiods) == 0 { // no istiod could be asked
 		cli.WriteRow(w, r.Version, r.Revision, cli.FormatTime(r.At), r.Objects, nil, r.HeldBack)
 		return
 	}
@@ -244,7 +146,7 @@ func (r *relayReport) writeRows(w io.Writer) {
 	}
 }
 
-func (s *clusterStatus) writeRows(w io.Writer) {
+func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "STATE", "MESSAGE")
 	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.State, s.Message)
 	if len(s.Connections) > 0 {
@@ -259,61 +161,37 @@ func (s *clusterStatus) writeRows(w io.Writer) {
 		cli.WriteRow(w, "TYPE", "STATE", "SENT", "ACKNOWLEDGED")
 	}
 	for _, t := range s.Types {
-		state := "Pending"
-		switch {
-		case t.Acknowledged != nil && t.Acknowledged.Version == t.Wanted:
-			state = "Acknowledged"
-		case t.Rejected != nil:
-			state = "Rejected: " + t.Rejected.Message
-		case t.Sent != nil && t.Sent.Version == t.Wanted:
-			state = "Sent"
+		state := string(t.State)
+		if t.Rejected != nil {
+			state += ": " + t.Rejected.Message
 		}
-		cli.WriteRow(w, t.Type, state, t.Sent.formatTime(), t.Acknowledged.formatTime())
+		cli.WriteRow(w, t.Type, state, formatVersionTime(t.Sent), formatVersionTime(t.Acknowledged))
 	}
-	s.Installer.writeRows(w)
-	s.Relay.writeRows(w)
-	s.DNSNames.writeRows(w)
-	s.Problems.writeRows(w, "PROBLEM")
-	s.Warnings.writeRows(w, "WARNING")
+	writeInstaller(w, s.Installer)
+	writeRelay(w, s.Relay)
+	writeDNSNames(w, s.DNSNames)
+	writeProblems(w, "PROBLEM", s.Problems)
+	writeProblems(w, "WARNING", s.Warnings)
 }
 
-// intentStatus is the state of an intent on each cluster.
-type intentStatus struct {
-	Message  string            `json:"message"`
-	Clusters []clusterDelivery `json:"clusters"`
-	DNSNames dnsNames          `json:"dnsNames"`
-	Warnings problems          `json:"warnings"`
-
-	SameService []string `json:"sameService"` // paths of inbound intents
-}
-
-// clusterDelivery is the delivery of an intent to one cluster.
-type clusterDelivery struct {
-	Cluster  string       `json:"cluster"`
-	State    string       `json:"state"`
-	Message  string       `json:"message"`
-	Objects  []cli.Object `json:"objects"`
-	Problems problems     `json:"problems"`
-}
-
-func (s *intentStatus) writeRows(w io.Writer) {
+func writeIntentStatus(w io.Writer, s *response.IntentStatus) {
 	if s.Message != "" {
 		fmt.Fprintln(w, s.Message)
 	}
 	for _, other := range s.SameService {
 		fmt.Fprintln(w, "describes the same service as", other)
 	}
-	s.writeClusters(w)
-	s.DNSNames.writeRows(w)
-	s.Warnings.writeRows(w, "WARNING")
+	writeDeliveries(w, s)
+	writeDNSNames(w, s.DNSNames)
+	writeProblems(w, "WARNING", s.Warnings)
 }
 
-func (s *intentStatus) writeClusters(w io.Writer) {
+func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	if len(s.Clusters) == 0 {
 		return
 	}
 	cli.WriteRow(w, "CLUSTER", "STATE", "OBJECTS", "MESSAGE")
-	var all problems
+	var all []response.IntentProblem
 	for _, c := range s.Clusters {
 		cli.WriteRow(w, c.Cluster, c.State, len(c.Objects), c.Message)
 		all = append(all, c.Problems...)
@@ -325,21 +203,10 @@ func (s *intentStatus) writeClusters(w io.Writer) {
 			cli.WriteRow(w, c.Cluster, o.Kind, o.Namespace, o.Name)
 		}
 	}
-	all.writeRows(w, "PROBLEM")
+	writeProblems(w, "PROBLEM", all)
 }
 
-// dnsNames are external names that the server publishes, and their records.
-type dnsNames []struct {
-	Name    string `json:"name"`
-	Records []struct {
-		Type   string   `json:"type"`
-		Values []string `json:"values"`
-	} `json:"records"`
-	State   string `json:"state"`
-	Message string `json:"message"`
-}
-
-func (n dnsNames) writeRows(w io.Writer) {
+func writeDNSNames(w io.Writer, n []response.DNSName) {
 	if len(n) == 0 {
 		return
 	}
@@ -354,13 +221,7 @@ func (n dnsNames) writeRows(w io.Writer) {
 	}
 }
 
-// problems are reasons why something can't be generated, or warnings.
-type problems []struct {
-	Intent  intent.Path `json:"intent"`
-	Message string      `json:"message"`
-}
-
-func (p problems) writeRows(w io.Writer, heading string) {
+func writeProblems(w io.Writer, heading string, p []response.IntentProblem) {
 	if len(p) == 0 {
 		return
 	}
@@ -371,7 +232,7 @@ func (p problems) writeRows(w io.Writer, heading string) {
 	}
 }
 
-func (v *versionAt) formatTime() string {
+func formatVersionTime(v *response.VersionAt) string {
 	if v == nil {
 		return ""
 	}

@@ -15,17 +15,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
-const waitLong = `Wait until each cluster has what an intent gives it, or until an object is deleted.
+const waitLong = `Wait until each cluster has the objects of an intent, or until an object is deleted.
 
-An intent is accepted when the istiod of each cluster has acknowledged its objects, or the cluster's installer has
+A cluster is in sync when its istiod has acknowledged the objects of the intent, or its installer has
 applied them. Behind a relay, the relay has to report that istiod has them: until then the cluster is Sent or
-Unverified. The command fails as soon as a cluster refuses an object, and when the time is over. Then it prints the
+Unverified. The command fails as soon as a cluster rejects an object, and when the time is over. Then it prints the
 status of the intent.`
 
 func newWait(conn *cli.Connection) *cobra.Command {
@@ -44,10 +45,10 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
-			if condition != "accepted" && condition != "deleted" {
-				return cli.Usagef("--for %q: must be accepted or deleted", condition)
+			if condition != "in-sync" && condition != "deleted" {
+				return cli.Usagef("--for %q: must be in-sync or deleted", condition)
 			}
-			if condition == "accepted" && (kind == intent.KindCluster || kind == intent.KindRoleBinding || kind == intent.KindLogicalCloud) {
+			if condition == "in-sync" && (kind == intent.KindCluster || kind == intent.KindRoleBinding || kind == intent.KindLogicalCloud) {
 				return cli.Usagef("a %s is delivered to no cluster: only --for=deleted can wait for it", kind.Noun())
 			}
 			config, err := conn.Config()
@@ -64,10 +65,10 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			if condition == "deleted" {
 				err = waitUntilDeleted(ctx, c, path)
 			} else {
-				err = waitUntilAccepted(ctx, c, path, cmd.ErrOrStderr())
+				err = waitUntilInSync(ctx, c, path, cmd.ErrOrStderr())
 			}
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
-				return fmt.Errorf("%s is not %s after %s", path, condition, limit)
+				return fmt.Errorf("%s is not %s after %s", path, strings.ReplaceAll(condition, "-", " "), limit)
 			}
 			if err == nil {
 				fmt.Fprintf(cmd.OutOrStdout(), "%-9s %s\n", condition, path)
@@ -75,29 +76,27 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&condition, "for", "accepted", "What to wait for: `accepted|deleted`.")
+	cmd.Flags().StringVar(&condition, "for", "in-sync", "The condition to wait for: `in-sync|deleted`.")
 	cmd.Flags().DurationVar(&limit, "timeout", 30*time.Second, "How long to wait.")
 	return conn.AddTo(cmd)
 }
 
-// waitUntilAccepted asks for the status of an intent, which the server holds back until it is
+// waitUntilInSync asks for the status of an intent, which the server holds back until it is
 // final, or for about a minute.
-func waitUntilAccepted(ctx context.Context, c *client.Client, path intent.Path, stderr io.Writer) error {
-	for wait := "false"; ; wait = "true" {
-		var status intentStatus
-		if err := c.Get(ctx, string(path)+"/status", url.Values{"wait": {wait}}, &status); err != nil {
+func waitUntilInSync(ctx context.Context, c *client.Client, path intent.Path, stderr io.Writer) error {
+	for wait := false; ; wait = true {
+		status, err := c.IntentStatus(ctx, path, wait)
+		if err != nil {
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				printLatestStatus(ctx, c, path, stderr)
 			}
 			return err
 		}
-		isFailed := func(c clusterDelivery) bool { return c.State == "Failed" }
-		isAwaited := func(c clusterDelivery) bool { return c.State != "Acknowledged" && c.State != "Applied" }
 		switch {
-		case slices.ContainsFunc(status.Clusters, isFailed):
+		case slices.ContainsFunc(status.Clusters, response.IntentDelivery.HasFailed):
 			printStatus(stderr, &status)
 			return fmt.Errorf("%s has failed on a cluster", path)
-		case !slices.ContainsFunc(status.Clusters, isAwaited):
+		case status.IsFinal():
 			if status.Message != "" {
 				fmt.Fprintln(stderr, status.Message)
 			}
@@ -114,14 +113,13 @@ const latestStatusTimeout = 15 * time.Second
 func printLatestStatus(ctx context.Context, c *client.Client, path intent.Path, w io.Writer) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), latestStatusTimeout)
 	defer cancel()
-	var status intentStatus
-	if c.Get(ctx, string(path)+"/status", nil, &status) == nil {
+	if status, err := c.IntentStatus(ctx, path, false); err == nil {
 		printStatus(w, &status)
 	}
 }
 
-func printStatus(w io.Writer, status *intentStatus) {
-	_ = cli.PrintValue(w, cli.FormatTable, nil, status.writeRows) // the error that follows says what matters
+func printStatus(w io.Writer, status *response.IntentStatus) {
+	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status) }) // the error that follows matters more
 }
 
 // waitUntilDeleted follows the changes in the store until the object is gone.

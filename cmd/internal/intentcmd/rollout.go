@@ -1,10 +1,8 @@
 package intentcmd
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"path"
 	"slices"
@@ -15,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -28,7 +27,7 @@ start one with --rollout FILE, where the file has a strategy such as
   soak: 10m
   absent: {policy: skip}
 
-The objects are stored when the last wave has confirmed them. If a cluster refuses them, all clusters go back.`
+The objects are stored when the last wave has confirmed them. If a cluster rejects them, all clusters go back.`
 
 // strategyFlag is the flag --rollout. Its value is the content of the file, in JSON.
 type strategyFlag string
@@ -56,18 +55,6 @@ func (f strategyFlag) transactions(ops []client.Operation) ([]*client.Transactio
 	return all, nil
 }
 
-// rolloutStatus is what the tables show of a rollout.
-type rolloutStatus struct {
-	waves.Progress
-	Name      string
-	By        string
-	CreatedAt time.Time
-	Strategy  waves.Strategy
-	Changes   []struct{ Method, Path string }
-	Message   string
-	Clusters  map[string]struct{ State, Message string }
-}
-
 func newRollout(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "rollout", Short: "Follow and steer changes that clusters get in waves", Long: rolloutLong,
@@ -87,11 +74,15 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 		Use: "list", Short: "List the latest rollouts", Example: "  meshwright rollout list", Args: cobra.NoArgs,
 		Long: "List the latest 100 rollouts whose objects you may read, the newest first.",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			all, answer, err := askRollouts[[]rolloutStatus](cmd, conn, http.MethodGet, "")
+			c, err := conn.Open()
 			if err != nil {
 				return err
 			}
-			return cli.PrintValue(cmd.OutOrStdout(), format, answer, func(w io.Writer) {
+			all, err := c.Rollouts(cmd.Context())
+			if err != nil {
+				return err
+			}
+			return cli.PrintValue(cmd.OutOrStdout(), format, all, func(w io.Writer) {
 				cli.WriteRow(w, "NAME", "PHASE", "STEP", "STARTED", "BY", "DESCRIPTION")
 				for _, r := range all {
 					cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By, r.Strategy.Description)
@@ -107,11 +98,15 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 	format, wait := cli.FormatTable, false
 	cmd := &cobra.Command{
 		Use: "status NAME", Short: "Print how far a rollout is", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
-		Long: "Print what a rollout changes, what it waits for, and which clusters get the new configuration.",
+		Long: "Print the changes of a rollout, why it waits, and which clusters get the new configuration.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r, answer, err := followRollout(cmd, conn, path.Base(args[0]), wait)
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			r, err := followRollout(cmd, c, path.Base(args[0]), wait)
 			if err == nil {
-				err = cli.PrintValue(cmd.OutOrStdout(), format, answer, r.writeRows)
+				err = cli.PrintValue(cmd.OutOrStdout(), format, r, func(w io.Writer) { writeRollout(w, &r) })
 			}
 			if err == nil && wait && r.Phase != waves.Succeeded {
 				return fmt.Errorf("rollout %s has not succeeded", r.Name)
@@ -125,14 +120,14 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 }
 
 // followRollout reads a rollout. With wait it does so until the rollout has ended, even if the server
-// is away in between, and says what happens on standard error.
-func followRollout(cmd *cobra.Command, conn *cli.Connection, name string, wait bool) (rolloutStatus, json.RawMessage, error) {
+// is unreachable in between, and writes the progress to standard error.
+func followRollout(cmd *cobra.Command, c *client.Client, name string, wait bool) (response.Rollout, error) {
 	for last := ""; ; {
-		r, answer, err := askRollouts[rolloutStatus](cmd, conn, http.MethodGet, name)
+		r, err := c.Rollout(cmd.Context(), name)
 		if !wait || r.Phase.IsFinal() || err != nil && (last == "" || cli.ExitCode(err) != cli.ExitUnreachable) {
-			return r, answer, err
+			return r, err
 		}
-		line := r.headline()
+		line := rolloutHeadline(&r)
 		if err != nil {
 			line = err.Error()
 		}
@@ -142,7 +137,7 @@ func followRollout(cmd *cobra.Command, conn *cli.Connection, name string, wait b
 		}
 		select {
 		case <-cmd.Context().Done():
-			return r, nil, cmd.Context().Err()
+			return r, cmd.Context().Err()
 		case <-time.After(time.Second):
 		}
 	}
@@ -153,35 +148,26 @@ func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *
 		Use: string(action) + " NAME", Short: short, Example: "  meshwright rollout " + string(action) + " 42", Args: cobra.ExactArgs(1),
 		Long: short + ". This takes the roles that its change takes.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r, _, err := askRollouts[rolloutStatus](cmd, conn, http.MethodPost, path.Base(args[0])+"/"+string(action))
+			c, err := conn.Open()
+			if err != nil {
+				return err
+			}
+			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action)
 			if err == nil {
-				fmt.Fprintln(cmd.OutOrStdout(), r.headline())
+				fmt.Fprintln(cmd.OutOrStdout(), rolloutHeadline(&r))
 			}
 			return err
 		},
 	})
 }
 
-// askRollouts sends a request for a path below /v2/rollouts.
-func askRollouts[T any](cmd *cobra.Command, conn *cli.Connection, method, below string) (decoded T, answer json.RawMessage, err error) {
-	c, err := conn.Open()
-	if err != nil {
-		return decoded, nil, err
-	}
-	defer c.Close()
-	if answer, err = c.Do(cmd.Context(), client.Request{Method: method, Path: path.Join("/v2/rollouts", below)}); err == nil {
-		err = json.Unmarshal(answer, &decoded)
-	}
-	return decoded, answer, err
-}
-
-func (r *rolloutStatus) headline() string {
+func rolloutHeadline(r *response.Rollout) string {
 	parts := slices.DeleteFunc([]string{string(r.Phase), r.Reason, r.Message}, func(s string) bool { return s == "" })
 	return "rollout " + r.Name + ": " + strings.Join(parts, "; ")
 }
 
-func (r *rolloutStatus) writeRows(w io.Writer) {
-	fmt.Fprintln(w, r.headline())
+func writeRollout(w io.Writer, r *response.Rollout) {
+	fmt.Fprintln(w, rolloutHeadline(r))
 	for _, c := range r.Changes {
 		fmt.Fprintf(w, "  %s %s\n", c.Method, c.Path)
 	}

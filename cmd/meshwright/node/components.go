@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/clusters/dnsupdate"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/internal/access"
@@ -32,6 +33,7 @@ func (n *Node) startComponents(ctx context.Context) error {
 		n.newTracker,
 		n.newDNSUpdater,
 		n.newGenerators,
+		n.newDelivery,
 		n.newAuthenticator,
 		n.newEnrollment,
 		n.listenXDS,
@@ -97,7 +99,14 @@ func (n *Node) newTracker(context.Context) error {
 	return nil
 }
 
-// newDNSUpdater creates what publishes external names. Without settings it publishes none,
+func (n *Node) newDelivery(context.Context) error {
+	n.delivery = &delivery.Observer{
+		Snapshots: n.snapshots, Tracker: n.tracker, OtherMembers: n, Generators: n, Now: time.Now, BuildTimeout: 10 * time.Second,
+	}
+	return n.registry.Register(delivery.NewCollector(n.delivery, n.store))
+}
+
+// newDNSUpdater creates the DNS updater. Without settings it publishes none,
 // and says so in the status of an intent that needs it.
 func (n *Node) newDNSUpdater(context.Context) error {
 	dc := dnsupdate.Config{Store: n.store, Logger: n.componentLogger("dnsupdate"), Registerer: n.registry}
@@ -157,7 +166,7 @@ func (n *Node) listenXDS(context.Context) error {
 // runComponents runs the components that have work of their own.
 func (n *Node) runComponents(ctx context.Context) error {
 	rollouts, err := rollout.NewController(rollout.Config{
-		Store: n.store, Snapshots: n.snapshots, States: n.api.RolloutStates, PrometheusURL: n.config.PrometheusURL,
+		Store: n.store, Delivery: n.delivery, PrometheusURL: n.config.PrometheusURL,
 		Logger: n.componentLogger("rollout"), Registerer: n.registry,
 	})
 	if err != nil {

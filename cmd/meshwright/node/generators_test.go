@@ -137,7 +137,7 @@ func TestGenerator(t *testing.T) {
 	if want := `"meshwright.io/intents":"` + generatorURL + "," + tgURL + `/istio-resources/own"`; !strings.Contains(strings.ReplaceAll(bundle, " ", ""), want) {
 		t.Errorf("the bundle lacks %s: %s", want, bundle)
 	}
-	waitForStatus(t, n, generatorURL, `"state":"Acknowledged"`)
+	waitForStatus(t, n, generatorURL, `"state":"InSync"`)
 
 	// A change of an intent is a question, and the answer may differ.
 	answer := entries("one", "two")
@@ -235,7 +235,7 @@ func TestFailingGenerator(t *testing.T) {
 		waitForStatus(t, n, generatorURL, test.want)
 		waitForStatus(t, n, clusterURL, test.want)
 	}
-	if text := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(text, `"state":"Failed"`) || !strings.Contains(text, `"name":"one"`) {
+	if text := mustCall(t, n, 200, "GET", generatorURL+"/status", ""); !strings.Contains(text, `"state":"Incomplete"`) || !strings.Contains(text, `"name":"one"`) {
 		t.Errorf("the status does not have the failure and the last object: %s", text)
 	}
 	g.server.Stop()

@@ -7,12 +7,12 @@
 //	   intentapi ──────────────────▶ raftstore.Store
 //	       │                               │ intent.Set, the same on all members
 //	       │ status, bundles               ▼
-//	       ├──────────────────────▶ snapshot.Cache      what each cluster gets
+//	delivery.Observer ────────────▶ snapshot.Cache      each cluster's configuration
 //	       │                               │
 //	       ▼                               ▼
-//	clusters.Tracker ◀────────────── server.Server         pushes it over xDS
-//	what each cluster                      │
-//	acknowledged                           ▼
+//	clusters.Tracker ◀────────────── server.Server      pushes it over xDS
+//	each cluster's                         │
+//	acknowledgments                        ▼
 //	                                    istiods
 //
 // Settings are in config.go, the order in which the components start in
@@ -31,6 +31,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/clusters/dnsupdate"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
@@ -54,6 +55,7 @@ type Node struct {
 	store         *raftstore.Store
 	snapshots     *snapshot.Cache
 	tracker       *clusters.Tracker
+	delivery      *delivery.Observer
 	dns           *dnsupdate.Updater
 	generators    *plugin.Updater
 	authenticator *access.Authenticator

@@ -105,8 +105,8 @@ func (n *Node) newRESTHandler() (http.Handler, error) {
 
 func (n *Node) newAPI() (*intentapi.API, error) {
 	c := intentapi.DefaultConfig()
-	c.Store, c.Backups, c.Members, c.Snapshots, c.Tracker = n.store, n.store, n.store, n.snapshots, n.tracker
-	c.Member, c.OtherMembers, c.Orchestrators, c.DNSNames, c.Generators = n.store.Address(), n, n.reporter.Reports, n.dns, n
+	c.Store, c.Backups, c.Members, c.Snapshots, c.Delivery = n.store, n.store, n.store, n.snapshots, n.delivery
+	c.Member, c.Orchestrators, c.DNSNames = n.store.Address(), n.reporter.Reports, n.dns
 	c.Metrics = promhttp.HandlerFor(n.registry, promhttp.HandlerOpts{})
 	c.Logger, c.LogLevel, c.Registerer = n.componentLogger("intentapi"), n.logLevel, n.registry
 	c.RateLimit, c.HasPrometheus = n.config.RateLimit, n.config.PrometheusURL != ""

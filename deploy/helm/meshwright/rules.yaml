@@ -106,7 +106,7 @@ groups:
           description: "It still uses the previous ones."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-istiod-refuses-a-configuration
       - alert: MeshwrightInstallerFails
-        expr: max without (instance, pod) (meshwright_fleet_installers{state="Failed"}) > 0
+        expr: max without (instance, pod) (meshwright_fleet_installers{state="Rejected"}) > 0
         for: 15m
         labels: { severity: warning }
         annotations:

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
 )
@@ -133,25 +134,11 @@ func (a *api) undo(ctx context.Context, changes []*placementChange) error {
 	return a.commit(ctx, changes)
 }
 
-// clusterDelivery is how far the delivery to one cluster has come.
-type clusterDelivery struct {
-	Cluster  string `json:"cluster"`
-	State    string `json:"state"`
-	Message  string `json:"message"`
-	Problems []struct {
-		Intent  intent.Path `json:"intent"`
-		Message string      `json:"message"`
-	} `json:"problems"`
-}
-
 // describeDelivery waits until the configuration of a group is generated, and says how
 // far its delivery has come. It returns an error if a cluster does not get all of it.
 func (a *api) describeDelivery(ctx context.Context, app *appContext) (string, error) {
 	path := app.group.Path()
-	var report struct {
-		Clusters []clusterDelivery `json:"clusters"`
-		Message  string            `json:"message"`
-	}
+	var report response.IntentStatus
 	if err := a.call(ctx, http.MethodGet, string(path)+"/status", nil, &report); err != nil {
 		return "", err
 	}
@@ -160,7 +147,7 @@ func (a *api) describeDelivery(ctx context.Context, app *appContext) (string, er
 		for _, p := range c.Problems {
 			failures = append(failures, fmt.Sprintf("cluster %s, %s: %s", c.Cluster, strings.TrimPrefix(string(p.Intent), string(path)+"/"), p.Message))
 		}
-		if c.State == "Failed" && len(c.Problems) == 0 {
+		if c.State == response.StateRejected {
 			failures = append(failures, fmt.Sprintf("cluster %s: %s", c.Cluster, c.Message))
 		}
 	}
@@ -171,5 +158,5 @@ func (a *api) describeDelivery(ctx context.Context, app *appContext) (string, er
 	if report.Message != "" {
 		text += "; " + report.Message
 	}
-	return text + list(report.Clusters, func(c clusterDelivery) string { return "cluster " + c.Cluster + ": " + c.State }), nil
+	return text + list(report.Clusters, func(c response.IntentDelivery) string { return "cluster " + c.Cluster + ": " + string(c.State) }), nil
 }

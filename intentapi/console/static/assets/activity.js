@@ -27,10 +27,10 @@ function changeItems(changes) {
 }
 
 function memberRow(member) {
-  const state = member.reachable ? (member.missing ? 'Behind' : 'InSync') : 'Away';
-  const label = { InSync: member.lag ? `${count(member.lag, 'entry', 'entries')} behind` : 'Up to date', Behind: member.missing, Away: 'Does not answer' }[state];
+  const state = member.reachable ? (member.missing ? 'Pending' : 'InSync') : 'Disconnected';
+  const label = { InSync: member.lag ? `${count(member.lag, 'entry', 'entries')} behind` : 'Up to date', Pending: member.missing, Disconnected: 'Does not answer' }[state];
   return h('tr', h('th', { scope: 'row' }, member.address), h('td', member.leader ? 'Leader' : member.role === 'voter' ? 'Voter' : 'Read replica'),
-    h('td', h(`span.badge.${state}`, icon({ InSync: 'check', Behind: 'clock', Away: 'away' }[state]), label)));
+    h('td', h(`span.badge.${state}`, icon({ InSync: 'check', Pending: 'clock', Disconnected: 'away' }[state]), label)));
 }
 
 /** Puts into an element what a request answers, or why it was refused. */

@@ -31,14 +31,14 @@ function drawCell(context, x, y, size, state, color, style) {
   context.strokeStyle = color;
   context.lineWidth = size / 6;
   context.beginPath();
-  if (state === 'InSync' || state === 'Refused') {
+  if (state === 'InSync' || state === 'Rejected') {
     context.roundRect(x, y, size, size, size / 5);
     context.fill();
   } else {
     context.roundRect(x + size / 12, y + size / 12, size * 5 / 6, size * 5 / 6, size / 5);
     context.stroke();
   }
-  if (state === 'Refused') { // a cross
+  if (state === 'Rejected') { // a cross
     context.strokeStyle = style.getPropertyValue('--surface');
     context.beginPath();
     const inset = size / 4;
@@ -47,7 +47,7 @@ function drawCell(context, x, y, size, state, color, style) {
     context.moveTo(x + size - inset, y + inset);
     context.lineTo(x + inset, y + size - inset);
     context.stroke();
-  } else if (state === 'Behind') { // half full
+  } else if (state === 'Pending') { // half full
     context.fillRect(x + 1, y + size / 2, size - 2, size / 2 - 1);
   } else if (state === 'Incomplete') { // a corner is missing
     context.beginPath();

@@ -234,7 +234,7 @@ async function renderEditor({ main, signal, go }, path) {
     if (!etag || schemaName === 'RoleBinding' || schemaName === 'Cluster') return;
     const status = await get(`${path}/status`, signal);
     fill(delivery, panel('Delivery', status.message && h('p', status.message), h('ul.delivery', status.clusters.map(({ cluster, state, message, problems }) => h('li',
-      h('a', { href: `/ui/edges/${cluster}` }, cluster), deliveryState(state), (message || problems.length > 0) && h('p.faint', message ?? problems[0].message))))));
+      h('a', { href: `/ui/edges/${cluster}` }, cluster), badge(state), (message || problems.length > 0) && h('p.faint', message ?? problems[0].message))))));
   };
 
   const showChildren = async () => {
@@ -270,14 +270,6 @@ function restorePanel(preview) {
   return panel('Go back in time', h('form.fields', { onsubmit: submit },
     h('div.field', h('label', { for: 'moment' }, 'Revision or time'), moment, h('p.hint', 'The group and everything below it become what they were then.')),
     h('button', { type: 'submit' }, 'Plan the restore')));
-}
-
-const deliveryStates = { Pending: 'Behind', Sent: 'Behind', Unverified: 'Unverified', Acknowledged: 'InSync', Applied: 'InSync', Failed: 'Refused' };
-
-function deliveryState(state) {
-  const element = badge(deliveryStates[state]);
-  element.lastChild.textContent = { Pending: 'Waiting', Sent: 'Sent', Unverified: 'Unverified', Acknowledged: 'Accepted', Applied: 'Applied', Failed: 'Failed' }[state];
-  return element;
 }
 
 function selectLine(area, line) {

@@ -26,12 +26,12 @@ function findings(status, items) {
   for (const type of status.types) {
     if (!type.rejected) continue;
     const named = items.filter(({ kind, metadata }) => kind === kindOf(type.type) && type.rejected.message.includes(metadata.name));
-    add('refused', `Istiod refuses the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap(originsOf))]);
+    add('refused', `Istiod rejects the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap(originsOf))]);
   }
   const { relay, installer } = status;
   if (relay?.heldBack) add('refused', 'The relay keeps an older configuration', relay.heldBack);
   for (const object of relay?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
-  if (installer?.state === 'Failed') {
+  if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
   }
   for (const problem of status.problems) add('refused', 'An intent could not be carried out', problem.message, [problem.intent]);
@@ -46,34 +46,19 @@ function originsOfNamed(items, named) {
   return object ? originsOf(object) : [];
 }
 
-const stateOfType = (type, status) => {
-  if (type.rejected) return 'Refused';
-  if (type.wanted && type.acknowledged?.version !== type.wanted) return 'Behind';
-  return status.viaRelay && status.state === 'Unverified' ? 'Unverified' : 'InSync'; // only the relay has acknowledged it
-};
-
-const deliveryLabels = { Refused: 'Refused', Unverified: 'Unverified', Behind: 'Not accepted yet', InSync: 'Accepted' };
-
-function deliveryBadge(state) {
-  const element = badge(state);
-  element.lastChild.textContent = deliveryLabels[state];
-  return element;
-}
-
-/** Shows how far each kind of object is. Kinds without objects matter only while they are not accepted. */
+/** Shows how far each kind of object is. Kinds without objects matter only while they are not in sync. */
 function delivery(status, items) {
   const present = new Set(items.map(({ kind }) => kind));
-  const order = ['Refused', 'Behind', 'Unverified', 'InSync'];
-  const types = status.types.filter((type) => (type.wanted || type.sent) && (!items.length || present.has(kindOf(type.type)) || stateOfType(type, status) !== 'InSync'))
-    .sort((a, b) => order.indexOf(stateOfType(a, status)) - order.indexOf(stateOfType(b, status)));
+  const order = ['Rejected', 'Pending', 'Sent', 'Unverified', 'InSync'];
+  const types = status.types.filter((type) => (type.wanted || type.sent) && (!items.length || present.has(kindOf(type.type)) || type.state !== 'InSync'))
+    .sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
   const rows = types.map((type) => h('tr',
-    h('th', { scope: 'row' }, kindOf(type.type)), h('td', deliveryBadge(stateOfType(type, status))),
+    h('th', { scope: 'row' }, kindOf(type.type)), h('td', badge(type.state)),
     h('td', type.sent ? ago(type.sent.at) : h('span.faint', 'not sent')), h('td', type.acknowledged ? ago(type.acknowledged.at) : h('span.faint', 'not yet'))));
   if (status.installer) {
-    const state = { Applied: 'InSync', Pending: 'Behind', Failed: 'Refused' }[status.installer.state];
-    rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle, by the installer'), h('td', deliveryBadge(state)), h('td', '–'), h('td', ago(status.installer.at))));
+    rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle, by the installer'), h('td', badge(status.installer.state)), h('td', '–'), h('td', ago(status.installer.at))));
   }
-  return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Accepted'], rows) : h('p.faint', 'Nothing is sent to this edge: no intent concerns it.');
+  return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', 'Nothing is sent to this edge: no intent concerns it.');
 }
 
 function facts(status, cluster) {
@@ -83,7 +68,7 @@ function facts(status, cluster) {
     ['Place', [spec.region, spec.zone].filter(Boolean).join(' · ')],
     ['Network', spec.network],
     ['Labels', Object.entries(metadata.labels ?? {}).map((pair) => h('code.tag', pair.join('=')))],
-    [status.connectivity === 'Disconnected' ? 'Away since' : 'Connected', status.since && ago(status.since)],
+    [status.connectivity === 'Disconnected' ? 'Disconnected since' : 'Connected', status.since && ago(status.since)],
     ['From', connection?.address && `${connection.address}${connection.member ? ` to ${connection.member}` : ''}`],
     ['Data plane', status.relay?.dataPlane ?? spec.dataPlane],
     ['Istio', status.relay?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
@@ -108,16 +93,16 @@ function complaintAbout(object, status) {
 const longestList = 200;
 
 function objectList(items, status, text) {
-  const types = Object.fromEntries(status.types.map((type) => [kindOf(type.type), stateOfType(type, status)]));
+  const types = Object.fromEntries(status.types.map((type) => [kindOf(type.type), type.state]));
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   const found = items.map((object) => ({ object, complaint: complaintAbout(object, status) }))
     .filter(({ object }) => words.every((word) => `${object.kind} ${object.metadata.namespace ?? ''}/${object.metadata.name}`.toLowerCase().includes(word)))
     .sort((a, b) => Boolean(b.complaint) - Boolean(a.complaint));
   return [
     h('ul.objects', found.slice(0, longestList).map(({ object, complaint }) => {
-      const state = complaint ? 'Refused' : types[object.kind];
+      const state = complaint ? 'Rejected' : types[object.kind];
       const content = h('div');
-      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), state && deliveryBadge(state)), content);
+      const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), state && badge(state)), content);
       details.addEventListener('toggle', () => {
         if (details.open && !content.firstChild) fill(content, complaint && h('p', complaint), originsOf(object).length > 0 && listIntents(originsOf(object)), h('pre', { tabindex: 0 }, toYAML(object)));
       });

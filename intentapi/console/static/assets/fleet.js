@@ -37,12 +37,15 @@ function countStates(clusters) {
   return counts;
 }
 
-/** Returns the badge of a state: a sign and a word, so that it does not depend on color. */
-export const badge = (state) => h(`span.badge.${state}`, icon(states[state].icon), states[state].label);
+/** Returns the badge of a state: a sign and a word, so that it does not depend on color. Sent looks like Pending. */
+export function badge(state) {
+  const look = state === 'Sent' ? 'Pending' : state;
+  return h(`span.badge.${look}`, icon(states[look].icon), states[state]?.label ?? state);
+}
 
 /** What a row says about an edge, beside its state. */
 function detail(cluster) {
-  if (cluster.state === 'Away') return h('span', 'last seen ', ago(cluster.since), cluster.message && `; ${cluster.message}`);
+  if (cluster.state === 'Disconnected') return h('span', 'last seen ', ago(cluster.since), cluster.message && `; ${cluster.message}`);
   if (cluster.message) return h('span', { title: cluster.message }, cluster.message);
   if (cluster.state === 'NeverSeen') return 'has never connected';
   return cluster.since && h('span.faint', 'connected ', ago(cluster.since));

@@ -4,11 +4,11 @@ import { send, Problem } from './api.js';
 
 /** The states of an edge, the worst first. */
 export const states = {
-  Refused: { label: 'Refused', icon: 'cross', phrase: (n) => `${n === 1 ? 'refuses' : 'refuse'} configuration` },
+  Rejected: { label: 'Rejected', icon: 'cross', phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
   Unverified: { label: 'Unverified', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} unverified` },
   Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },
-  Behind: { label: 'Behind', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} behind` },
-  Away: { label: 'Away', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} away` },
+  Pending: { label: 'Pending', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} pending` },
+  Disconnected: { label: 'Disconnected', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} disconnected` },
   NeverSeen: { label: 'Never seen', icon: 'question', phrase: (n) => `${n === 1 ? 'was' : 'were'} never seen` },
   Unknown: { label: 'Unknown', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} not known yet` },
   InSync: { label: 'In sync', icon: 'check', phrase: (n) => `${n === 1 ? 'is' : 'are'} in sync` },

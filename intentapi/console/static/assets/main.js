@@ -61,7 +61,7 @@ function showConnection() {
     lost = null;
     fill(bar);
   } else if (fleet.isConnected) {
-    fill(bar, h('p', icon('warning'), `${fleet.silentMembers.join(', ')} ${fleet.silentMembers.length === 1 ? 'does' : 'do'} not answer: edges that are connected there may be shown as away.`));
+    fill(bar, h('p', icon('warning'), `${fleet.silentMembers.join(', ')} ${fleet.silentMembers.length === 1 ? 'does' : 'do'} not answer: edges that are connected there may be shown as disconnected.`));
   } else if (fleet.error) {
     fill(bar, h('p', icon('warning'), fleet.error.message));
   } else if (fleet.isLoaded && !lost) {

@@ -3,7 +3,7 @@
 import { count, fill, h, icon } from './dom.js';
 import { toYAML } from './yaml.js';
 
-const looks = { possible: ['InSync', 'check'], impossible: ['Refused', 'cross'], different: ['Behind', 'dot'] };
+const looks = { possible: ['InSync', 'check'], impossible: ['Rejected', 'cross'], different: ['Pending', 'dot'] };
 
 /** Lists calls that are possible, impossible or different. */
 export const callList = (calls) => calls.length > 0 && h('ul.traffic', calls.map(({ effect, text }) => h(`li.${looks[effect][0]}`, icon(looks[effect][1]), h('span', text))));

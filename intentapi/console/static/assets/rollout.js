@@ -2,21 +2,21 @@
 
 import { request } from './api.js';
 import { ago, count, failure, fill, h, icon, panel } from './dom.js';
+import { states } from './fleetstate.js';
 import { SchemaForm } from './form.js';
 import { intentLink } from './intents.js';
 import { warningList } from './plan.js';
 import { toYAML } from './yaml.js';
 
 const phases = {
-  Progressing: { look: ['Behind', 'clock', 'Progressing'], actions: ['pause', 'promote', 'abort'] },
-  Soaking: { look: ['Behind', 'clock', 'Soaking'], actions: ['pause', 'promote', 'abort'] },
-  Paused: { look: ['Away', 'away', 'Paused'], actions: ['resume', 'abort'] },
-  RollingBack: { look: ['Refused', 'clock', 'Rolling back'], actions: ['promote'] },
+  Progressing: { look: ['Pending', 'clock', 'Progressing'], actions: ['pause', 'promote', 'abort'] },
+  Soaking: { look: ['Pending', 'clock', 'Soaking'], actions: ['pause', 'promote', 'abort'] },
+  Paused: { look: ['Disconnected', 'away', 'Paused'], actions: ['resume', 'abort'] },
+  RollingBack: { look: ['Rejected', 'clock', 'Rolling back'], actions: ['promote'] },
   Succeeded: { look: ['InSync', 'check', 'Succeeded'], actions: [] },
-  RolledBack: { look: ['Refused', 'cross', 'Rolled back'], actions: [] },
-  Superseded: { look: ['Refused', 'cross', 'Superseded'], actions: [] },
+  RolledBack: { look: ['Rejected', 'cross', 'Rolled back'], actions: [] },
+  Superseded: { look: ['Rejected', 'cross', 'Superseded'], actions: [] },
 };
-const states = { Refused: ['Refused', 'cross', 'refused'], Unverified: ['Unverified', 'question', 'unverified'], Pending: ['Behind', 'clock', 'pending'], Away: ['Away', 'away', 'away'], Confirmed: ['InSync', 'check', 'confirmed'] };
 const buttons = { pause: 'Pause', resume: 'Go on', promote: 'Skip this wait', abort: 'Abort and roll back' };
 const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', supersede: 'superseded' };
 
@@ -27,13 +27,14 @@ function stepItem(step, i, clusters) {
   const rank = (name) => Object.keys(states).indexOf(clusters[name]?.state);
   const byState = Map.groupBy(step.clusters.filter((name) => clusters[name]), (name) => clusters[name].state);
   const names = step.clusters.toSorted((a, b) => rank(a) - rank(b));
-  const [color, gets] = step.rollbackRevision ? ['Refused', 'taken back'] : step.startRevision ? ['InSync', 'gets the change'] : ['Unknown', 'not started'];
+  const [color, gets] = step.rollbackRevision ? ['Rejected', 'taken back'] : step.startRevision ? ['InSync', 'gets the change'] : ['Unknown', 'not started'];
   const link = (name) => {
-    const [look, sign, word] = states[clusters[name]?.state] ?? ['Unknown', 'dot'];
-    return h('li', h(`a.badge.${look}`, { href: `/ui/edges/${name}`, title: clusters[name]?.message, 'aria-label': word && `${name}, ${word}` }, icon(sign), name));
+    const { state = 'Unknown', message } = clusters[name] ?? {};
+    const { icon: sign, label } = clusters[name] ? states[state] : { icon: 'dot' };
+    return h('li', h(`a.badge.${state}`, { href: `/ui/edges/${name}`, title: message, 'aria-label': label && `${name}, ${label.toLowerCase()}` }, icon(sign), name));
   };
   return h(`li.${color}`,
-    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(names.length, 'cluster'), gets, ...[...byState].map(([state, all]) => `${count(all.length)} ${states[state][2]}`)].join(' · '))),
+    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(names.length, 'cluster'), gets, ...[...byState].map(([state, all]) => `${count(all.length)} ${states[state].label.toLowerCase()}`)].join(' · '))),
     h('ul', names.slice(0, mostListed).map(link), names.length > mostListed && h('li.faint', `and ${count(names.length - mostListed)} others`)));
 }
 

@@ -9,7 +9,7 @@ import { describePath, intentLink } from './intents.js';
 const mostNodes = 200; // in a drawing that a person can read
 
 function callItem(call, names) {
-  return call.ways.map((way) => h(`li.${way.possible ? 'InSync' : 'Refused'}`, icon(way.possible ? 'check' : 'cross'), h('div',
+  return call.ways.map((way) => h(`li.${way.possible ? 'InSync' : 'Rejected'}`, icon(way.possible ? 'check' : 'cross'), h('div',
     h('p', h('b', names.get(call.from)), way.possible ? ' calls ' : ' can\'t call ', h('b', `${call.host}:${call.port}`)),
     h('p.faint', [...way.summary, ...(way.problems ?? [])].join(', ')),
     h('p.faint', `From ${way.clusters.length > 3 ? count(way.clusters.length, 'cluster') : way.clusters.join(', ')}. `, intentLink(call.intent)))));

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/intent"
@@ -32,7 +33,7 @@ func describeState(status map[string]any) string {
 
 // connect records a connection of a cluster.
 func (s *server) connect(cluster, protocol string) *clusters.Connection {
-	return s.tracker.Connect(intent.ClusterPath("acme", cluster), clusters.Peer{Address: "192.0.2.50:1234", Protocol: protocol})
+	return s.tracker.Connect(intent.ClusterPath("acme", cluster), response.Peer{Address: "192.0.2.50:1234", Protocol: protocol})
 }
 
 // acknowledgeAll has a connection acknowledge the current configuration of its cluster.
@@ -93,51 +94,51 @@ func TestClusterStates(t *testing.T) {
 		later           time.Duration
 		cluster, intent string // the state of the cluster with the beginning of its message, and that of the intent
 	}{
-		"an istiod":                      {func(s *server) { s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1") }, time.Hour, "InSync ", "Acknowledged"},
-		"a relay that reads back":        {reporting(used), time.Hour, "InSync ", "Acknowledged"},
-		"a relay that does not":          {reporting(intent.RelayReport{Objects: 40}), time.Hour, "InSync ", "Acknowledged"},
+		"an istiod":                      {func(s *server) { s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1") }, time.Hour, "InSync ", "InSync"},
+		"a relay that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
+		"a relay that does not":          {reporting(intent.RelayReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
 		"a relay without an istiod":      {reporting(intent.RelayReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
 		"a read-back that fails":         {reporting(intent.RelayReport{ReadError: "no token"}), 0, "Unverified the relay can't find out what istiod uses: no token", "Unverified"},
-		"a relay about to report":        {func(s *server) { relay(s) }, 0, "Behind " + awaited, "Sent"},
+		"a relay about to report":        {func(s *server) { relay(s) }, 0, "Pending " + awaited, "Sent"},
 		"a relay that never reports":     {func(s *server) { relay(s) }, time.Hour, "Unverified the cluster's relay has never reported", "Unverified"},
-		"a change about to be reported":  {changed, 0, "Behind " + awaited, "Sent"},
+		"a change about to be reported":  {changed, 0, "Pending " + awaited, "Sent"},
 		"a change that is not reported":  {changed, time.Hour, "Unverified the cluster's relay has not reported on istiod since", "Unverified"},
 		"a relay that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's relay has not reported on istiod since", "Unverified"},
-		"more unused objects than named": {reporting(intent.RelayReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Refused istiod does not use 39 of 40 objects", "Unverified"},
+		"more unused objects than named": {reporting(intent.RelayReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
 		"a relay of relays that reconnects at a later revision": {func(s *server) {
 			c := relay(s)
 			s.relayReports(used)
 			c.Close()
 			s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 			relay(s)
-		}, time.Hour, "InSync ", "Acknowledged"},
+		}, time.Hour, "InSync ", "InSync"},
 		"a relay that left without an istiod": {func(s *server) {
 			c := relay(s)
 			s.relayReports(intent.RelayReport{AckError: noIstiod})
 			c.Close()
-		}, 0, "Away ", "Unverified"},
+		}, 0, "Disconnected ", "Unverified"},
 		"an istiod that has replaced a relay": {func(s *server) {
 			s.relayReports(intent.RelayReport{AckError: noIstiod})
 			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "InSync ", "Acknowledged"},
+		}, 0, "InSync ", "InSync"},
 		"an object that needs an installer": {func(s *server) {
 			s.must(201, "POST", tgPath+"/istio-resources", policy)
 			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "Unverified " + unreported, "Acknowledged"},
+		}, 0, "Unverified " + unreported, "InSync"},
 		"an istiod of a cluster that takes only bundles": {func(s *server) {
 			s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
 		}, 0, "Unverified " + unreported, "Pending"},
-		"an installer of everything":        {func(s *server) { s.install("") }, 0, "InSync ", "Applied"},
+		"an installer of everything":        {func(s *server) { s.install("") }, 0, "InSync ", "InSync"},
 		"an installer that needs an istiod": {func(s *server) { s.install("?channel=bundle-only") }, 0, "NeverSeen ", "Pending"},
 		"a generation problem": {func(s *server) {
 			withoutGateway(s)
 			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-		}, 0, "Incomplete it has 1 generation problem", "Failed"},
+		}, 0, "Incomplete it has 1 generation problem", "Incomplete"},
 		"a generation problem and no istiod": {func(s *server) {
 			withoutGateway(s)
 			reporting(intent.RelayReport{AckError: noIstiod})(s)
-		}, 0, "Unverified " + noIstiod + "; it has 1 generation problem", "Failed"},
+		}, 0, "Unverified " + noIstiod + "; it has 1 generation problem", "Incomplete"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -184,5 +185,5 @@ func TestWorstClustersFirst(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.MaxPage = 1 })
 	s.fleet()
 	s.connect("edge-2", "sotw")
-	diff(t, "the page", map[string]string{"acme/edge-2": "Behind "}, s.attention())
+	diff(t, "the page", map[string]string{"acme/edge-2": "Pending "}, s.attention())
 }

@@ -1,0 +1,46 @@
+package response
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// ClusterStatus compares the current configuration of a cluster with the cluster's reports.
+type ClusterStatus struct {
+	Cluster  string          `json:"cluster"` // provider/cluster
+	State    State           `json:"state"`
+	Message  string          `json:"message,omitempty"` // why the cluster has the state
+	Revision intent.Revision `json:"revision"`          // at which its configuration last changed
+	Delivery intent.Delivery `json:"delivery"`
+	XDSStatus
+	Installer     *InstallerStatus `json:"installer,omitempty"` // nil: none has reported
+	Relay         *RelayStatus     `json:"relay,omitempty"`     // nil: none has reported
+	Lag           Lag              `json:"lag"`
+	Problems      []IntentProblem  `json:"problems"`
+	Warnings      []IntentProblem  `json:"warnings"` // about the intents that affect it
+	SilentMembers []string         `json:"silentMembers,omitempty"`
+	DNSNames      []DNSName        `json:"dnsNames,omitempty"` // that lead to the cluster
+}
+
+// Lag is how far a cluster is behind its current configuration.
+type Lag struct {
+	Types          int             `json:"types"`                    // whose current version is not acknowledged
+	OldestRevision intent.Revision `json:"oldestRevision,omitempty"` // of a version that is not acknowledged
+}
+
+// InstallerStatus is the last report of a cluster's installer.
+type InstallerStatus struct {
+	State    State                 `json:"state"` // InSync, Rejected, or Pending if the bundle has changed since
+	Revision intent.Revision       `json:"revision"`
+	At       time.Time             `json:"at"`
+	Failed   int                   `json:"failed"`  // number of objects
+	Objects  []intent.FailedObject `json:"objects"` // the first ones that failed
+}
+
+// RelayStatus is the last report of a cluster's relay.
+type RelayStatus struct {
+	intent.RelayReport
+	Revision intent.Revision `json:"revision"` // of the configuration that it is about
+	At       time.Time       `json:"at"`
+}

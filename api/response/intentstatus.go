@@ -1,0 +1,51 @@
+package response
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// IntentStatus is the status of an intent and of everything below it.
+type IntentStatus struct {
+	Path          intent.Path      `json:"path"`
+	Revision      intent.Revision  `json:"revision"` // of the store, at the time of the response
+	Clusters      []IntentDelivery `json:"clusters"` // that the intent affects, ordered by name
+	Message       string           `json:"message,omitempty"`
+	Warnings      []IntentProblem  `json:"warnings"` // about intents that are legal but unwise
+	SilentMembers []string         `json:"silentMembers,omitempty"`
+	DNSNames      []DNSName        `json:"dnsNames,omitempty"`    // of services at or below the path
+	SameService   []intent.Path    `json:"sameService,omitempty"` // other inbound intents that describe the same service
+}
+
+// IsFinal reports whether each cluster is in sync or has failed.
+func (s *IntentStatus) IsFinal() bool {
+	return !slices.ContainsFunc(s.Clusters, func(c IntentDelivery) bool { return c.State != StateInSync && !c.HasFailed() })
+}
+
+// IntentDelivery is the delivery of an intent to one cluster.
+type IntentDelivery struct {
+	Cluster  string          `json:"cluster"`           // provider/cluster
+	State    State           `json:"state"`             // the worst one of the objects
+	Message  string          `json:"message,omitempty"` // the reason for the state
+	Objects  []ObjectRef     `json:"objects"`
+	Problems []IntentProblem `json:"problems"`
+}
+
+// HasFailed reports whether some objects were rejected or could not be generated.
+func (d IntentDelivery) HasFailed() bool {
+	return d.State == StateRejected || d.State == StateIncomplete
+}
+
+// ObjectRef names a generated object.
+type ObjectRef struct {
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+}
+
+// IntentProblem is a generation error or a warning about an intent.
+type IntentProblem struct {
+	Intent  intent.Path `json:"intent"`
+	Message string      `json:"message"`
+}

@@ -1,0 +1,126 @@
+package delivery
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/plugin"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Cluster returns the status of a cluster that exists in set, without its DNS names. It names only
+// the problems and objects whose intents canRead allows.
+func (o *Observer) Cluster(ctx context.Context, set *intent.Set, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
+	var snap *snapshot.Snapshot
+	var summary *snapshot.Summary
+	if o.WaitForBuild(ctx, set.Revision()) {
+		snap, summary = o.Snapshots.Snapshot(cluster), o.Snapshots.Summary(cluster)
+	}
+	if snap == nil {
+		snap = o.Snapshots.Build(set, cluster)
+	}
+	if summary == nil {
+		summary = snap.Summary()
+	}
+	problems := snap.Problems("")
+	for _, f := range o.generatorReport(ctx, set, plugin.Query{Cluster: cluster}).Failures {
+		problems = append(problems, describeFailure(f))
+	}
+	v := o.newView(ctx, set, cluster)
+	e := v.evidence(summary)
+	out := e.status(len(problems))
+	out.SilentMembers = v.silent
+	for i, t := range out.Types {
+		out.Types[i].State = e.typeState(t)
+	}
+	isHidden := func(f intent.FailedObject) bool { return !canRead(originsOf(snap, f)...) }
+	if i := out.Installer; i != nil {
+		i.Objects = slices.DeleteFunc(append([]intent.FailedObject{}, i.Objects...), isHidden)
+	}
+	if r := out.Relay; r != nil {
+		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })
+	}
+	canReadOne := func(p intent.Path) bool { return canRead(p) }
+	out.Problems = ReadableProblems(problems, canReadOne)
+	out.Warnings = ReadableProblems(slices.Concat(e.releaseWarnings(), e.dataPlaneWarnings(), snap.Warnings(set)), canReadOne)
+	return out
+}
+
+// status returns the status of a cluster that has a number of generation problems, without the
+// lists of problems and warnings.
+func (e *evidence) status(problems int) response.ClusterStatus {
+	out := response.ClusterStatus{
+		Cluster: e.summary.Cluster.ClusterName(), Revision: e.summary.Revision, Delivery: e.summary.Delivery, XDSStatus: e.xds, Lag: e.lag(),
+	}
+	out.State, out.Message = e.clusterState(out.Lag, problems)
+	if e.installer != nil {
+		out.Installer = &e.installer.InstallerStatus
+	}
+	if e.relay != nil {
+		out.Relay = &e.relay.RelayStatus
+	}
+	return out
+}
+
+// originsOf returns the intents of an object. An object that an installer could not delete has none:
+// it gets the path "", which stands for the whole bundle.
+func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
+	origins := []intent.Path{""}
+	for _, t := range resource.Types {
+		if o := snap.Resources(t.ID).Get(f.Namespace + "/" + f.Name); t.Kind == f.Kind && o != nil {
+			origins = o.Origins
+		}
+	}
+	return origins
+}
+
+// ReadableProblems returns the problems of the intents that canRead allows. Their messages name no
+// other intents.
+func ReadableProblems(all []resource.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
+	out := []response.IntentProblem{}
+	for _, p := range all {
+		if canRead(p.Intent) {
+			out = append(out, response.IntentProblem{Intent: p.Intent, Message: p.For(canRead).Message})
+		}
+	}
+	return out
+}
+
+// releaseWarnings warns if the cluster's record names a newer release than one of its istiods runs.
+// That istiod may get fields that it does not know.
+func (e *evidence) releaseWarnings() []resource.Problem {
+	if e.relay == nil {
+		return nil
+	}
+	stated := e.set.Get(e.summary.Cluster).Spec.(*intent.ClusterSpec).Istio
+	for _, i := range e.relay.Istiods {
+		minor, isStated := stated.MinorRelease()
+		if running, isKnown := (&intent.IstioInstall{Version: i.Version}).MinorRelease(); isStated && isKnown && running < minor {
+			return []resource.Problem{{Intent: e.summary.Cluster, Message: fmt.Sprintf(
+				"its record says that it runs Istio %s, and its istiod at %s is release %s: correct istio.version, so that Meshwright refuses the fields that this release does not know",
+				stated.Version, i.Name, i.Version)}}
+		}
+	}
+	return nil
+}
+
+// dataPlaneWarnings compares the data plane in the intents with the one that the cluster reports.
+func (e *evidence) dataPlaneWarnings() (out []resource.Problem) {
+	warn := func(message string) { out = append(out, resource.Problem{Intent: e.summary.Cluster, Message: message}) }
+	isAmbient := e.summary.HasAmbientPods()
+	if isAmbient && e.installer == nil {
+		warn("it has ambient pods, and no installer has reported: ztunnel enforces nothing until the bundle is in the API server")
+	}
+	switch {
+	case e.relay == nil:
+	case e.relay.DataPlane == intent.Sidecar && isAmbient:
+		warn("the intents say that it has ambient pods, and no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
+	case e.relay.DataPlane.HasZtunnel() && !isAmbient:
+		warn("ztunnel runs there, and the intents say that all their apps have sidecars: set dataPlane for those that don't, or nothing protects them")
+	}
+	return out
+}

@@ -1,0 +1,8 @@
+// Package delivery decides whether a cluster has its configuration. The REST API, the fleet's event
+// stream, the metrics and the rollout controller all ask one [Observer], so they agree.
+//
+// The evidence has three sources: xDS acknowledgments (xds.go), the report of the cluster's
+// installer (installer.go), and the report of its relay (relay.go). The rules that turn it into a
+// [response.State] are in insync.go for a whole cluster, in intent.go for the objects of one
+// intent, and in rollout.go for the change of a rollout.
+package delivery

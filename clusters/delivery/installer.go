@@ -1,0 +1,56 @@
+package delivery
+
+import (
+	"fmt"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// installerReport is the last report of a cluster's installer.
+type installerReport struct {
+	response.InstallerStatus
+	hasAll bool // the installer also applies the types that go over xDS
+}
+
+// newInstallerReport compares the last report with the current bundle. It returns nil if no
+// installer has reported.
+func newInstallerReport(set *intent.Set, summary *snapshot.Summary) *installerReport {
+	stored, ok := set.Acknowledged(summary.Cluster)[intent.BundleType]
+	if !ok {
+		return nil
+	}
+	out := &installerReport{InstallerStatus: response.InstallerStatus{
+		State: response.StatePending, Revision: stored.Revision, At: stored.At, Failed: stored.Failed, Objects: stored.Failures,
+	}}
+	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
+		if stored.Version == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) }) {
+			out.State, out.hasAll = response.StateInSync, channel == ""
+			break
+		}
+	}
+	if out.State == response.StateInSync && out.Failed > 0 {
+		out.State = response.StateRejected
+	}
+	return out
+}
+
+// objectState returns the state of one object according to the report, which may be nil, and the
+// reason for it.
+func (i *installerReport) objectState(o *resource.Resource, needsBundle bool) (response.State, string) {
+	if i == nil || i.State == response.StatePending || !needsBundle && !i.hasAll {
+		return response.StatePending, ""
+	}
+	for _, f := range i.Objects {
+		if f.Kind == o.Type.Kind && f.Namespace == o.Namespace && f.Name == o.Name {
+			return response.StateRejected, "the installer could not apply " + f.Kind + " " + o.FullName() + ": " + f.Message
+		}
+	}
+	if i.Failed > len(i.Objects) {
+		return response.StatePending, fmt.Sprintf("the installer could not apply %d objects, of which the store knows only the first %d", i.Failed, len(i.Objects))
+	}
+	return response.StateInSync, ""
+}

@@ -1,0 +1,165 @@
+package delivery
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// Store is the replicated store.
+type Store interface {
+	Set() *intent.Set
+	Ready() error
+	IsLeader() bool
+}
+
+// NewCollector returns the metrics of the fleet. Only the leader of the store exports them, so that
+// sums over all nodes are right. It asks the other nodes at each scrape.
+func NewCollector(o *Observer, store Store) prometheus.Collector {
+	return &fleetCollector{observer: o, store: store}
+}
+
+type fleetCollector struct {
+	observer *Observer
+	store    Store
+
+	mu     sync.Mutex // guards behind
+	behind map[clusterType]unacknowledged
+}
+
+// clusterType is a resource type of one cluster.
+type clusterType struct {
+	cluster  intent.Path
+	typeName string
+}
+
+// unacknowledged says since when a connected cluster lacks the current version of a type.
+type unacknowledged struct {
+	acknowledged string // the version that it has instead, "" if none
+	since        time.Time
+}
+
+func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("meshwright_fleet_"+name, help, labels, nil)
+}
+
+var (
+	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports the metrics of the fleet.", "connectivity")
+	fleetStates       = newFleetDesc("cluster_states", "Clusters, by state: Rejected, Unverified, Incomplete, Pending, Disconnected, NeverSeen, Unknown, InSync.", "state")
+	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that were connected once and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
+	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
+	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
+	fleetUnused       = newFleetDesc("unused_objects", "Objects that the istiods of a cluster do not use as they were sent, of all clusters whose relay has reported.")
+	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose relay keeps an older configuration, because the current one looks like a mistake.")
+	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time for which a connected cluster has been behind without any progress, as the leader's scrapes have seen it.")
+)
+
+// maxScrapeWait is how long a scrape waits for the snapshot cache. Prometheus gives up after ten seconds.
+const maxScrapeWait = 2 * time.Second
+
+// disconnectedPeriods are the values of the label longer_than.
+var disconnectedPeriods = []struct {
+	label  string
+	period time.Duration
+}{{"5m", 5 * time.Minute}, {"1h", time.Hour}, {"1d", 24 * time.Hour}}
+
+// Describe implements prometheus.Collector.
+func (c *fleetCollector) Describe(descs chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{fleetClusters, fleetStates, fleetDisconnected, fleetBehind, fleetInstallers, fleetUnused, fleetHeldBack, fleetLag} {
+		descs <- d
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.store.Ready() != nil || !c.store.IsLeader() {
+		c.behind = nil
+		return
+	}
+	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
+		metrics <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
+	}
+	set := c.store.Set()
+	ctx, cancel := context.WithTimeout(context.Background(), maxScrapeWait)
+	defer cancel()
+	c.observer.WaitForBuild(ctx, set.Revision())
+	now := c.observer.Now()
+	connectivity, disconnected := map[response.Connectivity]int{}, make([]int, len(disconnectedPeriods))
+	behindClusters, behind := 0, map[clusterType]unacknowledged{}
+	states, installers := map[response.State]int{}, map[response.State]int{}
+	unused, heldBack := 0, 0
+	// The queries to the other nodes have a time limit of their own.
+	c.observer.VisitFleet(context.Background(), set, func(o *intent.Object, status *response.ClusterStatus, _ int) {
+		states[status.State]++
+		if status.Installer != nil {
+			installers[status.Installer.State]++
+		}
+		if status.Relay != nil {
+			unused += status.Relay.UnusedCount()
+			if status.Relay.HeldBack != "" {
+				heldBack++
+			}
+		}
+		connectivity[status.Connectivity]++
+		switch status.Connectivity {
+		case response.Disconnected:
+			for i, p := range disconnectedPeriods {
+				if now.Sub(status.Since) > p.period {
+					disconnected[i]++
+				}
+			}
+		case response.Connected:
+			if status.Lag.Types > 0 || status.State == response.StateUnknown {
+				behindClusters++
+				c.addLaggingTypes(behind, o.Path, status, now)
+			}
+		}
+	})
+	c.behind = behind
+	for _, value := range []response.Connectivity{response.Connected, response.Disconnected, response.NeverSeen} {
+		gauge(fleetClusters, float64(connectivity[value]), string(value))
+	}
+	for _, state := range response.ClusterStates {
+		gauge(fleetStates, float64(states[state]), string(state))
+	}
+	for i, p := range disconnectedPeriods {
+		gauge(fleetDisconnected, float64(disconnected[i]), p.label)
+	}
+	for _, state := range []response.State{response.StateInSync, response.StatePending, response.StateRejected} {
+		gauge(fleetInstallers, float64(installers[state]), string(state))
+	}
+	gauge(fleetUnused, float64(unused))
+	gauge(fleetHeldBack, float64(heldBack))
+	var longest time.Duration
+	for _, u := range behind {
+		longest = max(longest, now.Sub(u.since))
+	}
+	gauge(fleetBehind, float64(behindClusters))
+	gauge(fleetLag, longest.Seconds())
+}
+
+// addLaggingTypes adds the types to behind whose current version a cluster lacks. The time of a
+// type starts again with each acknowledgment: a cluster whose configuration changes all the time
+// is not stuck.
+func (c *fleetCollector) addLaggingTypes(behind map[clusterType]unacknowledged, cluster intent.Path, report *response.ClusterStatus, now time.Time) {
+	for _, t := range report.Types {
+		if !isLagging(t) {
+			continue
+		}
+		key, current := clusterType{cluster, t.Type}, unacknowledged{since: now}
+		if t.Acknowledged != nil {
+			current.acknowledged = t.Acknowledged.Version
+		}
+		if last, ok := c.behind[key]; ok && last.acknowledged == current.acknowledged {
+			current = last
+		}
+		behind[key] = current
+	}
+}

@@ -1,0 +1,126 @@
+package delivery
+
+import (
+	"context"
+	"time"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/plugin"
+)
+
+// OtherMembers asks the other nodes about the clusters that are connected to them.
+type OtherMembers interface {
+	// Reports returns a report of each node about some clusters. Without any it is
+	// about all clusters, in less detail. Silent names the nodes that did not answer.
+	Reports(ctx context.Context, only []intent.Path) (reports []clusters.MemberReport, silent []string)
+}
+
+// Generators knows which external generators fail, and which have not answered yet.
+type Generators interface {
+	// GeneratorReport returns the report of the store's leader.
+	GeneratorReport(context.Context, plugin.Query) plugin.Report
+}
+
+// Observer compares the configuration of clusters with their reports. It has no state of its own,
+// and is safe for concurrent use.
+type Observer struct {
+	Snapshots    *snapshot.Cache
+	Tracker      *clusters.Tracker // of this node
+	OtherMembers OtherMembers      // nil: there are none
+	Generators   Generators        // nil: nobody asks them
+	Now          func() time.Time
+	BuildTimeout time.Duration // limits each wait for the snapshot cache
+}
+
+// notBuiltMessage is the message of a cluster that the snapshot cache has not reached. The cache
+// follows the store with a delay, and builds new clusters last.
+const notBuiltMessage = "its configuration has not been built yet"
+
+// WaitForBuild waits until the snapshot cache has reached a revision, at most for BuildTimeout.
+// It reports whether the cache has. A new cluster may still lack its snapshot.
+func (o *Observer) WaitForBuild(ctx context.Context, revision intent.Revision) bool {
+	return o.waitForCache(ctx, func() bool { return o.isBuilt(revision) })
+}
+
+func (o *Observer) isBuilt(revision intent.Revision) bool {
+	return o.Snapshots.IsReady() && o.Snapshots.Revision() >= revision
+}
+
+// waitForCache waits until a condition on the snapshot cache holds, at most for BuildTimeout.
+// It reports whether the condition holds.
+func (o *Observer) waitForCache(ctx context.Context, condition func() bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, o.BuildTimeout)
+	defer cancel()
+	for {
+		advanced := o.Snapshots.Advanced()
+		if condition() {
+			return true
+		}
+		select {
+		case <-advanced:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// Snapshot returns the configuration of a cluster. If the cache does not hold it, it is built for
+// this call.
+func (o *Observer) Snapshot(set *intent.Set, cluster intent.Path) *snapshot.Snapshot {
+	if snap := o.Snapshots.Snapshot(cluster); snap != nil {
+		return snap
+	}
+	return o.Snapshots.Build(set, cluster)
+}
+
+// view holds the reports of all nodes at one moment.
+type view struct {
+	*Observer
+	set     *intent.Set
+	now     time.Time
+	reports []clusters.MemberReport
+	silent  []string // nodes that did not answer
+}
+
+// newView asks the other nodes about some clusters. Without any it asks about all clusters, in
+// less detail.
+func (o *Observer) newView(ctx context.Context, set *intent.Set, only ...intent.Path) *view {
+	v := &view{Observer: o, set: set, now: o.Now()}
+	if o.OtherMembers != nil {
+		v.reports, v.silent = o.OtherMembers.Reports(ctx, only)
+	}
+	return v
+}
+
+// xdsStatus returns the status of a cluster, whichever node it is connected to.
+func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
+	out := v.Tracker.Status(cluster)
+	for _, report := range v.reports {
+		if other, ok := report[cluster]; ok {
+			clusters.Merge(&out, other)
+		}
+	}
+	return out
+}
+
+// evidence is the current configuration of one cluster, and all its reports.
+type evidence struct {
+	set       *intent.Set
+	now       time.Time
+	summary   *snapshot.Summary
+	xds       response.XDSStatus // with the wanted version of each type
+	installer *installerReport   // nil: none has reported
+	relay     *relayReport       // nil: none has reported
+}
+
+func (v *view) evidence(summary *snapshot.Summary) *evidence {
+	xds := v.xdsStatus(summary.Cluster)
+	xds.Types = withWantedVersions(xds.Types, summary)
+	return &evidence{
+		set: v.set, now: v.now, summary: summary, xds: xds,
+		installer: newInstallerReport(v.set, summary), relay: newRelayReport(v.set, summary.Cluster),
+	}
+}

@@ -1,0 +1,188 @@
+package delivery
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/intent"
+)
+
+// maxDetailedReports is the number of clusters up to which the other nodes are asked for their
+// acknowledgments. The store has them a few seconds later.
+const maxDetailedReports = 200
+
+// Rollout returns the states of the clusters that have got the change of a rollout, even if they
+// have lost it since, by provider/cluster. It does not wait for the snapshot cache: clusters that
+// it has not built are Pending.
+func (o *Observer) Rollout(ctx context.Context, set *intent.Set, rollout *intent.Object) map[string]response.RolloutCluster {
+	spec, isBuilt := rollout.Spec.(*intent.RolloutSpec), o.isBuilt(rollout.Revision())
+	watched := watchedClusters(set, spec)
+	detailed := watched
+	if len(detailed) > maxDetailedReports {
+		detailed = nil
+	}
+	isOutside := func(origin intent.Path) bool { // whoever reads the rollout may read the groups that it changes
+		return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })
+	}
+	v, out := o.newView(ctx, set, detailed...), map[string]response.RolloutCluster{}
+	for _, cluster := range watched {
+		summary := o.Snapshots.Summary(cluster)
+		if summary == nil || !isBuilt {
+			out[cluster.ClusterName()] = response.RolloutCluster{State: response.StatePending, Message: notBuiltMessage}
+			continue
+		}
+		e := v.evidence(summary)
+		out[cluster.ClusterName()] = RolloutState(set, spec, cluster, RolloutEvidence{
+			XDSStatus: e.xds, NeedsInstaller: summary.HasAmbientPods(),
+			IsBundleCurrent: e.installer != nil && e.installer.State != response.StatePending,
+			IsReportCurrent: e.isRelayReportCurrent(),
+			CanName: func(f intent.FailedObject) bool {
+				return !slices.ContainsFunc(originsOf(o.Snapshot(set, cluster), f), isOutside)
+			},
+		})
+	}
+	return out
+}
+
+// RolloutEvidence is the input of [RolloutState] that is not in the store.
+type RolloutEvidence struct {
+	response.XDSStatus // with the wanted version of each type that the cluster gets over xDS
+
+	NeedsInstaller  bool // its policies don't hold without the bundle
+	IsBundleCurrent bool // the last report of its installer is about the current bundle
+	IsReportCurrent bool // the last report of its relay is about the current configuration
+
+	// CanName reports whether the state may name an object. It may belong to another project.
+	CanName func(intent.FailedObject) bool
+}
+
+// watchedClusters returns the existing clusters that have got the change of a rollout, even if they
+// have lost it since.
+func watchedClusters(set *intent.Set, r *intent.RolloutSpec) (out []intent.Path) {
+	for _, step := range r.Progress.Steps {
+		for _, name := range step.Clusters {
+			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && set.Get(cluster) != nil {
+				out = append(out, cluster)
+			}
+		}
+	}
+	return out
+}
+
+// RolloutState returns the state of a cluster that has got the change of a rollout. It is pure.
+func RolloutState(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
+	name, reports := cluster.ClusterName(), set.Acknowledged(cluster)
+	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
+	c := confirmation{RolloutEvidence: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}
+	if step.RollbackRevision > 0 {
+		c.since = intent.Revision(step.RollbackRevision)
+	}
+	hasXDS := set.ForCluster(cluster).Get(cluster).Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
+	installer, hasInstaller := reports[intent.BundleType]
+	if hasInstaller {
+		c.checkInstaller(installer)
+	}
+	var acknowledged intent.Revision
+	if hasXDS && d.Connectivity != response.NeverSeen {
+		acknowledged = c.checkTypes()
+	}
+	isHeardOf := hasInstaller || hasXDS && !d.NeedsInstaller && (d.Connectivity == response.Connected || acknowledged >= c.since)
+	if !isHeardOf && step.RollbackRevision == 0 {
+		return response.RolloutCluster{State: response.StateDisconnected, Message: "its istiod or its installer has not reported"}
+	}
+	// A rollback does not wait for the istiod behind a relay. The lack of that istiod may be the
+	// reason for the rollback, and the relay no longer serves the change to any istiod.
+	if step.RollbackRevision == 0 && (hasXDS && hasRelay(set, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
+		c.checkRelay(reports[intent.RelayType], acknowledged)
+	}
+	switch {
+	case c.rejection != "":
+		return response.RolloutCluster{State: response.StateRejected, Message: c.rejection}
+	case c.missing == "":
+		return response.RolloutCluster{State: response.StateInSync}
+	case d.Connectivity == response.Connected && c.isUnverified:
+		return response.RolloutCluster{State: response.StateUnverified, Message: c.missing}
+	case d.Connectivity == response.Connected:
+		return response.RolloutCluster{State: response.StatePending, Message: c.missing}
+	}
+	return response.RolloutCluster{State: response.StateDisconnected, Message: c.missing}
+}
+
+// confirmation checks the reports of one cluster. Each counts if it is about the current
+// configuration, or about any since the cluster's step: a busy cluster is always a little behind.
+type confirmation struct {
+	RolloutEvidence
+	require waves.Requirement
+	since   intent.Revision
+	known   intent.Failures // are not the fault of the rollout
+
+	missing, rejection string // the first ones that were found
+	isUnverified       bool   // missing is an error that the relay has reported
+}
+
+func (c *confirmation) miss(reason string) { c.missing = cmp.Or(c.missing, reason) }
+
+// checkTypes checks the answers over xDS, and returns the latest revision that was acknowledged.
+func (c *confirmation) checkTypes() (latest intent.Revision) {
+	for _, t := range c.Types {
+		kind, acked := path.Base(t.Type), cmp.Or(t.Acknowledged, &response.VersionAt{})
+		latest = max(latest, acked.Revision)
+		switch no := t.Rejected; {
+		case no != nil && t.Sent != nil && no.Version == t.Sent.Version && t.Sent.Revision >= c.since:
+			c.rejection = cmp.Or(c.rejection, kind+": "+no.Message)
+		case no != nil && no.Version == t.Wanted: // it rejected the same before the step
+		case acked.Version != t.Wanted && acked.Revision < c.since:
+			c.miss("it has not acknowledged its " + kind + " objects")
+		}
+	}
+	return latest
+}
+
+func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
+	if !c.IsBundleCurrent && report.Revision < c.since {
+		c.miss("its installer has not applied the bundle")
+		return
+	}
+	c.checkFailures("the installer could not apply", report.Failed, report.Failures)
+}
+
+// checkRelay checks the relay's report on istiod. A relay reports the revision of its last
+// update, which is older than the step if the change has nothing for xDS.
+func (c *confirmation) checkRelay(report intent.Acknowledgment, acknowledged intent.Revision) {
+	if c.missing != "" {
+		return
+	}
+	if report.Relay == nil || !c.IsReportCurrent && report.Revision < min(c.since, acknowledged) {
+		c.miss("no relay has reported that istiod has the change")
+		return
+	}
+	c.miss(report.Relay.AckError)
+	if c.missing == "" && c.require != waves.Acknowledged { // an istiod that is still starting lacks objects, and rejects none
+		c.miss(report.Relay.ReadError)
+		c.checkFailures("istiod does not use", report.Relay.UnusedCount(), report.Relay.Failures())
+	}
+	c.isUnverified = c.missing != ""
+	if c.require == waves.ProxiesInSync && !report.Relay.HasProxiesInSync() {
+		c.miss("its relay has not seen all proxies in sync")
+	}
+}
+
+func (c *confirmation) checkFailures(complaint string, count int, failures []intent.FailedObject) {
+	for _, f := range failures {
+		if c.rejection != "" || slices.Contains(c.known.Objects, f) {
+			continue
+		}
+		c.rejection = complaint + " an object of another intent: see the cluster's status"
+		if c.CanName(f) {
+			c.rejection = fmt.Sprintf("%s %s %s/%s: %s", complaint, f.Kind, f.Namespace, f.Name, f.Message)
+		}
+	}
+	if count > c.known.Count { // reports name only the first ones
+		c.rejection = cmp.Or(c.rejection, fmt.Sprintf("%s %d objects, more than before", complaint, count))
+	}
+}

@@ -1,0 +1,38 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+const rolloutsPath = "/v2/rollouts"
+
+// Rollouts returns the latest rollouts that the caller may read, the newest first.
+func (c *Client) Rollouts(ctx context.Context) (all []response.Rollout, err error) {
+	err = c.Get(ctx, rolloutsPath, nil, &all)
+	return all, err
+}
+
+// Rollout returns the rollout with a name, and the states of its clusters.
+func (c *Client) Rollout(ctx context.Context, name string) (r response.Rollout, err error) {
+	err = c.Get(ctx, path.Join(rolloutsPath, name), nil, &r)
+	return r, err
+}
+
+// ControlRollout pauses, resumes, promotes or aborts a rollout, and returns it.
+func (c *Client) ControlRollout(ctx context.Context, name string, action waves.Action) (r response.Rollout, err error) {
+	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action))})
+	if err != nil {
+		return r, err
+	}
+	if err := json.Unmarshal(body, &r); err != nil {
+		return r, fmt.Errorf("read the rollout: %w", err)
+	}
+	return r, nil
+}

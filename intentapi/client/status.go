@@ -1,0 +1,29 @@
+package client
+
+import (
+	"context"
+	"net/url"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// FleetStatus returns the totals of all clusters, and those that need attention.
+func (c *Client) FleetStatus(ctx context.Context) (status response.FleetStatus, err error) {
+	err = c.Get(ctx, "/v2/status", nil, &status)
+	return status, err
+}
+
+// ClusterStatus returns the status of the cluster at a path.
+func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status response.ClusterStatus, err error) {
+	err = c.Get(ctx, string(cluster)+"/status", nil, &status)
+	return status, err
+}
+
+// IntentStatus returns the delivery of an intent to each cluster. With wait, the server holds the
+// request until the status is final, or for about a minute.
+func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait bool) (status response.IntentStatus, err error) {
+	err = c.Get(ctx, string(p)+"/status", url.Values{"wait": {strconv.FormatBool(wait)}}, &status)
+	return status, err
+}
