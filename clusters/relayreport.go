@@ -6,7 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // The numbers of proxies change all the time, and so do the ports in the text of a read error.
@@ -21,7 +22,7 @@ const (
 const MaxReportAge = 2 * repeatInterval
 
 // isReportDue reports whether it is time to store the report of a relay.
-func isReportDue(set *intent.Set, next intent.Acknowledgment, now time.Time) bool {
+func isReportDue(set *state.Set, next intent.Acknowledgment, now time.Time) bool {
 	last := set.RelayReport(next.Cluster)
 	age := now.Sub(last.At)
 	switch {
@@ -44,4 +45,14 @@ func withoutDetails(r *intent.RelayReport) intent.RelayReport {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version})
 	}
 	return out
+}
+
+// RecordReport records the report of a cluster's relay about the configuration with a hash and
+// a revision. It replaces the last one.
+func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent.Revision, report *intent.RelayReport) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	next := intent.Acknowledgment{Cluster: cluster, Type: intent.RelayType, Version: hash, Revision: revision, At: t.now(), Relay: report}
+	next.Truncate()
+	t.pending[acknowledgmentKey{cluster, next.Type}] = next
 }

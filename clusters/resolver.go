@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store provides the current intents. It is called often, by many goroutines at once.
 type Store interface {
-	Set() *intent.Set
+	Set() *state.Set
 }
 
 // Resolver finds the cluster that a connection belongs to by the names that the

@@ -7,17 +7,18 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 var epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 // memoryStore is a store without a log. It applies commands to a real Set.
-type memoryStore struct{ set atomic.Pointer[intent.Set] }
+type memoryStore struct{ set atomic.Pointer[state.Set] }
 
-func (m *memoryStore) Set() *intent.Set { return m.set.Load() }
+func (m *memoryStore) Set() *state.Set { return m.set.Load() }
 
-func (m *memoryStore) apply(t testing.TB, c intent.Command) {
+func (m *memoryStore) apply(t testing.TB, c state.Command) {
 	t.Helper()
 	c.At = epoch
 	next, _, err := m.Set().Apply(c)
@@ -31,21 +32,21 @@ func (m *memoryStore) apply(t testing.TB, c intent.Command) {
 func newStore(t testing.TB, clusters map[string][]string) *memoryStore {
 	t.Helper()
 	m := &memoryStore{}
-	m.set.Store(intent.NewSet())
+	m.set.Store(state.NewSet())
 	for name, authorities := range clusters {
 		o := &intent.Object{Path: intent.ClusterPath("edge", name), Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Authorities: authorities}}
 		o.Normalize()
 		if err := o.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		m.apply(t, intent.Command{Kind: intent.Transact, Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+		m.apply(t, state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
 	}
 	return m
 }
 
 func (m *memoryStore) deleteCluster(t testing.TB, name string) {
 	t.Helper()
-	m.apply(t, intent.Command{Kind: intent.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", name)}}})
+	m.apply(t, state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", name)}}})
 }
 
 func TestResolve(t *testing.T) {

@@ -3,11 +3,11 @@ package clusters
 import (
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
-// Status returns what is known of a cluster: from this node's connections, and
+// Status returns the xDS status of a cluster: from this node's connections, and
 // from the acknowledgments of all nodes that are in the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	stored := t.store.Set().Acknowledged(cluster)
@@ -25,7 +25,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	}
 	if history := t.clusters[cluster]; history != nil {
 		own := history.status(t.member)
-		out.Connectivity, out.Since = own.Connectivity, own.Since // newer than what is stored
+		out.Connectivity, out.Since = own.Connectivity, own.Since // newer than the stored ones
 		Merge(&out, own)
 	}
 	slices.SortFunc(out.Types, compareTypes)

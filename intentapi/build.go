@@ -3,8 +3,8 @@ package intentapi
 import (
 	"net/http"
 
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // requireBuild waits until the snapshot cache has reached a revision, for responses that can't say

@@ -98,7 +98,7 @@ func TestClusterStates(t *testing.T) {
 		"a relay that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
 		"a relay that does not":          {reporting(intent.RelayReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
 		"a relay without an istiod":      {reporting(intent.RelayReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
-		"a read-back that fails":         {reporting(intent.RelayReport{ReadError: "no token"}), 0, "Unverified the relay can't find out what istiod uses: no token", "Unverified"},
+		"a read-back that fails":         {reporting(intent.RelayReport{ReadError: "no token"}), 0, "Unverified the relay can't read istiod's configuration: no token", "Unverified"},
 		"a relay about to report":        {func(s *server) { relay(s) }, 0, "Pending " + awaited, "Sent"},
 		"a relay that never reports":     {func(s *server) { relay(s) }, time.Hour, "Unverified the cluster's relay has never reported", "Unverified"},
 		"a change about to be reported":  {changed, 0, "Pending " + awaited, "Sent"},

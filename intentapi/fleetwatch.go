@@ -12,11 +12,12 @@ import (
 	"sync"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // fleetMoment is the state of every cluster at one moment. It is immutable, but for next.
@@ -73,7 +74,7 @@ func (f *fleetFeed) after(m *fleetMoment) *fleetMoment {
 }
 
 // newFleetMoment computes the present state of every cluster.
-func newFleetMoment(ctx context.Context, observer *delivery.Observer, set *intent.Set) *fleetMoment {
+func newFleetMoment(ctx context.Context, observer *delivery.Observer, set *state.Set) *fleetMoment {
 	out := &fleetMoment{revision: set.Revision(), states: make(map[string]response.FleetCluster, set.Len(intent.KindCluster))}
 	out.silent = observer.VisitFleet(ctx, set, func(o *intent.Object, status *response.ClusterStatus, problems int) {
 		spec := o.Spec.(*intent.ClusterSpec)

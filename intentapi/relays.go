@@ -5,12 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/conflict"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // The lifetime of join tokens.
@@ -103,8 +104,8 @@ func revokeRelays(r *request) (*rest.Response, error) {
 	})
 }
 
-// permitDeletions lets the relays of a cluster apply an update that deletes most of what
-// the cluster has.
+// permitDeletions lets the relays of a cluster apply an update that deletes most of the
+// cluster's objects.
 func permitDeletions(r *request) (*rest.Response, error) {
 	return r.respondWithRelay(func(_ intent.Path, relay *intent.RelaySpec) { relay.DeletionsPermittedUntil = intent.ThisRevision })
 }
@@ -130,12 +131,12 @@ func (r *request) respondWithRelay(change func(cluster intent.Path, relay *inten
 // changeRelay changes the relay record of a cluster, and applies the operations that change
 // returns in the same transaction. It starts again when somebody else has changed the record
 // or the authority at the same moment.
-func (r *request) changeRelay(cluster intent.Path, change func(*intent.RelaySpec) ([]intent.Op, error)) (intent.Result, error) {
+func (r *request) changeRelay(cluster intent.Path, change func(*intent.RelaySpec) ([]intent.Op, error)) (state.Result, error) {
 	if err := r.Barrier(); err != nil {
-		return intent.Result{}, err
+		return state.Result{}, err
 	}
-	var done intent.Result
-	err := conflict.Retry(r.Store, func(set *intent.Set) error {
+	var done state.Result
+	err := conflict.Retry(r.Store, func(set *state.Set) error {
 		if r.Set = set; set.Get(cluster) == nil {
 			return objectNotFound(cluster)
 		}
@@ -144,7 +145,7 @@ func (r *request) changeRelay(cluster intent.Path, change func(*intent.RelaySpec
 		if err != nil {
 			return err
 		}
-		command := intent.Command{Kind: intent.Transact, Ops: append([]intent.Op{set.PutRelay(cluster, relay)}, others...)}
+		command := state.Command{Kind: state.Transact, Ops: append([]intent.Op{set.PutRelay(cluster, relay)}, others...)}
 		r.SetAuthor(&command)
 		done, err = r.Propose(command)
 		return err

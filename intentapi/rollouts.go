@@ -6,15 +6,16 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // describeRollout returns a rollout as clients see it, without the states of its clusters.
@@ -61,7 +62,7 @@ func (r *request) readStrategy() (*waves.Strategy, error) {
 
 // planRollout makes a rollout of a command if the request asks for one. next and done are the
 // outcome of the command as a plain write.
-func (r *request) planRollout(command *intent.Command, next *intent.Set, done *commitResult) error {
+func (r *request) planRollout(command *state.Command, next *state.Set, done *commitResult) error {
 	strategy, err := r.readStrategy()
 	if err != nil || done.Repeated {
 		return err
@@ -82,13 +83,13 @@ func (r *request) planRollout(command *intent.Command, next *intent.Set, done *c
 		return nil
 	}
 	done.warnings = append(done.warnings, warnings...)
-	command.Rollout = &intent.RolloutPlan{Strategy: *strategy, Steps: steps}
+	command.Rollout = &state.RolloutPlan{Strategy: *strategy, Steps: steps}
 	_, _, err = r.Set.Apply(*command) // a dry run is refused like the write
 	return err
 }
 
 // describeSuperseded returns a warning for each rollout that a plain write ends.
-func describeSuperseded(changes []intent.Change) (out []string) {
+func describeSuperseded(changes []state.Change) (out []string) {
 	for _, c := range changes {
 		if c.Path.Kind() == intent.KindRollout && c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.Superseded {
 			out = append(out, "the write contradicts rollout "+c.Path.Name()+" and ends it: all clusters lose its change at once")
@@ -98,7 +99,7 @@ func describeSuperseded(changes []intent.Change) (out []string) {
 }
 
 // startedRollout returns the rollout that a command has started, or nil.
-func (r *request) startedRollout(done intent.Result) *response.Rollout {
+func (r *request) startedRollout(done state.Result) *response.Rollout {
 	hasChanges := slices.ContainsFunc(done.Effects, func(e intent.Effect) bool { return e != intent.Unchanged })
 	if o := r.Store.Set().Get(intent.RolloutPath(done.Revision)); o != nil && hasChanges { // else the revision is that of another command
 		return describeRollout(o)
@@ -113,7 +114,7 @@ func (r *request) canReadRollout(o *intent.Object) bool {
 
 // canAudit reports whether the audit shows an entry to the caller. Of a rollout it shows the
 // actions of people.
-func (r *request) canAudit(e *intent.HistoryEntry) bool {
+func (r *request) canAudit(e *state.HistoryEntry) bool {
 	if e.Path.Kind() != intent.KindRollout {
 		return r.CanRead(e.Path)
 	}
@@ -187,7 +188,7 @@ func controlRollout(action waves.Action) handler {
 		if r.AuthorizeOps(ops) != nil {
 			return nil, intent.Errorf(intent.Forbidden, "%s may not write all objects that the rollout changes", r.Caller.Name)
 		}
-		command := intent.Command{Kind: intent.ControlRollout, Control: &intent.RolloutControl{Rollout: o.Path, Action: action}}
+		command := state.Command{Kind: state.ControlRollout, Control: &state.RolloutControl{Rollout: o.Path, Action: action}}
 		if command.Control.IfMatch, _, err = r.readConditions(); err != nil {
 			return nil, err
 		}

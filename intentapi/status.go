@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
@@ -104,7 +104,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	}
 	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(generate.Warnings(r.Set, p), r.CanRead)}
 	for _, o := range r.rolloutsWithin(p) {
-		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: some clusters get something else than what is stored"})
+		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
 	out.Clusters, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, since, r.CanRead)
 	out.DNSNames = r.dnsNames(r.inboundsAt(p))

@@ -48,7 +48,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 	delete(report, "revision")
 	diff(t, "status", parse(t, `{"path":"`+path+`","warnings":[],"clusters":[
 		{"cluster":"acme/edge-1","state":"Pending","problems":[],
-		 "message":"Service, NetworkPolicy: delivered in the cluster's bundle, whose installer does not report what it has applied",
+		 "message":"Service, NetworkPolicy: delivered in the cluster's bundle, whose installer has not reported",
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
 		{"cluster":"acme/edge-2","state":"Incomplete","message":"some of its objects could not be generated: see problems",
 		 "problems":[{"intent":"`+path+`","message":"without a mesh, the route into cluster acme/edge-1 is not generated: forward what arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],

@@ -90,5 +90,5 @@ func TestRelayWithFailingReadBack(t *testing.T) {
 	t.Parallel()
 	h, r := startShopRelay(t, "--istiod", "http://127.0.0.1:1")
 	(&meshwright.Edge{Authority: "relay", Addrs: []string{r.XDSAddr()}}).Connect(t)
-	waitForShopState(t, h, "Unverified", "the relay can't find out what istiod uses: istiod at 127.0.0.1:1")
+	waitForShopState(t, h, "Unverified", "the relay can't read istiod's configuration: istiod at 127.0.0.1:1")
 }

@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -14,7 +15,7 @@ import (
 
 // Cluster returns the status of a cluster that exists in set, without its DNS names. It names only
 // the problems and objects whose intents canRead allows.
-func (o *Observer) Cluster(ctx context.Context, set *intent.Set, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
+func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.Path, canRead func(...intent.Path) bool) response.ClusterStatus {
 	var snap *snapshot.Snapshot
 	var summary *snapshot.Summary
 	if o.WaitForBuild(ctx, set.Revision()) {

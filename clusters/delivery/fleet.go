@@ -4,15 +4,16 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
 // VisitFleet calls visit with the status of each cluster in set, and the number of its generation
 // problems. The status lacks connections, problems and warnings. VisitFleet does not wait for the
 // snapshot cache: clusters that it has not built are Unknown. It returns the nodes that did not answer.
-func (o *Observer) VisitFleet(ctx context.Context, set *intent.Set, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
+func (o *Observer) VisitFleet(ctx context.Context, set *state.Set, visit func(cluster *intent.Object, status *response.ClusterStatus, problems int)) (silent []string) {
 	isBuilt := o.isBuilt(set.Revision())
 	v, failures := o.newView(ctx, set), o.generatorReport(ctx, set, plugin.Query{}).FailureCounts
 	var status response.ClusterStatus // one allocation serves all clusters, so visit must not keep it
@@ -34,7 +35,7 @@ func (o *Observer) VisitFleet(ctx context.Context, set *intent.Set, visit func(c
 
 // Fleet returns the totals of the fleet, and the worst clusters up to a limit. A node that has just
 // started first has to build each cluster, and Fleet waits for that, at most for BuildTimeout.
-func (o *Observer) Fleet(ctx context.Context, set *intent.Set, limit int) response.FleetStatus {
+func (o *Observer) Fleet(ctx context.Context, set *state.Set, limit int) response.FleetStatus {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(set.Revision()) && o.Snapshots.IsComplete() })
 	out := response.FleetStatus{Revision: set.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
 	byState := map[response.State][]response.ListedCluster{}

@@ -5,14 +5,15 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // generatorReport asks the leader about external generators, if there are any.
-func (o *Observer) generatorReport(ctx context.Context, set *intent.Set, q plugin.Query) plugin.Report {
+func (o *Observer) generatorReport(ctx context.Context, set *state.Set, q plugin.Query) plugin.Report {
 	if o.Generators == nil || set.Len(intent.KindGenerator) == 0 {
 		return plugin.Report{}
 	}
@@ -22,7 +23,7 @@ func (o *Observer) generatorReport(ctx context.Context, set *intent.Set, q plugi
 
 // generatorStates returns the state of the clusters that have no current answer of an external
 // generator. If the leader does not answer, all clusters are pending.
-func (o *Observer) generatorStates(ctx context.Context, set *intent.Set, generator intent.Path) map[intent.Path]response.IntentDelivery {
+func (o *Observer) generatorStates(ctx context.Context, set *state.Set, generator intent.Path) map[intent.Path]response.IntentDelivery {
 	out := map[intent.Path]response.IntentDelivery{}
 	add := func(cluster intent.Path, state response.State, message string, problems ...response.IntentProblem) {
 		if set.Get(cluster) != nil { // the leader may be at another revision

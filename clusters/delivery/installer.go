@@ -3,8 +3,9 @@ package delivery
 import (
 	"fmt"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -18,7 +19,7 @@ type installerReport struct {
 
 // newInstallerReport compares the last report with the current bundle. It returns nil if no
 // installer has reported.
-func newInstallerReport(set *intent.Set, summary *snapshot.Summary) *installerReport {
+func newInstallerReport(set *state.Set, summary *snapshot.Summary) *installerReport {
 	stored, ok := set.Acknowledged(summary.Cluster)[intent.BundleType]
 	if !ok {
 		return nil

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // clusterState returns the state of a cluster that has a number of generation problems. A cluster

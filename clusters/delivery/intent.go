@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -24,7 +25,7 @@ func isWorse(a, b response.State) bool {
 // Intent returns the delivery of an intent to each cluster that it affects, and the nodes that did
 // not answer. A relay's report counts if it is about the revision since, or a later one. Only the
 // problems of intents that canRead allows count.
-func (o *Observer) Intent(ctx context.Context, set *intent.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, silent []string) {
+func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, silent []string) {
 	affected := generate.ClustersOf(set, p)
 	var unanswered map[intent.Path]response.IntentDelivery
 	if p.Kind() == intent.KindGenerator {
@@ -101,9 +102,9 @@ func (e *evidence) worstState(objects []*resource.Resource, since intent.Revisio
 	switch {
 	case worst != response.StatePending || len(unreported) == 0:
 	case e.summary.Delivery == intent.DeliverBundle:
-		why = "the cluster gets only bundles, and its installer does not report what it has applied"
+		why = "the cluster gets only bundles, and its installer has not reported"
 	default:
-		why = strings.Join(unreported, ", ") + ": delivered in the cluster's bundle, whose installer does not report what it has applied"
+		why = strings.Join(unreported, ", ") + ": delivered in the cluster's bundle, whose installer has not reported"
 	}
 	return worst, why
 }

@@ -4,9 +4,10 @@ import (
 	"context"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
@@ -69,7 +70,7 @@ func (o *Observer) waitForCache(ctx context.Context, condition func() bool) bool
 
 // Snapshot returns the configuration of a cluster. If the cache does not hold it, it is built for
 // this call.
-func (o *Observer) Snapshot(set *intent.Set, cluster intent.Path) *snapshot.Snapshot {
+func (o *Observer) Snapshot(set *state.Set, cluster intent.Path) *snapshot.Snapshot {
 	if snap := o.Snapshots.Snapshot(cluster); snap != nil {
 		return snap
 	}
@@ -79,7 +80,7 @@ func (o *Observer) Snapshot(set *intent.Set, cluster intent.Path) *snapshot.Snap
 // view holds the reports of all nodes at one moment.
 type view struct {
 	*Observer
-	set     *intent.Set
+	set     *state.Set
 	now     time.Time
 	reports []clusters.MemberReport
 	silent  []string // nodes that did not answer
@@ -87,7 +88,7 @@ type view struct {
 
 // newView asks the other nodes about some clusters. Without any it asks about all clusters, in
 // less detail.
-func (o *Observer) newView(ctx context.Context, set *intent.Set, only ...intent.Path) *view {
+func (o *Observer) newView(ctx context.Context, set *state.Set, only ...intent.Path) *view {
 	v := &view{Observer: o, set: set, now: o.Now()}
 	if o.OtherMembers != nil {
 		v.reports, v.silent = o.OtherMembers.Reports(ctx, only)
@@ -108,7 +109,7 @@ func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
 
 // evidence is the current configuration of one cluster, and all its reports.
 type evidence struct {
-	set       *intent.Set
+	set       *state.Set
 	now       time.Time
 	summary   *snapshot.Summary
 	xds       response.XDSStatus // with the wanted version of each type

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -23,7 +24,7 @@ type relayReport struct {
 const reportTimeout = time.Minute
 
 // newRelayReport returns nil if no relay has reported.
-func newRelayReport(set *intent.Set, cluster intent.Path) *relayReport {
+func newRelayReport(set *state.Set, cluster intent.Path) *relayReport {
 	stored := set.RelayReport(cluster)
 	if stored.Relay == nil {
 		return nil
@@ -37,7 +38,7 @@ func newRelayReport(set *intent.Set, cluster intent.Path) *relayReport {
 
 // hasRelay reports whether a cluster gets its configuration through a relay. For a cluster that is
 // not connected, any trace of a relay in the store counts.
-func hasRelay(set *intent.Set, cluster intent.Path, xds *response.XDSStatus) bool {
+func hasRelay(set *state.Set, cluster intent.Path, xds *response.XDSStatus) bool {
 	if xds.Connectivity == response.Connected {
 		return xds.ViaRelay
 	}
@@ -65,7 +66,7 @@ func (e *evidence) istiodState(isReported bool, acknowledgedAt time.Time) (respo
 	case e.relay != nil && e.relay.AckError != "":
 		return response.StateUnverified, e.relay.AckError
 	case e.relay != nil && e.relay.ReadError != "":
-		return response.StateUnverified, "the relay can't find out what istiod uses: " + e.relay.ReadError
+		return response.StateUnverified, "the relay can't read istiod's configuration: " + e.relay.ReadError
 	case isReported && !isExpired:
 		return response.StateInSync, ""
 	case e.now.Sub(acknowledgedAt) < reportTimeout || isConnected && e.now.Sub(e.xds.Since) < reportTimeout:

@@ -7,9 +7,10 @@ import (
 	"path"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // maxDetailedReports is the number of clusters up to which the other nodes are asked for their
@@ -19,7 +20,7 @@ const maxDetailedReports = 200
 // Rollout returns the states of the clusters that have got the change of a rollout, even if they
 // have lost it since, by provider/cluster. It does not wait for the snapshot cache: clusters that
 // it has not built are Pending.
-func (o *Observer) Rollout(ctx context.Context, set *intent.Set, rollout *intent.Object) map[string]response.RolloutCluster {
+func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.Object) map[string]response.RolloutCluster {
 	spec, isBuilt := rollout.Spec.(*intent.RolloutSpec), o.isBuilt(rollout.Revision())
 	watched := watchedClusters(set, spec)
 	detailed := watched
@@ -63,7 +64,7 @@ type RolloutEvidence struct {
 
 // watchedClusters returns the existing clusters that have got the change of a rollout, even if they
 // have lost it since.
-func watchedClusters(set *intent.Set, r *intent.RolloutSpec) (out []intent.Path) {
+func watchedClusters(set *state.Set, r *intent.RolloutSpec) (out []intent.Path) {
 	for _, step := range r.Progress.Steps {
 		for _, name := range step.Clusters {
 			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && set.Get(cluster) != nil {
@@ -75,7 +76,7 @@ func watchedClusters(set *intent.Set, r *intent.RolloutSpec) (out []intent.Path)
 }
 
 // RolloutState returns the state of a cluster that has got the change of a rollout. It is pure.
-func RolloutState(set *intent.Set, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
+func RolloutState(set *state.Set, r *intent.RolloutSpec, cluster intent.Path, d RolloutEvidence) response.RolloutCluster {
 	name, reports := cluster.ClusterName(), set.Acknowledged(cluster)
 	step := r.Progress.Steps[slices.IndexFunc(r.Progress.Steps, func(s waves.Step) bool { return s.Has(name) })]
 	c := confirmation{RolloutEvidence: d, require: r.Strategy.Require, since: intent.Revision(step.StartRevision), known: r.KnownFailures[name]}

@@ -4,8 +4,8 @@
 // for their external-dns.
 //
 // The member that leads the store is the only one that sends updates. [Updater] follows
-// the store and tells each zone which records its names should have. A zone sends what
-// has changed, many names in one message, and tries again until the name server has it.
+// the store and tells each zone which records its names should have. A zone sends the
+// changed records, many names in one message, and tries again until the name server has them.
 //
 // # Ownership
 //
@@ -17,9 +17,9 @@
 //
 // # Comparison
 //
-// Nothing is stored about what was published. When a member becomes the leader, and
+// The store has no record of published names. When a member becomes the leader, and
 // regularly after that, it transfers the zone (AXFR) if its serial number has changed. It
-// finds there what is missing or different, and the names with its mark that no
+// finds there the missing and different records, and the names with its mark that no
 // intent asks for any more. This also corrects an update that a former leader sent late,
 // because its process had been stopped for a while.
 package dnsupdate

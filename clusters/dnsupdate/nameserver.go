@@ -36,27 +36,6 @@ type nameServer struct {
 	metrics  *metrics
 }
 
-// refusal is an answer by which a name server refuses a message.
-type refusal struct {
-	code    int
-	message string
-}
-
-func (r *refusal) Error() string { return r.message }
-
-// isUnmetPrerequisite reports whether a name has other records than the update expected.
-func (r *refusal) isUnmetPrerequisite() bool {
-	return slices.Contains([]int{dns.RcodeNXRrset, dns.RcodeYXRrset, dns.RcodeYXDomain, dns.RcodeNameError}, r.code)
-}
-
-// concernsNames reports whether the refusal may be due to single names of the message.
-func (r *refusal) concernsNames() bool {
-	return r.isUnmetPrerequisite() || slices.Contains([]int{dns.RcodeRefused, dns.RcodeNotZone, dns.RcodeFormatError, codeTooLarge}, r.code)
-}
-
-// codeTooLarge stands for a message that is too large to be sent.
-const codeTooLarge = -1
-
 var errNotLeader = errors.New("this member no longer leads the store")
 
 // send signs a message, sends it and returns the answer, which is signed, too.
@@ -136,41 +115,6 @@ func reasonOf(err error) error {
 	return err
 }
 
-func (s *nameServer) newRefusal(code int, format string, args ...any) error {
-	return &refusal{code, fmt.Sprintf("the name server of zone %s ", s.zone.Name) + fmt.Sprintf(format, args...)}
-}
-
-// explainSignature returns why the name server does not accept the signature of a message,
-// or nil.
-func (s *nameServer) explainSignature(answer *dns.Msg, key tsigKey) error {
-	t := answer.IsTsig()
-	if t == nil || t.Error == 0 {
-		return nil
-	}
-	switch t.Error {
-	case dns.RcodeBadTime:
-		return s.newRefusal(answer.Rcode, "does not accept the TSIG key %s (BADTIME): its clock and that of this member differ by more than %d seconds", key, tsigFudge)
-	case dns.RcodeBadKey:
-		return s.newRefusal(answer.Rcode, "does not know the TSIG key %s with algorithm %s (BADKEY): give it the key of the zone's keyFile", key, strings.TrimSuffix(key.algorithm, "."))
-	}
-	return s.newRefusal(answer.Rcode, "does not accept the TSIG key %s (%s): it has another secret than the zone's keyFile", key, dns.RcodeToString[int(t.Error)])
-}
-
-// explainCode returns what an answer refuses, and what to do about it, or nil.
-func (s *nameServer) explainCode(answer *dns.Msg, key tsigKey) error {
-	switch answer.Rcode {
-	case dns.RcodeSuccess:
-		return nil
-	case dns.RcodeNotAuth:
-		return s.newRefusal(answer.Rcode, "is not its primary server, or does not accept the TSIG key (NOTAUTH)")
-	case dns.RcodeRefused:
-		return s.newRefusal(answer.Rcode, "refuses the message (REFUSED): allow the TSIG key %s to update the zone", key)
-	case dns.RcodeServerFailure:
-		return fmt.Errorf("the name server of zone %s failed (SERVFAIL): its log says why", s.zone.Name)
-	}
-	return s.newRefusal(answer.Rcode, "answered %s", dns.RcodeToString[answer.Rcode])
-}
-
 // serial returns the serial number of the zone, which changes with its content.
 func (s *nameServer) serial(ctx context.Context) (uint32, error) {
 	m := new(dns.Msg)
@@ -187,7 +131,7 @@ func (s *nameServer) serial(ctx context.Context) (uint32, error) {
 	return 0, s.newRefusal(dns.RcodeNotAuth, "does not have the zone")
 }
 
-// content is what a zone has, as far as it matters here.
+// content holds the records of a zone that matter here.
 type content struct {
 	serial  uint32
 	marks   map[string]string   // texts of the marks, by published name

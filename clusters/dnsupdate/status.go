@@ -5,19 +5,17 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Report is what one member knows about some names. Only the leader knows anything.
+// Report is one member's status of some names. Only the leader knows anything.
 type Report struct {
 	IsLeader bool                        `json:"isLeader,omitempty"`
 	Names    map[string]response.DNSName `json:"names,omitempty"`
 }
 
-// Report returns what this member knows about some names.
+// Report returns this member's status of some names.
 func (u *Updater) Report(names []string) Report {
 	r := Report{IsLeader: u.config.Store.IsLeader(), Names: map[string]response.DNSName{}}
 	zones := u.currentZones()
@@ -38,13 +36,13 @@ func (u *Updater) Report(names []string) Report {
 
 // Status returns the state of those names that the server publishes itself, in order. It
 // asks the leader.
-func (u *Updater) Status(ctx context.Context, set *intent.Set, names []string) []response.DNSName {
+func (u *Updater) Status(ctx context.Context, set *state.Set, names []string) []response.DNSName {
 	var out []response.DNSName
 	notes := map[string]string{}
 	for _, name := range names {
 		records, omitted := recordsOf(set, name)
 		if len(records) == 0 {
-			continue // no cluster has provider rfc2136, or the problems of the cluster say what is missing
+			continue // no cluster has provider rfc2136, or the problems of the cluster give the reason
 		}
 		out = append(out, response.DNSName{Name: name, Records: records, State: response.DNSPending})
 		if len(omitted) > 0 {
@@ -85,37 +83,4 @@ func (u *Updater) askLeader(ctx context.Context, of []response.DNSName) Report {
 		}
 	}
 	return Report{}
-}
-
-type metrics struct {
-	updates *prometheus.CounterVec
-}
-
-func newMetrics(reg prometheus.Registerer, settings Settings, zones func() []*zone) *metrics {
-	m := &metrics{updates: prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "meshwright_dnsupdate_messages_total", Help: "Dynamic updates sent to name servers, by zone and result: accepted, refused, or failed without an answer.",
-	}, []string{"zone", "result"})}
-	for _, z := range settings.Zones {
-		for _, result := range []string{"accepted", "refused", "failed"} {
-			m.updates.WithLabelValues(z.Name, result) // begins at 0, so that the first one counts as an increase
-		}
-	}
-	reg.MustRegister(m.updates, &nameCollector{zones})
-	return m
-}
-
-// nameCollector counts the names of each zone when Prometheus asks.
-type nameCollector struct{ zones func() []*zone }
-
-var namesDesc = prometheus.NewDesc("meshwright_dnsupdate_names",
-	"Names that the leader publishes or withdraws, by zone and state. Other members have none.", []string{"zone", "state"}, nil)
-
-func (c *nameCollector) Describe(ch chan<- *prometheus.Desc) { ch <- namesDesc }
-
-func (c *nameCollector) Collect(ch chan<- prometheus.Metric) {
-	for _, z := range c.zones() {
-		for state, n := range z.counts() {
-			ch <- prometheus.MustNewConstMetric(namesDesc, prometheus.GaugeValue, float64(n), z.settings.Name, strings.ToLower(string(state)))
-		}
-	}
 }

@@ -3,25 +3,24 @@ package dnsupdate
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/backoff"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
 // Store is the replicated store.
 type Store interface {
-	Set() *intent.Set
+	Set() *state.Set
 	// Changed returns a channel that is closed when Set next changes.
 	Changed() <-chan struct{}
 	// Since returns the transactions after a revision, in order. It returns false if
 	// it no longer has all of them.
-	Since(intent.Revision) ([]intent.Transaction, bool)
+	Since(intent.Revision) ([]state.Transaction, bool)
 	// IsLeader reports whether this member leads the store, as far as it knows.
 	IsLeader() bool
 }
@@ -92,7 +91,7 @@ func (u *Updater) Run(ctx context.Context) error {
 }
 
 // publish tells the zones which records some names should have.
-func (u *Updater) publish(set *intent.Set, names map[string]bool) {
+func (u *Updater) publish(set *state.Set, names map[string]bool) {
 	zones := u.currentZones()
 	for name := range names {
 		if z := zoneOf(zones, name); z != nil {
@@ -103,7 +102,7 @@ func (u *Updater) publish(set *intent.Set, names map[string]bool) {
 }
 
 // externalNames returns all external names of a Set.
-func externalNames(set *intent.Set) map[string]bool {
+func externalNames(set *state.Set) map[string]bool {
 	names := map[string]bool{}
 	for inbound := range set.List(intent.KindInbound, "") {
 		if host := set.ExternalHost(inbound); host != "" {
@@ -114,7 +113,7 @@ func externalNames(set *intent.Set) map[string]bool {
 }
 
 // affectedNames returns the external names that the changes between two Sets concern.
-func (u *Updater) affectedNames(old, next *intent.Set) map[string]bool {
+func (u *Updater) affectedNames(old, next *state.Set) map[string]bool {
 	transactions, ok := u.config.Store.Since(old.Revision())
 	if !ok || next.Revision() < old.Revision() {
 		names := externalNames(next)
@@ -128,7 +127,7 @@ func (u *Updater) affectedNames(old, next *intent.Set) map[string]bool {
 	names := map[string]bool{}
 	units, _ := generate.UnitsAffectedBy(old, next, generate.ChangesOf(transactions))
 	for _, unit := range units {
-		for _, set := range []*intent.Set{old, next} {
+		for _, set := range []*state.Set{old, next} {
 			if o := set.Get(unit); o != nil && o.Kind() == intent.KindInbound {
 				names[set.ExternalHost(o)] = true
 			}
@@ -159,14 +158,4 @@ func zoneOf(zones []*zone, name string) *zone {
 		}
 	}
 	return best
-}
-
-// recordsOf returns the records that a name should have, and the host names of gateways
-// that they can't lead to.
-func recordsOf(set *intent.Set, name string) (records []response.DNSRecord, omitted []string) {
-	wanted, omitted := generate.DNSRecords(set, name)
-	for _, r := range wanted {
-		records = append(records, response.DNSRecord{Type: r.RecordType, Values: slices.Clone(r.Targets)})
-	}
-	return records, omitted
 }

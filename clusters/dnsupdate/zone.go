@@ -122,8 +122,8 @@ func (z *zone) setError(ctx context.Context, err error) {
 	}
 }
 
-// synchronize compares the zone with the name server if that is due, and sends what is
-// pending.
+// synchronize compares the zone with the name server if that is due, and sends the pending
+// changes.
 func (z *zone) synchronize(ctx context.Context) error {
 	if time.Since(z.checkedAt) >= z.settings.CheckInterval {
 		if err := z.compare(ctx); err != nil {
@@ -141,7 +141,7 @@ func (z *zone) synchronize(ctx context.Context) error {
 	}
 }
 
-// compare finds out what the name server has, and marks as pending what differs. It
+// compare reads the name server's records, and marks the names that differ as pending. It
 // transfers the zone only if its serial number has changed.
 func (z *zone) compare(ctx context.Context) error {
 	started := time.Now()
@@ -180,7 +180,7 @@ func (z *zone) retryRefused() {
 	}
 }
 
-// adopt compares what the name server has with what it should have. compared has the names
+// adopt compares the name server's records with the wanted ones. compared has the names
 // whose records were read.
 func (z *zone) adopt(found *content, compared map[string]bool) {
 	z.mu.Lock()
@@ -215,7 +215,7 @@ func (z *zone) adopt(found *content, compared map[string]bool) {
 	}
 }
 
-// conflictMessage says what to do about a name that has records of somebody else.
+// conflictMessage returns the fix for a name that has records of somebody else.
 func (z *zone) conflictMessage(name string, n *publishedName) string {
 	if name == z.settings.Name && isAlias(n.records) {
 		return "the name of the zone itself can't lead to a host name: give the gateways IP addresses, or choose another externalName"
@@ -279,7 +279,7 @@ func (z *zone) send(ctx context.Context, changes []change) error {
 			z.finish(changes)
 			return nil
 		}
-		c.isOurs = !c.isOurs // what was known of the mark may be out of date
+		c.isOurs = !c.isOurs // the cached mark may be out of date
 		err = z.server.update(ctx, []change{c})
 		if err == nil {
 			z.finish([]change{c})

@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // memberStore is a store whose leader this member is.
@@ -23,7 +23,7 @@ type memberStore struct{ Store }
 
 func (memberStore) IsLeader() bool { return true }
 
-func (memberStore) Set() *intent.Set { return intent.NewSet() }
+func (memberStore) Set() *state.Set { return state.NewSet() }
 
 func newTestZone(t testing.TB) *zone {
 	t.Helper()
@@ -75,7 +75,7 @@ func TestUpdateMessage(t *testing.T) {
 	}
 }
 
-// TestAdoptContent compares the names of a zone with what the name server has.
+// TestAdoptContent compares the names of a zone with the name server's records.
 func TestAdoptContent(t *testing.T) {
 	z := newTestZone(t)
 	wanted := map[string][]response.DNSRecord{

@@ -12,22 +12,22 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/backoff"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
 // Store is the replicated store.
 type Store interface {
-	Set() *intent.Set
-	Since(intent.Revision) ([]intent.Transaction, bool)
-	Propose(context.Context, intent.Command) (intent.Result, error)
+	Set() *state.Set
+	Since(intent.Revision) ([]state.Transaction, bool)
+	Propose(context.Context, state.Command) (state.Result, error)
 }
 
-// Config holds what a Controller needs.
+// Config configures a Controller.
 type Config struct {
 	Store         Store
 	Delivery      *delivery.Observer
@@ -52,17 +52,6 @@ type Controller struct {
 	failures    prometheus.Counter
 	watches     map[intent.Path]*watch
 	permittedAt time.Time // when permitDeletions last ran
-}
-
-// watch is what this leader has seen of an active rollout.
-type watch struct {
-	verified *intent.Set                                 // at which its steps were safe
-	lasted   map[string]map[response.State]time.Duration // by cluster
-	seenAt   time.Time
-	phase    waves.Phase
-
-	queriedAt time.Time
-	failingAt time.Time // since when only the metric is missing
 }
 
 // NewController returns a Controller. It does nothing until Run is called.
@@ -98,7 +87,7 @@ func (c *Controller) check(ctx context.Context) {
 	for _, o := range set.ActiveRollouts() {
 		c.watches[o.Path] = cmp.Or(known[o.Path], &watch{})
 		if c.config.Delivery.Snapshots.Revision() < o.Revision() {
-			continue // the clusters would seem to have what they should
+			continue // the clusters would seem to be in sync
 		}
 		if d := c.decide(ctx, set, o, c.watches[o.Path]); d.Action != "" {
 			c.act(ctx, o, d)
@@ -107,7 +96,7 @@ func (c *Controller) check(ctx context.Context) {
 	c.permitDeletions(ctx, set)
 }
 
-func (c *Controller) decide(ctx context.Context, set *intent.Set, o *intent.Object, w *watch) Decision {
+func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Object, w *watch) Decision {
 	r := o.Spec.(*intent.RolloutSpec)
 	if r.Progress.Phase == waves.Paused {
 		*w = watch{}
@@ -128,7 +117,7 @@ func (c *Controller) decide(ctx context.Context, set *intent.Set, o *intent.Obje
 }
 
 // isAffected reports whether the writes since an older Set may concern the intents of a rollout.
-func (c *Controller) isAffected(old, set *intent.Set, o *intent.Object) bool {
+func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
 	if old == nil || old.Revision() == set.Revision() {
 		return old == nil
 	}
@@ -137,30 +126,6 @@ func (c *Controller) isAffected(old, set *intent.Set, o *intent.Object) bool {
 	own, _ := generate.UnitsAffectedBy(set, next, changes)
 	written, _ := generate.UnitsAffectedBy(old, next, generate.ChangesOf(transactions))
 	return !isKnown || slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
-}
-
-// observe returns the states with how long each has lasted since the cluster last confirmed, so that a
-// cluster whose connection flaps is late some time, too. A rollback starts the clocks again.
-func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
-	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
-		w.lasted = map[string]map[response.State]time.Duration{}
-	}
-	out := make(map[string]ClusterState, len(states))
-	for name, c := range states {
-		switch lasted := w.lasted[name]; {
-		case c.State == response.StateInSync:
-			delete(w.lasted, name)
-		case lasted == nil:
-			w.lasted[name] = map[response.State]time.Duration{}
-		default:
-			lasted[c.State] += now.Sub(w.seenAt)
-		}
-		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State]}
-	}
-	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
-		w.failingAt = time.Time{}
-	}
-	return out
 }
 
 // applyMetric asks Prometheus now and then while a wave soaks, and once more at the end. A wave
@@ -188,8 +153,8 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 
 // act proposes a decision. If that fails, the next check decides again.
 func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
-	control := &intent.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
-	_, err := c.config.Store.Propose(ctx, intent.Command{Kind: intent.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
+	control := &state.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
+	_, err := c.config.Store.Propose(ctx, state.Command{Kind: state.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
 	log := c.config.Logger.With("rollout", o.Path.Name(), "reason", d.Reason)
 	switch {
 	case err != nil:

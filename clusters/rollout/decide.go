@@ -5,17 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 )
-
-// ClusterState is the state of one cluster in a rollout.
-type ClusterState struct {
-	State   response.State
-	Message string
-	For     time.Duration // how long the controller has seen the state
-}
 
 // Decision is the next action of a rollout.
 type Decision struct {
@@ -58,23 +51,6 @@ func Explain(r *intent.RolloutSpec, states map[string]response.RolloutCluster, n
 		return "it waits for a value of the metric"
 	}
 	return d.Reason
-}
-
-// failure returns why a cluster that gets the change has failed, or "".
-func (c ClusterState) failure(s *waves.Strategy) string {
-	switch isLate := c.For >= waves.Duration(s.Timeout); {
-	case c.State == response.StateRejected:
-		return "rejects the change: " + c.Message
-	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
-		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
-	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
-		return "has been disconnected for " + s.Timeout
-	}
-	return ""
-}
-
-func (c ClusterState) isAbsent(s *waves.Strategy) bool {
-	return c.State == response.StateDisconnected && c.For >= waves.Duration(s.Absent.After)
 }
 
 // findFailure returns why the rollout has failed, or "". Earlier waves count, too: a cluster may
@@ -131,7 +107,7 @@ func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision 
 func decideRollback(r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
-		return wait("it waits for %s to get back what clients on other clusters need", listClusters(servers))
+		return wait("it waits for %s to go back, which clients on other clusters need", listClusters(servers))
 	}
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {

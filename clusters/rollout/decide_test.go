@@ -6,11 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/clusters/delivery"
-	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 func TestDecide(t *testing.T) {
@@ -45,88 +43,5 @@ func TestDecide(t *testing.T) {
 		if got := fmt.Sprint(Decide(r, map[string]ClusterState{"a": tc.a, "b": tc.b}, time.Time{})); got != tc.want {
 			t.Errorf("%s with %v and %v: got %s, want %s", tc.strategy, tc.a, tc.b, got, tc.want)
 		}
-	}
-}
-
-// TestRolloutState checks which reports of relays and installers confirm a change.
-func TestRolloutState(t *testing.T) {
-	const before, after = 1, 100 // revisions
-	cluster, known, fresh := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}, intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "new", Message: "no"}
-	refusedBefore := response.TypeStatus{Wanted: "bad", Sent: &response.VersionAt{Version: "bad", Revision: before}, Rejected: &response.Rejection{Version: "bad"}}
-	relay := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
-		report := &intent.RelayReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
-		return intent.Acknowledgment{Type: intent.RelayType, Revision: revision, Relay: report}
-	}
-	failing := func(report intent.RelayReport) intent.Acknowledgment {
-		return intent.Acknowledgment{Type: intent.RelayType, Revision: after, Relay: &report}
-	}
-	for _, tc := range []struct {
-		require waves.Requirement
-		report  intent.Acknowledgment
-		want    string
-	}{
-		{waves.Acknowledged, relay(after, 0, fresh), "InSync "},
-		{waves.Accepted, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
-		{waves.Acknowledged, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
-		{waves.Acknowledged, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Acknowledged, failing(intent.RelayReport{ReadError: "no token"}), "InSync "},
-		{waves.Accepted, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Accepted, failing(intent.RelayReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
-		{waves.Accepted, failing(intent.RelayReport{ReadError: "no token"}), "Unverified no token"},
-		{waves.Accepted, failing(intent.RelayReport{}), "InSync "}, // a relay that is not told to read back
-		{waves.ProxiesInSync, failing(intent.RelayReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
-		{waves.Accepted, relay(after, 0, known), "InSync "},
-		{waves.Accepted, relay(after, 2, fresh), "Rejected istiod does not use Gateway shop/new: no"},
-		{waves.ProxiesInSync, relay(after, 1, known), "Pending its relay has not seen all proxies in sync"},
-		{waves.ProxiesInSync, relay(after, 2, known), "InSync "},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Rejected the installer could not apply 21 objects, more than before"},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: before}, "Pending its installer has not applied the bundle"},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Rejected the installer could not apply Gateway shop/new: no"},
-	} {
-		store, strategy := fleettest.Fleet(t, 2), firstWave("c0")
-		report := func(a intent.Acknowledgment, at time.Duration) {
-			a.Cluster, a.At = cluster, fleettest.Epoch.Add(at)
-			if err := store.Run(intent.Command{Kind: intent.Acknowledge, Acknowledgments: []intent.Acknowledgment{a}}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		report(relay(before, 2, known), 0)
-		strategy.Require = tc.require
-		rollout := start(t, store, strategy, split(t, "v1"))
-		report(tc.report, time.Minute)
-		got := delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), cluster, delivery.RolloutEvidence{
-			XDSStatus: response.XDSStatus{Connectivity: response.Connected, ViaRelay: true, Types: []response.TypeStatus{{Wanted: "newer", Acknowledged: &response.VersionAt{Revision: after}}, refusedBefore}},
-			CanName:   func(intent.FailedObject) bool { return true },
-		})
-		if string(got.State)+" "+got.Message != tc.want {
-			t.Errorf("%s: got %v, want %s", tc.require, got, tc.want)
-		}
-	}
-}
-
-// TestSilentClusters checks clusters that never connect, flap, or are deleted.
-func TestSilentClusters(t *testing.T) {
-	store := fleettest.Fleet(t, 2)
-	rollout := start(t, store, firstWave("c0"), split(t, "v1"))
-	stateOf := func(c response.Connectivity) response.State {
-		return delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), fleettest.ClusterPath(0), delivery.RolloutEvidence{XDSStatus: response.XDSStatus{Connectivity: c}}).State
-	}
-	if got := stateOf(response.Disconnected); got != response.StateDisconnected {
-		t.Errorf("a cluster that has not reported since the start is %s", got)
-	}
-	if d := Decide(specOf(store.Set(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
-		t.Errorf("without its first wave: %v", d)
-	}
-	var w watch
-	var states map[string]ClusterState
-	for i := range 30 {
-		flapping := map[string]response.RolloutCluster{"edge/c0": {State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}
-		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
-	}
-	if d := Decide(specOf(store.Set(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
-		t.Errorf("after half an hour of flapping: %v", d)
-	}
-	if err := store.Run(control(store.Set(), rollout, waves.Abort)); err != nil || stateOf(response.NeverSeen) != response.StateInSync {
-		t.Errorf("the rollback waits for a cluster that never had the change: %v", err)
 	}
 }

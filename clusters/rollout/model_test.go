@@ -6,10 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // The model moves a service from c0 to c3, while c1 and c2 call it.
@@ -17,10 +18,10 @@ const oldServer, newServer, modelClusters = 0, 3, 4
 
 // A world is one state of the model: the real store, and simulated edges.
 type world struct {
-	set     *intent.Set
+	set     *state.Set
 	edges   [modelClusters]edge
-	pending *intent.Command // that a leader has decided on, and that may be committed at any later time
-	path    string          // how the world came about
+	pending *state.Command // that a leader has decided on, and that may be committed at any later time
+	path    string         // how the world came about
 }
 
 type edge struct{ hasChange, isAway, refuses bool }
@@ -109,7 +110,7 @@ func (m *explorer) successors(w world) (out []world) {
 // checkPull checks that a client is sent only to a server that has the service.
 func (m *explorer) checkPull(w world, i int, getsChange bool) {
 	if i != oldServer && i != newServer && (getsChange && !w.edges[newServer].hasChange || !getsChange && w.edges[oldServer].hasChange) {
-		m.Fatalf("c%d needs what its server lacks after %s", i, w.path)
+		m.Fatalf("c%d is ahead of its server after %s", i, w.path)
 	}
 }
 

@@ -8,8 +8,8 @@ import (
 	"gonum.org/v1/gonum/graph/simple"
 	"gonum.org/v1/gonum/graph/topo"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -49,7 +49,7 @@ func newOrder(clusters []intent.Path, chosen map[intent.Path]int, dependencies [
 		a, b := o.byCluster[first], o.byCluster[second]
 		if a == b && chosen[first] != chosen[second] {
 			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail whichever gets the change first: "+
-				"roll out what it adds and then what it removes, or put %s into one wave", d.Client.ClusterName(), d.Server.ClusterName(), d.Host, listClusters(a.clusters))
+				"roll out its additions and then its removals, or put %s into one wave", d.Client.ClusterName(), d.Server.ClusterName(), d.Host, listClusters(a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = d.IsAdded
@@ -147,7 +147,7 @@ func (o *order) warnings() (out []string) {
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
-		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client needs what its server lacks", wave, listClusters(names)))
+		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client gets ahead of its server", wave, listClusters(names)))
 	}
 	slices.Sort(out)
 	return out

@@ -5,7 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
@@ -13,9 +14,9 @@ import (
 const permitInterval = 5 * time.Second
 
 // permitDeletions lets relays carry out rollbacks. A relay holds back an update that deletes most of
-// what it has, and the rollback of a large addition is such an update. The relay may return days
+// its objects, and the rollback of a large addition is such an update. The relay may return days
 // after the rollout has ended.
-func (c *Controller) permitDeletions(ctx context.Context, set *intent.Set) {
+func (c *Controller) permitDeletions(ctx context.Context, set *state.Set) {
 	if set.Len(intent.KindRollout) == 0 || time.Since(c.permittedAt) < permitInterval {
 		return
 	}
@@ -32,14 +33,14 @@ func (c *Controller) permitDeletions(ctx context.Context, set *intent.Set) {
 	if len(ops) == 0 {
 		return
 	}
-	if _, err := c.config.Store.Propose(ctx, intent.Command{Kind: intent.Transact, At: time.Now(), By: Author, Ops: ops}); err != nil {
+	if _, err := c.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: time.Now(), By: Author, Ops: ops}); err != nil {
 		c.config.Logger.Warn("relays could not be permitted to roll back, the leader will try again", "error", err.Error())
 	}
 }
 
 // holdsBackRollback reports whether a cluster's relay keeps the change of a rollout that was rolled
-// back, and would lose next to nothing of what it had before that rollout.
-func (c *Controller) holdsBackRollback(set *intent.Set, cluster intent.Path) bool {
+// back, and would lose next to none of the objects that it had before that rollout.
+func (c *Controller) holdsBackRollback(set *state.Set, cluster intent.Path) bool {
 	report := set.RelayReport(cluster)
 	if report.Relay == nil || !strings.Contains(report.Relay.HeldBack, "permit-deletes") {
 		return false

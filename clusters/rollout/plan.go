@@ -8,21 +8,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// impact is what a change means for the order of clusters.
+// impact is the effect of a change on the order of clusters.
 type impact struct {
 	units        []intent.Path
 	clusters     []intent.Path        // whose objects change, in path order
 	dependencies []traffic.Dependency // between these
 }
 
-func newImpact(old, next *intent.Set, changes []intent.Change) (*impact, error) {
+func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
 	var out impact
 	var err error
 	out.units, _ = generate.UnitsAffectedBy(old, next, changes)
@@ -46,7 +47,7 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 // Plan returns the steps in which clusters get the changes between two Sets, and warnings about
 // where they differ from the strategy, which must be valid. There are no steps if no cluster's
 // objects change. A refusal is an [intent.Error].
-func Plan(old, next *intent.Set, changes []intent.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
+func Plan(old, next *state.Set, changes []state.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
 	change, err := newImpact(old, next, changes)
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
@@ -76,15 +77,15 @@ func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
 	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
 }
 
-// stagedChange returns the Set with the change of an active rollout, and what differs in it.
-func stagedChange(set *intent.Set, rollout *intent.Object) (*intent.Set, []intent.Change) {
+// stagedChange returns the Set with the change of an active rollout, and the differences.
+func stagedChange(set *state.Set, rollout *intent.Object) (*state.Set, []state.Change) {
 	next := set.WithRollout(rollout)
 	return next, set.ChangesTo(next, next.StagedPaths()[rollout.Path])
 }
 
 // checkOverlap refuses a change of a service that another rollout changes, too. The order of
 // each holds only without the other.
-func (i *impact) checkOverlap(set *intent.Set, others []*intent.Object) error {
+func (i *impact) checkOverlap(set *state.Set, others []*intent.Object) error {
 	for _, o := range others {
 		next, changes := stagedChange(set, o)
 		theirs, _ := generate.UnitsAffectedBy(set, next, changes)
@@ -96,7 +97,7 @@ func (i *impact) checkOverlap(set *intent.Set, others []*intent.Object) error {
 }
 
 // chooseWaves returns the wave that the user asks for, for each cluster that changes.
-func (i *impact) chooseWaves(set *intent.Set, all []waves.Wave) (map[intent.Path]int, error) {
+func (i *impact) chooseWaves(set *state.Set, all []waves.Wave) (map[intent.Path]int, error) {
 	chosen, candidates := map[intent.Path]int{}, i.candidates()
 	for n, w := range all {
 		named, err := namedClusters(set, w)
@@ -134,7 +135,7 @@ func (i *impact) candidates() []intent.Path {
 
 // namedClusters returns the clusters that a wave lists or selects, in path order. A misspelled
 // name is an error: it would make a later wave larger.
-func namedClusters(set *intent.Set, w waves.Wave) ([]intent.Path, error) {
+func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
 	out := set.SelectClusters(intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: w.MatchLabels}})
 	if len(w.MatchLabels) > 0 && len(out) == 0 {
 		return nil, errors.New("selects labels that no cluster has")
@@ -152,7 +153,7 @@ func namedClusters(set *intent.Set, w waves.Wave) ([]intent.Path, error) {
 
 // Verify returns why the steps of an active rollout are no longer safe after later writes, or nil.
 // Clusters that are in no step get the change at the end.
-func Verify(set *intent.Set, rollout *intent.Object) error {
+func Verify(set *state.Set, rollout *intent.Object) error {
 	next, changes := stagedChange(set, rollout)
 	if _, err := generate.ValidateChanges(set, next, changes, nil); err != nil {
 		return err

@@ -9,10 +9,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 var rulePath = fleettest.InboundPath(0, 0) + "/routing-rules/split"
@@ -43,14 +44,14 @@ func firstWave(cluster string) waves.Strategy {
 }
 
 // startCommand plans a rollout.
-func startCommand(set *intent.Set, s waves.Strategy, ops ...intent.Op) (c intent.Command, warnings []string, err error) {
+func startCommand(set *state.Set, s waves.Strategy, ops ...intent.Op) (c state.Command, warnings []string, err error) {
 	s.Normalize()
-	c = intent.Command{Kind: intent.Transact, At: fleettest.Epoch, Ops: ops}
+	c = state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: ops}
 	next, result, err := set.Apply(c)
 	if err != nil {
 		return c, nil, err
 	}
-	c.Rollout = &intent.RolloutPlan{Strategy: s}
+	c.Rollout = &state.RolloutPlan{Strategy: s}
 	c.Rollout.Steps, warnings, err = Plan(set, next, result.Changes, &s)
 	return c, warnings, err
 }
@@ -64,19 +65,19 @@ func start(t *testing.T, store *fleettest.MemoryStore, s waves.Strategy, ops ...
 	return intent.RolloutPath(store.Set().Revision())
 }
 
-func specOf(set *intent.Set, rollout intent.Path) *intent.RolloutSpec {
+func specOf(set *state.Set, rollout intent.Path) *intent.RolloutSpec {
 	return set.Get(rollout).Spec.(*intent.RolloutSpec)
 }
 
 // control returns an action that comes a second after the last one.
-func control(set *intent.Set, rollout intent.Path, action waves.Action) intent.Command {
-	return intent.Command{Kind: intent.ControlRollout, At: specOf(set, rollout).Progress.Since.Add(time.Second), Control: &intent.RolloutControl{Rollout: rollout, Action: action}}
+func control(set *state.Set, rollout intent.Path, action waves.Action) state.Command {
+	return state.Command{Kind: state.ControlRollout, At: specOf(set, rollout).Progress.Since.Add(time.Second), Control: &state.RolloutControl{Rollout: rollout, Action: action}}
 }
 
 func TestPlan(t *testing.T) {
 	center, shops := []int{0}, []int{1, 2, 3}
 	star, half := place(t, center, shops), waves.Strategy{Waves: []waves.Wave{{Percent: 25}, {Percent: 50}}}
-	const moved = ", so that no client needs what its server lacks"
+	const moved = ", so that no client gets ahead of its server"
 	type ops = []intent.Op
 	for _, tc := range []struct {
 		name           string
@@ -90,7 +91,7 @@ func TestPlan(t *testing.T) {
 		{"a service moves", ops{star}, ops{place(t, []int{4}, shops)}, firstWave("c1"), []string{"1: c4", "1: c1", "2: c2 c3", "2: c0", "wave 1 also has c4" + moved}},
 		{"one client of many servers waits for them", ops{place(t, shops, center)}, ops{split(t, "v1")}, waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/c0"}, MatchLabels: map[string]string{"index": "1"}}}}, []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also has c0" + moved}},
 		{"clusters fail over to each other", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
-		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.global would fail whichever gets the change first: roll out what it adds and then what it removes, or put c0, c1, c2, c3 into one wave"}},
+		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.global would fail whichever gets the change first: roll out its additions and then its removals, or put c0, c1, c2, c3 into one wave"}},
 		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"the first wave has no cluster that can start with the change: choose among c0"}},
 		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
 	} {

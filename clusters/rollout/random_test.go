@@ -9,16 +9,17 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // hashes returns the version of everything that each cluster gets.
-func hashes(set *intent.Set, summaryOf func(intent.Path) *snapshot.Summary) map[intent.Path]string {
+func hashes(set *state.Set, summaryOf func(intent.Path) *snapshot.Summary) map[intent.Path]string {
 	out := map[intent.Path]string{}
 	for o := range set.List(intent.KindCluster, "") {
 		out[o.Path] = summaryOf(o.Path).Version(func(*resource.Type) bool { return true })
@@ -37,12 +38,12 @@ func runCache(t *testing.T, store *fleettest.MemoryStore) *snapshot.Cache {
 }
 
 // reloaded returns the Set as a node has it after a restart.
-func reloaded(t *testing.T, set *intent.Set) *intent.Set {
+func reloaded(t *testing.T, set *state.Set) *state.Set {
 	var file bytes.Buffer
 	if _, err := archive.WriteSet(t.Context(), &file, set); err != nil {
 		t.Fatal(err)
 	}
-	out, err := archive.ReadSet(&file, intent.NewestFormat)
+	out, err := archive.ReadSet(&file, state.NewestFormat)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +51,7 @@ func reloaded(t *testing.T, set *intent.Set) *intent.Set {
 }
 
 // TestRandomRollouts turns one random fleet into another, by plain writes and by rollouts that overlap in
-// time. At each revision the cache, a restarted node and the history must agree on what each cluster gets,
+// time. At each revision the cache, a restarted node and the history must agree on each cluster's objects,
 // and a step must change nothing for other clusters.
 func TestRandomRollouts(t *testing.T) {
 	for _, seed := range fleettest.FleetSeeds() {
@@ -61,7 +62,7 @@ func TestRandomRollouts(t *testing.T) {
 			writes := fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Writes
 			cache := runCache(t, store)
 			defer cache.Watch(fleettest.ClusterPath(0)).Stop()
-			built := func(set *intent.Set) map[intent.Path]string {
+			built := func(set *state.Set) map[intent.Path]string {
 				return hashes(set, func(c intent.Path) *snapshot.Summary { return cache.Build(set, c).Summary() })
 			}
 			past := map[intent.Revision]map[intent.Path]string{store.Set().Revision(): built(store.Set())}
@@ -98,13 +99,13 @@ func TestRandomRollouts(t *testing.T) {
 	}
 }
 
-func gets(set *intent.Set, rollout, cluster intent.Path) bool {
+func gets(set *state.Set, rollout, cluster intent.Path) bool {
 	p := specOf(set, rollout).Progress
 	return p.Phase == waves.Succeeded || p.HasReached(cluster.ClusterName())
 }
 
 // randomCommand returns a write, the start of a rollout or an action. It may be illegal.
-func randomCommand(set *intent.Set, roll fleettest.Dice, writes []intent.Op) intent.Command {
+func randomCommand(set *state.Set, roll fleettest.Dice, writes []intent.Op) state.Command {
 	if active := set.ActiveRollouts(); len(active) > 0 && roll("act", 5) < 2 {
 		return control(set, active[roll("on", len(active))].Path, []waves.Action{waves.Abort, waves.Promote}[min(1, roll("action", 6))])
 	}

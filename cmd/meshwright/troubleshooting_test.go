@@ -38,7 +38,7 @@ var symptoms = []symptom{
 
 	{section: "A cluster is `Unverified`", row: "no istiod is connected to the relay", provoke: provokeMissingIstiod},
 	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test TestRelayWithoutReadBack"},
-	{section: "A cluster is `Unverified`", row: "the relay can't find out what istiod uses", provokedBy: "test TestRelayWithFailingReadBack"},
+	{section: "A cluster is `Unverified`", row: "the relay can't read istiod's configuration", provokedBy: "test TestRelayWithFailingReadBack"},
 	{section: "A cluster is `Unverified`", row: "the cluster's relay has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
 

@@ -4,11 +4,12 @@ package conflict
 import (
 	"errors"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store provides the current Set.
-type Store interface{ Set() *intent.Set }
+type Store interface{ Set() *state.Set }
 
 // maxAttempts is also the number of writers that an object can have at once, because one of
 // them succeeds in each round.
@@ -17,7 +18,7 @@ const maxAttempts = 100
 // Retry calls write with the store's current Set, and returns its error. The write must be
 // conditional on the versions that it has read from that Set. If such a condition fails because
 // the object has changed since, Retry starts again.
-func Retry(store Store, write func(*intent.Set) error) error {
+func Retry(store Store, write func(*state.Set) error) error {
 	for attempt := 1; ; attempt++ {
 		set := store.Set()
 		err := write(set)

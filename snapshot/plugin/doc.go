@@ -6,8 +6,8 @@
 //
 // Nodes must all serve the same objects, and an answer may differ each time. So only the
 // leader of the store asks, and writes each answer to the store, as an object of kind
-// [intent.KindGeneratorResult] for each generator and cluster. All nodes deliver what is
-// stored there: package snapshot/generate treats it like an intent. An answer that is
+// [intent.KindGeneratorResult] for each generator and cluster. All nodes deliver the stored
+// answers: package snapshot/generate treats them like intents. An answer that is
 // late or wrong changes nothing.
 //
 // The [Updater] has a worker for each generator, so that a slow one delays no other. The

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Failure tells why a cluster has no current objects from a generator. It keeps those of
@@ -38,7 +38,7 @@ type Report struct {
 // maxListed limits each list of a report.
 const maxListed = 1000
 
-// Report returns what this node knows.
+// Report answers a query. The report is empty unless this node is the leader.
 func (u *Updater) Report(q Query) Report {
 	if !u.config.Store.IsLeader() {
 		return Report{}

@@ -22,8 +22,9 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/generatorpb"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -73,7 +74,7 @@ func decodePEM(text string) []byte {
 }
 
 // newRequest returns the question about a cluster.
-func (w *worker) newRequest(set *intent.Set, cluster intent.Path) *generatorpb.GenerateRequest {
+func (w *worker) newRequest(set *state.Set, cluster intent.Path) *generatorpb.GenerateRequest {
 	intents := map[intent.Path]*intent.Object{}
 	for _, path := range generate.ClusterUnits(set, cluster) {
 		if path.Kind() == intent.KindGeneratorResult {
@@ -102,7 +103,7 @@ func (w *worker) encodeIntent(o *intent.Object) *generatorpb.Intent {
 }
 
 // ask sends a question, and returns the answer in the form in which it is stored.
-func (w *worker) ask(ctx context.Context, set *intent.Set, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
+func (w *worker) ask(ctx context.Context, set *state.Set, cluster intent.Path, question *generatorpb.GenerateRequest) (*intent.Object, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
 	response, err := w.client.Generate(ctx, question)
@@ -119,7 +120,7 @@ func (w *worker) ask(ctx context.Context, set *intent.Set, cluster intent.Path, 
 	return result, nil
 }
 
-// describeError returns what to tell the administrator about a failed call. It leaves out
+// describeError returns the administrator's message about a failed call. It leaves out
 // addresses, because others see it in the status of the cluster.
 func (w *worker) describeError(err error) error {
 	s := status.Convert(err)
@@ -141,7 +142,7 @@ func (w *worker) describeError(err error) error {
 	return fmt.Errorf("it answered %s: %s", s.Code(), shorten(s.Message()))
 }
 
-// maxMessage bounds what an error repeats of a generator's words.
+// maxMessage limits the generator's text in an error.
 const maxMessage = 500
 
 // shorten returns a text as one line of limited length.

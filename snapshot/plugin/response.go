@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/generatorpb"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// readResponse returns an answer as an object of the store. The error says what is wrong
-// with its form.
+// readResponse returns an answer as an object of the store. The error says why it is
+// malformed.
 func readResponse(path intent.Path, question *generatorpb.GenerateRequest, response *generatorpb.GenerateResponse) (*intent.Object, error) {
 	asked := map[string]bool{}
 	for _, o := range question.Intents {
@@ -46,7 +47,7 @@ func readResponse(path intent.Path, question *generatorpb.GenerateRequest, respo
 }
 
 // readManifest reads the manifest of a Kubernetes object. Like the REST API, it ignores
-// what an API server adds to an object.
+// the fields that an API server adds to an object.
 func readManifest(text string, into *intent.KubernetesObject) error {
 	object, err := manifest.DecodeJSON([]byte(text))
 	if err != nil {
@@ -72,7 +73,7 @@ func (e *storeError) Unwrap() error { return e.error }
 
 // store writes a result to the store unless it is there already. An answer without objects
 // takes no room there.
-func (w *worker) store(ctx context.Context, set *intent.Set, result *intent.Object) error {
+func (w *worker) store(ctx context.Context, set *state.Set, result *intent.Object) error {
 	old := set.Get(result.Path)
 	op := intent.Op{Method: intent.Put, Path: result.Path, Object: result}
 	switch isEmpty := len(result.Spec.(*intent.GeneratorResultSpec).Objects) == 0; {
@@ -86,7 +87,7 @@ func (w *worker) store(ctx context.Context, set *intent.Set, result *intent.Obje
 			op.Method, op.Object = intent.Delete, nil
 		}
 	}
-	_, err := w.config.Store.Propose(ctx, intent.Command{Kind: intent.Transact, At: time.Now(), Ops: []intent.Op{op}})
+	_, err := w.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}})
 	switch {
 	case errors.Is(err, intent.ErrTooLarge):
 		return fmt.Errorf("its answer is too large: the store takes at most %d bytes", maxAnswer)

@@ -10,21 +10,22 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
 // Store is the replicated store.
 type Store interface {
 	// Set is the current Set.
-	Set() *intent.Set
+	Set() *state.Set
 	// Changed is closed at the next change of Set.
 	Changed() <-chan struct{}
 	// Since lists the transactions after a revision, in order; false when they
 	// are no longer all known.
-	Since(intent.Revision) ([]intent.Transaction, bool)
+	Since(intent.Revision) ([]state.Transaction, bool)
 	// Propose returns the result of a command once it is committed and applied.
-	Propose(context.Context, intent.Command) (intent.Result, error)
+	Propose(context.Context, state.Command) (state.Result, error)
 	// IsLeader reports whether this node leads the store.
 	IsLeader() bool
 }
@@ -70,7 +71,7 @@ func New(c Config) *Updater {
 // Run asks the registered generators until ctx ends. Only the leader may run it.
 func (u *Updater) Run(ctx context.Context) error {
 	defer u.stopWorkers(func(*worker) bool { return true })
-	var seen *intent.Set
+	var seen *state.Set
 	for {
 		changed := u.config.Store.Changed()
 		if set := u.config.Store.Set(); set != seen {
@@ -87,7 +88,7 @@ func (u *Updater) Run(ctx context.Context) error {
 
 // follow starts and stops workers according to the registrations in a Set, and queues the
 // clusters that have changed since the old one, which is nil at first.
-func (u *Updater) follow(ctx context.Context, old, set *intent.Set) {
+func (u *Updater) follow(ctx context.Context, old, set *state.Set) {
 	u.stopWorkers(func(w *worker) bool {
 		registration := set.Get(w.path)
 		return registration == nil || !sameConnection(w.spec, registration.Spec.(*intent.GeneratorSpec))
@@ -135,18 +136,18 @@ func (u *Updater) stopWorkers(which func(*worker) bool) {
 }
 
 // concernedClusters lists the clusters whose intents differ between two Sets.
-func (u *Updater) concernedClusters(old, set *intent.Set) []intent.Path {
+func (u *Updater) concernedClusters(old, set *state.Set) []intent.Path {
 	transactions, known := u.config.Store.Since(old.Revision())
 	if !known || set.Revision() < old.Revision() {
 		return allClusters(set)
 	}
-	changes := slices.DeleteFunc(generate.ChangesOf(transactions), func(c intent.Change) bool {
+	changes := slices.DeleteFunc(generate.ChangesOf(transactions), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGenerator || c.Path.Kind() == intent.KindGeneratorResult
 	})
 	return generate.ClustersAffectedBy(old, set, changes)
 }
 
-func allClusters(set *intent.Set) []intent.Path {
+func allClusters(set *state.Set) []intent.Path {
 	var out []intent.Path
 	for o := range set.List(intent.KindCluster, "") {
 		out = append(out, o.Path)

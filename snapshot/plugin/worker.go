@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/meshwright/meshwright/api/generatorpb"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // worker asks one generator about one cluster after the other, several at a time.
@@ -186,7 +186,7 @@ func (w *worker) fail(ctx context.Context, cluster intent.Path, err error) (agai
 	return again
 }
 
-// forget drops what the worker knows of a cluster that was deleted.
+// forget drops the answer and the failure of a cluster that was deleted.
 func (w *worker) forget(cluster intent.Path) {
 	w.retries.Forget(cluster)
 	w.mu.Lock()

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // acknowledgmentInterval is the time between two writes of acknowledgments to the
@@ -14,7 +14,7 @@ const acknowledgmentInterval = 5 * time.Second
 // maxAcknowledgments bounds the acknowledgments of one log entry.
 const maxAcknowledgments = 1000
 
-// recordAcknowledgments writes to the log what clusters have acknowledged, so that
+// recordAcknowledgments writes the acknowledgments of clusters to the log, so that
 // their status survives a restart.
 func (n *Node) recordAcknowledgments(ctx context.Context) error {
 	tick := time.NewTicker(acknowledgmentInterval)
@@ -39,7 +39,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	pending := n.tracker.TakeAcknowledgments()
 	for len(pending) > 0 {
 		batch := pending[:min(maxAcknowledgments, len(pending))]
-		command := intent.Command{Kind: intent.Acknowledge, At: time.Now(), Acknowledgments: batch}
+		command := state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: batch}
 		if _, err := n.store.Propose(ctx, command); err != nil {
 			n.tracker.ReturnAcknowledgments(pending)
 			if ctx.Err() == nil {

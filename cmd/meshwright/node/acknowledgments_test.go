@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestAcknowledgmentsSurviveRestart checks that a node knows after a restart what an
-// istiod acknowledged, before that istiod is back.
+// TestAcknowledgmentsSurviveRestart checks that a node knows after a restart which versions
+// an istiod acknowledged, before that istiod is back.
 func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)
@@ -41,8 +41,8 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	t.Errorf("the type is not in the status: %s", text)
 }
 
-// TestInstallerReportSurvivesRestart checks that a node knows after a restart what a
-// cluster's installer has applied.
+// TestInstallerReportSurvivesRestart checks that the report of a cluster's installer survives a
+// restart of the node.
 func TestInstallerReportSurvivesRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)

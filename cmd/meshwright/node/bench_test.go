@@ -15,8 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -146,7 +147,7 @@ func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time
 		var longest time.Duration
 		for i := 0; ctx.Err() == nil; i++ {
 			start := time.Now()
-			_, err := store.Propose(context.Background(), intent.Command{Kind: intent.Transact, Ops: []intent.Op{{
+			_, err := store.Propose(context.Background(), state.Command{Kind: state.Transact, Ops: []intent.Op{{
 				Method: intent.Create, Path: intent.ClusterPath("others", fmt.Sprint("edge-", i)),
 				Object: &intent.Object{Metadata: intent.Metadata{Name: fmt.Sprint("edge-", i)}, Spec: &intent.ClusterSpec{}},
 			}}})
@@ -171,7 +172,7 @@ func isReady(b *testing.B, n *Node) bool {
 
 func heapSize() int64 {
 	runtime.GC()
-	runtime.GC() // also frees what had a finalizer
+	runtime.GC() // also frees objects with a finalizer
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
@@ -225,8 +226,8 @@ func fillStore(b *testing.B, c Config, n int) {
 
 // newIntentSet returns a Set of n intents: services, their clients and access points in
 // equal numbers.
-func newIntentSet(b *testing.B, n int) *intent.Set {
-	set, err := intent.FromRecords(serviceRecords(n / 3))
+func newIntentSet(b *testing.B, n int) *state.Set {
+	set, err := state.FromRecords(serviceRecords(n / 3))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -235,22 +236,22 @@ func newIntentSet(b *testing.B, n int) *intent.Set {
 
 // serviceRecords yields the records of a Set with n services, a hundred in each group,
 // on ten clusters.
-func serviceRecords(n int) func(yield func(intent.Record, error) bool) {
+func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 	group := func(i int) intent.Path {
 		return intent.Path(fmt.Sprintf("/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/group-%d", i))
 	}
 	inbound := func(i int) intent.Path {
 		return group(i/100) + intent.Path(fmt.Sprintf("/traffic-group-intents/t/inbound-intents/service-%d", i))
 	}
-	return func(yield func(intent.Record, error) bool) {
+	return func(yield func(state.Record, error) bool) {
 		add := func(path intent.Path, spec intent.Spec) {
 			o := &intent.Object{Path: path, Metadata: intent.Metadata{
 				Name: path.Name(), ResourceVersion: "1", Generation: 1, CreatedAt: time.Unix(0, 0).UTC(), UpdatedAt: time.Unix(0, 0).UTC(),
 			}, Spec: spec}
 			o.Normalize()
-			yield(intent.Record{Object: &intent.StoredObject{Path: path, Body: o}}, nil)
+			yield(state.Record{Object: &state.StoredObject{Path: path, Body: o}}, nil)
 		}
-		for r := range intent.NewSet().Records() {
+		for r := range state.NewSet().Records() {
 			if r.Header != nil {
 				r.Header.Revision = 1
 				yield(r, nil)
@@ -281,7 +282,7 @@ func serviceRecords(n int) func(yield func(intent.Record, error) bool) {
 			binary.BigEndian.PutUint32(four[:], 240<<24|uint32(i))
 			binary.BigEndian.PutUint32(six[12:], uint32(i))
 			vip := intent.VIP{V4: netip.AddrFrom4(four), V6: netip.AddrFrom16(six)}
-			yield(intent.Record{VIP: &intent.StoredVIP{Host: fmt.Sprintf("service-%d.ns-%d.global", i, i/100), VIP: vip}}, nil)
+			yield(state.Record{VIP: &state.StoredVIP{Host: fmt.Sprintf("service-%d.ns-%d.global", i, i/100), VIP: vip}}, nil)
 		}
 	}
 }

@@ -43,7 +43,7 @@ type Config struct {
 	// ReadReplica makes a node that never votes or leads.
 	ReadReplica bool
 
-	// RaftCert and RaftKey are what this node shows to the other members, and RaftCA
+	// RaftCert and RaftKey identify this node to the other members, and RaftCA
 	// issues the certificates of all of them.
 	RaftCert, RaftKey, RaftCA string
 
@@ -97,7 +97,7 @@ type Config struct {
 
 	// HostSuffix ends the global names of services that ask for no other name. All
 	// members of a store share it, as they do the next two. By default the store keeps
-	// what it has.
+	// its current values.
 	HostSuffix string
 	// VIPv4 and VIPv6 are the ranges of the virtual addresses of global names.
 	VIPv4, VIPv6 string
@@ -108,7 +108,7 @@ type Config struct {
 	// OrchestratorCA issues the certificates of all orchestrators, and of EMCO's etcd. By
 	// default the system's authorities do.
 	OrchestratorCA string
-	// OrchestratorCert and OrchestratorKey are what the node shows to them.
+	// OrchestratorCert and OrchestratorKey identify the node to them.
 	OrchestratorCert, OrchestratorKey string
 	// OrchestratorTokenFile has the token that the node sends to orchestrators.
 	OrchestratorTokenFile string

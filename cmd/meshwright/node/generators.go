@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plugin"
 )
 
-// newGenerators creates what asks the external generators.
+// newGenerators creates the updater that asks the external generators.
 func (n *Node) newGenerators(context.Context) error {
 	gc := plugin.DefaultConfig()
 	gc.Store, gc.Logger, gc.Registerer = n.store, n.componentLogger("generators"), n.registry
@@ -19,7 +19,7 @@ func (n *Node) newGenerators(context.Context) error {
 	return nil
 }
 
-// GeneratorReport returns what the leader of the store knows of external generators. The report
+// GeneratorReport returns the leader's report on external generators. The report
 // is empty if no leader answers.
 func (n *Node) GeneratorReport(ctx context.Context, q plugin.Query) plugin.Report {
 	if own := n.generators.Report(q); own.IsLeader {

@@ -185,7 +185,7 @@ func TestGeneratorNotAnswered(t *testing.T) {
 	waitForStatus(t, n, "/v2", `"needsAttention":[]`)
 }
 
-// TestFailingGenerator checks that a cluster keeps what a generator gave last, whatever the
+// TestFailingGenerator checks that a cluster keeps a generator's last objects, whatever the
 // generator does, and that the status says why.
 func TestFailingGenerator(t *testing.T) {
 	n, istiod := startWithEntry(t)
@@ -270,7 +270,7 @@ func TestOwnershipOfGeneratedObjects(t *testing.T) {
 }
 
 // TestGeneratorAfterLeaderChange checks that another leader goes on asking, and that all nodes
-// know what it learns.
+// know its results.
 func TestGeneratorAfterLeaderChange(t *testing.T) {
 	nodes := threeNodes(t)
 	putCluster(t, nodes[0])

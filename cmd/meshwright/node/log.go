@@ -61,7 +61,7 @@ func (n *Node) newForwarder() (*logging.Forwarder, error) {
 }
 
 // openLog creates the node's loggers. If there is a Fluentd, it gets the log until all
-// components have stopped, and so what they log at the end, too.
+// components have stopped, and so their last messages, too.
 func (n *Node) openLog() error {
 	forwarder, err := n.newForwarder()
 	if err != nil {
@@ -85,3 +85,6 @@ func (n *Node) openLog() error {
 	n.onStop(func(context.Context) error { cancel(); <-done; return nil })
 	return nil
 }
+
+// componentLogger returns the logger of a component.
+func (n *Node) componentLogger(name string) *slog.Logger { return n.logger.With("component", name) }

@@ -5,7 +5,7 @@
 //	       │                               ▲
 //	       ▼         proposals             ▼
 //	   intentapi ──────────────────▶ raftstore.Store
-//	       │                               │ intent.Set, the same on all members
+//	       │                               │ state.Set, the same on all members
 //	       │ status, bundles               ▼
 //	delivery.Observer ────────────▶ snapshot.Cache      each cluster's configuration
 //	       │                               │

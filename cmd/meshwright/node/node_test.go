@@ -178,7 +178,7 @@ func TestLogFormat(t *testing.T) {
 }
 
 // TestLogLevel changes the level while the node runs. The log has each change, even if the
-// new level hides what else happens.
+// new level hides all other events.
 func TestLogLevel(t *testing.T) {
 	c := testConfig(t)
 	log := &buffer{}

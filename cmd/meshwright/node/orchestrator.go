@@ -4,53 +4,16 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/http"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 
-// watchReadiness closes n.ready as soon as /readyz says that the node is ready. systemd
-// and orchestrators hear of it then.
-func (n *Node) watchReadiness(ctx context.Context) error {
-	start := time.Now()
-	for !n.api.IsReady() {
-		if !sleep(ctx, 50*time.Millisecond) {
-			return nil
-		}
-	}
-	n.log.Info("node is ready", "after", time.Since(start).String())
-	close(n.ready)
-	return nil
-}
-
-// sleep pauses for a while. It returns false when ctx is done.
-func sleep(ctx context.Context, pause time.Duration) bool {
-	select {
-	case <-time.After(pause):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-// healthURL says whether the REST API answers.
-func (n *Node) healthURL() string {
-	if n.config.RESTCert != "" {
-		return "https://" + n.RESTAddr() + "/healthz"
-	}
-	return "http://" + n.RESTAddr() + "/healthz"
-}
-
-// newReporter creates what tells orchestrators about this node. Without any, it does
+// newReporter creates the reporter that tells orchestrators about this node. Without any, it does
 // nothing.
 func (n *Node) newReporter(context.Context) error {
 	observers, err := n.config.observers()
@@ -95,48 +58,6 @@ func (c Config) observers() ([]lifecycle.Observer, error) {
 
 func (c Config) orchestratorCredentials() lifecycle.Credentials {
 	return lifecycle.Credentials{CAFile: c.OrchestratorCA, CertFile: c.OrchestratorCert, KeyFile: c.OrchestratorKey, TokenFile: c.OrchestratorTokenFile}
-}
-
-// serveEMCO makes the server of the REST API answer the gRPC calls of EMCO's orchestrator
-// too, if its etcd is configured.
-func (n *Node) serveEMCO(srv *http.Server) {
-	c := n.config
-	if c.EMCOEtcd == "" {
-		return
-	}
-	if c.EMCOEtcdUser != "" && slices.ContainsFunc(splitList(c.EMCOEtcd), func(address string) bool { return strings.HasPrefix(address, "http:") }) && !c.isLocal() {
-		n.log.Warn("the password of --emco-etcd-user is sent to the orchestrator's etcd without TLS: a mesh or a tunnel has to protect it")
-	}
-	calls := contextupdate.NewServer(contextupdate.Config{
-		API:    n.api,
-		Etcd:   contextupdate.Etcd{URLs: splitList(c.EMCOEtcd), User: c.EMCOEtcdUser, PasswordFile: c.EMCOEtcdPasswordFile, Credentials: c.orchestratorCredentials()},
-		Logger: n.componentLogger("emco"), Registerer: n.registry,
-	})
-	others := srv.Handler
-	srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc") {
-			calls.ServeHTTP(w, r)
-			return
-		}
-		others.ServeHTTP(w, r)
-	})
-	srv.Protocols = new(http.Protocols)
-	srv.Protocols.SetHTTP1(true)
-	srv.Protocols.SetHTTP2(true)
-	srv.Protocols.SetUnencryptedHTTP2(true) // gRPC without TLS
-}
-
-// registerReadiness exports whether the node is ready.
-func (n *Node) registerReadiness() {
-	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "meshwright_node_ready",
-		Help: "1 while /readyz says that this node is ready, else 0.",
-	}, func() float64 {
-		if n.api.IsReady() {
-			return 1
-		}
-		return 0
-	}))
 }
 
 // validateOrchestrator checks how the node and orchestrators know each other.

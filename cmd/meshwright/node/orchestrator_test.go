@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// startOrchestrator starts an HTTP server that sends on the channel what it gets.
+// startOrchestrator starts an HTTP server that sends its requests on the channel.
 func startOrchestrator(t *testing.T) (string, <-chan string) {
 	t.Helper()
 	requests := make(chan string, 10)

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// newEnrollment creates what issues certificates to relays.
+// newEnrollment creates the server that issues certificates to relays.
 func (n *Node) newEnrollment(context.Context) error {
 	n.enrollment = enrollment.New(enrollment.Config{
 		Store: n.store, Authorities: &n.authorities, Logger: n.componentLogger("enrollment"), Registerer: n.registry, Now: time.Now,

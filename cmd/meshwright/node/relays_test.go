@@ -21,8 +21,8 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/server/relay"
 )
@@ -65,7 +65,7 @@ func (e *edge) join(n *Node, token string) string {
 	return e.prepareJoin(n, token)()
 }
 
-// prepareJoin returns a function that does what join does, in any goroutine.
+// prepareJoin returns a function that joins, and may run in any goroutine.
 func (e *edge) prepareJoin(n *Node, token string) func() string {
 	e.t.Helper()
 	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, e.key)
@@ -220,7 +220,7 @@ func TestRelayOfSeveralHubs(t *testing.T) {
 	}
 }
 
-// TestRelayReport checks that the status of a cluster shows what its relay has reported, also
+// TestRelayReport checks that the status of a cluster shows its relay's report, also
 // after a restart, and that no other client can report on it.
 func TestRelayReport(t *testing.T) {
 	servers := accesstest.NewAuthority(t)

@@ -17,7 +17,7 @@ func putFirstEntry(t *testing.T, n *Node, name string) {
 }
 
 // TestLeaderChangeDuringPush stops the leader while edges of all nodes get new objects. No response may lack
-// what an earlier one had, and an edge that moves to another node gets all that was acknowledged.
+// an object of an earlier one, and an edge that moves to another node gets all that was acknowledged.
 func TestLeaderChangeDuringPush(t *testing.T) {
 	nodes, written := threeNodes(t), []string{"e00"}
 	putFirstEntry(t, nodes[0], written[0])

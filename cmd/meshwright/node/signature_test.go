@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestSignedBundle checks the signature of each format of a bundle, with OpenSSL and cosign

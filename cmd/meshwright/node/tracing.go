@@ -15,8 +15,8 @@ import (
 )
 
 // startTracing sends spans to an OTLP collector such as Jaeger, if one is
-// configured. Without one, the traces that callers have begun still continue in what
-// the node calls (W3C Trace Context).
+// configured. Without one, the traces that callers have begun still continue in the
+// node's outgoing calls (W3C Trace Context).
 func (n *Node) startTracing(ctx context.Context) error {
 	otel.SetTextMapPropagator(propagation.TraceContext{})
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) {

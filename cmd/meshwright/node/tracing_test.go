@@ -19,10 +19,10 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
-// traces is an OTLP collector that keeps what it gets.
+// traces is an OTLP collector that keeps its spans.
 type traces struct {
 	collector.UnimplementedTraceServiceServer
 

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
-// violations collects what is wrong with a configuration.
+// violations collects the errors of a configuration.
 type violations []error
 
 func (v *violations) add(flag, format string, args ...any) {

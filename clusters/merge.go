@@ -5,46 +5,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 )
-
-// MemberReport is what one node reports to another: the status of each cluster
-// that has been connected to it since it started.
-type MemberReport map[intent.Path]response.XDSStatus
-
-// Report returns the statuses of some clusters, as this node's own connections
-// show them. Without any named cluster it returns those of all, without connections,
-// and only with the types that an edge has rejected.
-func (t *Tracker) Report(only []intent.Path) MemberReport {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	report := MemberReport{}
-	if len(only) == 0 {
-		for cluster, history := range t.clusters {
-			report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaRelay: history.hasRelay(), Types: history.rejectedTypes()}
-		}
-	}
-	for _, cluster := range only {
-		if history := t.clusters[cluster]; history != nil {
-			report[cluster] = history.status(t.member)
-		}
-	}
-	return report
-}
-
-// rejectedTypes returns the types of which an edge has rejected the last version. The
-// caller holds the Tracker's mu.
-func (h *connectionHistory) rejectedTypes() []response.TypeStatus {
-	var out []response.TypeStatus
-	for c := range h.connections {
-		for _, state := range c.types {
-			if state.rejected != nil {
-				out = append(out, response.TypeStatus{Type: state.name, Sent: new(state.sent), Rejected: state.rejected})
-			}
-		}
-	}
-	return out
-}
 
 // Merge merges another node's status of the same cluster into s.
 func Merge(s *response.XDSStatus, other response.XDSStatus) {
@@ -72,7 +33,7 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 		}
 		updateSent(known, t.Sent)
 		updateRejected(known, t.Rejected)
-		// The store may be behind what an edge has told its node.
+		// The store may be lag behind the node that got the acknowledgment.
 		if t.Acknowledged != nil && (known.Acknowledged == nil || known.Acknowledged.Revision <= t.Acknowledged.Revision) {
 			known.Acknowledged = t.Acknowledged
 		}
@@ -86,7 +47,7 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 }
 
 // oldestAcknowledged returns the oldest version of a type that a connection has
-// acknowledged last: what all connections have. It returns nil when a connection
+// acknowledged last, which all connections have. It returns nil when a connection
 // has acknowledged none, and when no connection subscribes to the type.
 func oldestAcknowledged(s *response.XDSStatus, name string) *response.VersionAt {
 	var oldest *response.VersionAt

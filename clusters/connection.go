@@ -1,0 +1,133 @@
+package clusters
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// Connection records the pushes and acknowledgments of one live connection. Its methods may be called
+// from any goroutine, until Close.
+type Connection struct {
+	tracker *Tracker
+	cluster intent.Path
+	peer    response.Peer
+	since   time.Time
+	types   []typeState // a slice, because a connection has few types
+}
+
+// typeState is the ACK state of one type on one connection.
+type typeState struct {
+	name         string
+	sent         response.VersionAt
+	acknowledged response.VersionAt // zero before the first acknowledgment
+	rejected     *response.Rejection
+}
+
+// RelayProtocol is the protocol of a relay's connection.
+const RelayProtocol = "relay"
+
+// Connect records a new connection of a cluster. The caller must Close it.
+func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {
+	for _, s := range []*string{&p.SNI, &p.Authority, &p.Node, &p.Revision} {
+		*s = truncate(*s)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c := &Connection{tracker: t, cluster: cluster, peer: p, since: t.now()}
+	history := t.clusters[cluster]
+	if history == nil {
+		history = &connectionHistory{connections: map[*Connection]struct{}{}, acknowledged: map[string]response.VersionAt{}}
+		t.clusters[cluster] = history
+	}
+	if len(history.connections) == 0 {
+		history.since = c.since
+	}
+	history.connections[c] = struct{}{}
+	return c
+}
+
+// Identify records the node id and the Istio revision from the first request.
+func (c *Connection) Identify(node, istioRevision string) {
+	c.tracker.mu.Lock()
+	defer c.tracker.mu.Unlock()
+	c.peer.Node, c.peer.Revision = truncate(node), truncate(istioRevision)
+}
+
+// Sent records that a version of a type was sent. The type is named group/Kind.
+func (c *Connection) Sent(typeName, version string, revision intent.Revision) {
+	t := c.tracker
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	state := c.typeState(typeName)
+	if state == nil {
+		c.types = append(c.types, typeState{name: typeName})
+		state = &c.types[len(c.types)-1]
+	}
+	state.sent = response.VersionAt{Version: version, Revision: revision, At: t.now()}
+}
+
+// Acknowledged records that the client has a version of a type. It ignores a version
+// that is not the last one that was sent.
+func (c *Connection) Acknowledged(typeName, version string) {
+	t := c.tracker
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	state := c.typeState(typeName)
+	if state == nil || state.sent.Version != version {
+		return
+	}
+	state.acknowledged, state.rejected = response.VersionAt{Version: version, Revision: state.sent.Revision, At: t.now()}, nil
+	t.updateAcknowledged(c.cluster, typeName)
+}
+
+// Rejected records that the client refused a version of a type, and its message.
+func (c *Connection) Rejected(typeName, version, message string) {
+	t := c.tracker
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if state := c.typeState(typeName); state != nil {
+		state.rejected = &response.Rejection{Version: truncate(version), Message: truncate(message), At: t.now()}
+	}
+}
+
+// Close records that the connection has ended.
+func (c *Connection) Close() {
+	t := c.tracker
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	history := t.clusters[c.cluster]
+	if history == nil {
+		return // the cluster was deleted, and its history with it
+	}
+	delete(history.connections, c)
+	for _, state := range c.types { // this connection may have been behind the others
+		t.updateAcknowledged(c.cluster, state.name)
+	}
+	if len(history.connections) == 0 {
+		history.since = t.now()
+		t.dropDeleted(t.store.Set(), c.cluster)
+	}
+}
+
+// typeState returns the state of a type, or nil before it is first sent.
+func (c *Connection) typeState(typeName string) *typeState {
+	i := slices.IndexFunc(c.types, func(t typeState) bool { return t.name == typeName })
+	if i < 0 {
+		return nil
+	}
+	return &c.types[i]
+}
+
+// maxTextLength limits the texts of clients that are kept.
+const maxTextLength = 1024
+
+func truncate(s string) string {
+	if len(s) > maxTextLength {
+		s = s[:maxTextLength] + "…"
+	}
+	return strings.ToValidUTF8(s, "�")
+}

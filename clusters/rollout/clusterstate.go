@@ -1,0 +1,68 @@
+package rollout
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// ClusterState is the state of one cluster in a rollout.
+type ClusterState struct {
+	State   response.State
+	Message string
+	For     time.Duration // how long the controller has seen the state
+}
+
+// failure returns why a cluster that gets the change has failed, or "".
+func (c ClusterState) failure(s *waves.Strategy) string {
+	switch isLate := c.For >= waves.Duration(s.Timeout); {
+	case c.State == response.StateRejected:
+		return "rejects the change: " + c.Message
+	case (c.State == response.StatePending || c.State == response.StateUnverified) && isLate:
+		return "has not confirmed the change within " + s.Timeout + ": " + c.Message
+	case c.isAbsent(s) && isLate && s.Absent.Policy == waves.Late:
+		return "has been disconnected for " + s.Timeout
+	}
+	return ""
+}
+
+func (c ClusterState) isAbsent(s *waves.Strategy) bool {
+	return c.State == response.StateDisconnected && c.For >= waves.Duration(s.Absent.After)
+}
+
+// watch holds this leader's observations of an active rollout.
+type watch struct {
+	verified *state.Set                                  // at which its steps were safe
+	lasted   map[string]map[response.State]time.Duration // by cluster
+	seenAt   time.Time
+	phase    waves.Phase
+
+	queriedAt time.Time
+	failingAt time.Time // since when only the metric is missing
+}
+
+// observe returns the states with how long each has lasted since the cluster last confirmed, so that a
+// cluster whose connection flaps is late some time, too. A rollback starts the clocks again.
+func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutCluster, now time.Time) map[string]ClusterState {
+	if w.lasted == nil || phase == waves.RollingBack && w.phase != phase {
+		w.lasted = map[string]map[response.State]time.Duration{}
+	}
+	out := make(map[string]ClusterState, len(states))
+	for name, c := range states {
+		switch lasted := w.lasted[name]; {
+		case c.State == response.StateInSync:
+			delete(w.lasted, name)
+		case lasted == nil:
+			w.lasted[name] = map[response.State]time.Duration{}
+		default:
+			lasted[c.State] += now.Sub(w.seenAt)
+		}
+		out[name] = ClusterState{c.State, c.Message, w.lasted[name][c.State]}
+	}
+	if w.seenAt, w.phase = now, phase; phase != waves.Soaking {
+		w.failingAt = time.Time{}
+	}
+	return out
+}

@@ -1,0 +1,30 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+func (n *Node) newTracker(context.Context) error {
+	n.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: n.store, Member: n.store.Address()})
+	raftstore.HandleQuery(n.store, clustersTopic, n.tracker.Report) // see Reports
+	return nil
+}
+
+func (n *Node) newDelivery(context.Context) error {
+	n.delivery = &delivery.Observer{
+		Snapshots: n.snapshots, Tracker: n.tracker, OtherMembers: n, Generators: n, Now: time.Now, BuildTimeout: 10 * time.Second,
+	}
+	return n.registry.Register(delivery.NewCollector(n.delivery, n.store))
+}
+
+// Reports asks the other members for their reports on some clusters, nil for all. It
+// also returns the members that did not answer.
+func (n *Node) Reports(ctx context.Context, only []intent.Path) (reports []clusters.MemberReport, silent []string) {
+	return raftstore.QueryMembers[clusters.MemberReport](ctx, n.store, clustersTopic, only)
+}

@@ -1,0 +1,38 @@
+package node
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/intentapi/emco/contextupdate"
+)
+
+// serveEMCO makes the server of the REST API answer the gRPC calls of EMCO's orchestrator
+// too, if its etcd is configured.
+func (n *Node) serveEMCO(srv *http.Server) {
+	c := n.config
+	if c.EMCOEtcd == "" {
+		return
+	}
+	if c.EMCOEtcdUser != "" && slices.ContainsFunc(splitList(c.EMCOEtcd), func(address string) bool { return strings.HasPrefix(address, "http:") }) && !c.isLocal() {
+		n.log.Warn("the password of --emco-etcd-user is sent to the orchestrator's etcd without TLS: a mesh or a tunnel has to protect it")
+	}
+	calls := contextupdate.NewServer(contextupdate.Config{
+		API:    n.api,
+		Etcd:   contextupdate.Etcd{URLs: splitList(c.EMCOEtcd), User: c.EMCOEtcdUser, PasswordFile: c.EMCOEtcdPasswordFile, Credentials: c.orchestratorCredentials()},
+		Logger: n.componentLogger("emco"), Registerer: n.registry,
+	})
+	others := srv.Handler
+	srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ProtoMajor == 2 && strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc") {
+			calls.ServeHTTP(w, r)
+			return
+		}
+		others.ServeHTTP(w, r)
+	})
+	srv.Protocols = new(http.Protocols)
+	srv.Protocols.SetHTTP1(true)
+	srv.Protocols.SetHTTP2(true)
+	srv.Protocols.SetUnencryptedHTTP2(true) // gRPC without TLS
+}

@@ -1,0 +1,63 @@
+package node
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+func (n *Node) openStore(context.Context) error {
+	c, log := n.config, n.componentLogger("raftstore")
+	settings, err := c.settings()
+	if err != nil {
+		return err
+	}
+	rc := raftstore.DefaultConfig()
+	rc.Dir, rc.Addr, rc.Settings, rc.Logger, rc.Registerer = c.DataDir, c.RaftAddr, settings, log, n.registry
+	rc.Advertise, rc.Join, rc.BootstrapExpect, rc.ReadReplica = c.AdvertiseAddr, splitList(c.Join), c.BootstrapExpect, c.ReadReplica
+	rc.Replace, rc.EncryptionKeyFile = c.Replace, c.EncryptionKeyFile
+	if c.RaftCert != "" {
+		files, err := access.NewCertificateReloader(access.CertificateConfig{
+			Listener: "raft", CertFile: c.RaftCert, KeyFile: c.RaftKey, ClientCAFile: c.RaftCA,
+			ClientAuth: tls.RequireAnyClientCert, Logger: log, Registerer: n.registry,
+		})
+		if err != nil {
+			return err
+		}
+		rc.TLS = files.CurrentConfig
+	}
+	if n.store, err = raftstore.Open(rc); err != nil {
+		return err
+	}
+	n.onStop(func(context.Context) error { return n.store.Close() })
+	return nil
+}
+
+// watchStore returns when the store has failed. If this member was removed, the node
+// stops without an error, so that whoever supervises it need not start it again.
+func (n *Node) watchStore(ctx context.Context) error {
+	select {
+	case err := <-n.store.Failed():
+		if errors.Is(err, raftstore.ErrRemoved) {
+			n.log.Warn("node stops: it was removed from its store")
+			n.cancel()
+			return nil
+		}
+		return err
+	case <-ctx.Done():
+		return nil
+	}
+}
+
+// Recover makes a stopped node the only member of its store, after most of the
+// members were lost. See [raftstore.Recover].
+func Recover(c Config, dryRun bool) (raftstore.Recovery, error) {
+	rc := raftstore.DefaultConfig()
+	rc.Dir, rc.Addr, rc.EncryptionKeyFile = c.DataDir, c.RaftAddr, c.EncryptionKeyFile
+	rc.Logger = newLogger(c, c.logOutput(), new(slog.LevelVar)).With("component", "raftstore")
+	return raftstore.Recover(rc, dryRun)
+}
