@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -12,30 +13,6 @@ import (
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
 const maxAnalyzed = 100_000
-
-// analysisReport is what Istio's analyzers find on some clusters.
-type analysisReport struct {
-	Revision intent.Revision `json:"revision"`
-	Findings []*finding      `json:"findings"`
-	LeftOut  int             `json:"leftOut,omitempty"` // clusters that were not analyzed
-}
-
-// finding is what is wrong with one object.
-type finding struct {
-	findingKey
-	Clusters []string `json:"clusters"` // on which it is wrong
-}
-
-// findingKey is what findings on several clusters have in common if they are listed as one.
-type findingKey struct {
-	Level     string      `json:"level"`
-	Code      string      `json:"code"`
-	Kind      string      `json:"kind"`
-	Namespace string      `json:"namespace"`
-	Name      string      `json:"name"`
-	Message   string      `json:"message"`
-	Intent    intent.Path `json:"intent,omitempty"`
-}
 
 // getClusterAnalysis returns what Istio's analyzers find in the objects of one cluster.
 func getClusterAnalysis(r *request) (*rest.Response, error) {
@@ -61,26 +38,28 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 // analyze lists what is wrong on some clusters, as far as the caller may know it.
 func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 	found, leftOut := generate.Findings(r.Set, clusters, maxAnalyzed)
-	out := analysisReport{Revision: r.Set.Revision(), Findings: []*finding{}, LeftOut: leftOut}
-	listed := map[findingKey]*finding{}
+	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}, LeftOut: leftOut}}
+	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
 	for _, cluster := range clusters {
 		canSee := func(origins ...intent.Path) bool { return r.CanSee(cluster, origins...) }
 		for _, f := range found[cluster] {
 			if !canSee(f.Origins...) {
 				continue
 			}
-			key := findingKey{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.For(canSee).Message}
+			finding := response.Finding{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.For(canSee).Message}
 			if len(f.Origins) > 0 {
-				key.Intent = f.Origins[0]
+				finding.Intent = f.Origins[0]
 			}
-			if listed[key] == nil {
-				listed[key] = &finding{findingKey: key}
-				out.Findings = append(out.Findings, listed[key])
+			key := [...]string{f.Level, f.Code, f.Kind, f.Namespace, f.Name, finding.Message, string(finding.Intent)}
+			i, isListed := indexes[key]
+			if !isListed {
+				i, indexes[key] = len(out.Findings), len(out.Findings)
+				out.Findings = append(out.Findings, finding)
 			}
-			listed[key].Clusters = append(listed[key].Clusters, cluster.ClusterName())
+			out.Findings[i].Clusters = append(out.Findings[i].Clusters, cluster.ClusterName())
 		}
 	}
-	slices.SortStableFunc(out.Findings, func(a, b *finding) int {
+	slices.SortStableFunc(out.Findings, func(a, b response.Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
 	})
 	return &rest.Response{Status: http.StatusOK, Body: out}

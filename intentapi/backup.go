@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
@@ -49,21 +50,6 @@ func getBackup(r *request) (*rest.Response, error) {
 	}}, nil
 }
 
-// restoreResult is the body of the response to a restore.
-type restoreResult struct {
-	Revision intent.Revision `json:"revision"` // after the restore
-	Backup   backupOrigin    `json:"backup"`
-	Created  int             `json:"created"` // number of objects
-	Replaced int             `json:"replaced"`
-	Deleted  int             `json:"deleted"`
-}
-
-// backupOrigin says which state of which store a backup has.
-type backupOrigin struct {
-	Store    string          `json:"store"`
-	Revision intent.Revision `json:"revision"`
-}
-
 // postBackup replaces everything in the store with a backup. With dryRun=true it only
 // verifies the backup, and returns how much would change.
 func postBackup(r *request) (*rest.Response, error) {
@@ -97,7 +83,7 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := restoreResult{Revision: done.Revision, Backup: backupOrigin{backup.StoreID(), backup.Revision()}}
+	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}}
 	for _, c := range done.Changes {
 		switch {
 		case c.Old == nil:

@@ -3,20 +3,12 @@ package intentapi
 import (
 	"net/http"
 	"strconv"
-	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
-
-// bundleRevision is a revision at which the bundle of a cluster changed.
-type bundleRevision struct {
-	Revision intent.Revision `json:"revision"`
-	At       time.Time       `json:"at"`
-	Hash     string          `json:"hash"`    // the ETag of the JSON bundle
-	Objects  int             `json:"objects"` // how many it had then
-}
 
 // maxRevisionsPerPage bounds the revisions for which one request builds a bundle.
 const maxRevisionsPerPage = 500
@@ -49,7 +41,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	if snap == nil {
 		return nil, objectNotFound(p)
 	}
-	page := []bundleRevision{}
+	page := []response.BundleRevision{}
 	since, isBeginning := set.ExactSince(p)
 	for range maxRevisionsPerPage {
 		last := set.LastChange()
@@ -62,7 +54,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 		earlier, changes := set.AsOf(last.Revision - 1)
 		before := r.Snapshots.Rebuild(snap, set, earlier, changes)
 		if hash := q.Version(snap); before == nil || q.Version(before) != hash {
-			page = append(page, bundleRevision{last.Revision, last.At, hash, q.Count(snap)})
+			page = append(page, response.BundleRevision{Revision: last.Revision, At: last.At, Hash: hash, Objects: q.Count(snap)})
 		}
 		if before == nil { // the cluster was registered here
 			return &rest.Response{Status: http.StatusOK, Body: page}, nil

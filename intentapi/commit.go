@@ -123,8 +123,8 @@ func (r *request) commitOperations(ops []intent.Op) (commitResult, error) {
 type commitResult struct {
 	intent.Result
 	warnings []string          // for the author of the command
-	preview  *preview          // of a dry run
 	rollout  *response.Rollout // that the command has started
+	preview  *response.Preview // of a dry run
 }
 
 // isStored reports whether the objects are now as the command says.

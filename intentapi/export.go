@@ -7,11 +7,11 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
 	"filippo.io/age"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
@@ -23,14 +23,6 @@ type exportQuery struct {
 	top        string // only objects at or below this path
 	selector   labels.Selector
 	recipients []age.Recipient
-}
-
-// exportedDocument is an object as a transaction takes it.
-type exportedDocument struct {
-	Anchor   intent.Path         `json:"anchor"`
-	Metadata intent.Metadata     `json:"metadata"`
-	Spec     intent.Spec         `json:"spec"`
-	State    *intent.ObjectState `json:"state"`
 }
 
 // getExport returns objects with all that the configuration of clusters depends on. It
@@ -83,7 +75,7 @@ func (q *exportQuery) includes(set *intent.Set, o *intent.Object) bool {
 	return false
 }
 
-// writeExport writes the documents, parents before their children.
+// writeExport writes a [response.Export] document by document, parents before their children.
 func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	head, err := manifest.EncodeJSON(r.Set.Settings().HostSuffix)
 	if err != nil {
@@ -107,9 +99,8 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 				withoutKey = append(withoutKey, o.Path)
 			}
 		}
-		d := exportedDocument{Anchor: o.Path, Metadata: o.Metadata, Spec: shown.Spec, State: r.Set.StateOf(o)}
-		d.Metadata.ResourceVersion, d.Metadata.Generation, d.Metadata.ManagedFields = "", 0, nil
-		d.Metadata.CreatedAt, d.Metadata.UpdatedAt = time.Time{}, time.Time{}
+		d := (&response.Object{Metadata: o.Metadata, Spec: shown.Spec}).Document(o.Path)
+		d.State = r.Set.StateOf(o)
 		text, err := manifest.EncodeJSON(d)
 		if err != nil {
 			return fmt.Errorf("export %s: %w", o.Path, err)

@@ -8,17 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 )
-
-// historyEntry is an entry as an object's history shows it.
-type historyEntry struct {
-	*intent.HistoryEntry
-	Before *intent.Object `json:"before,omitempty"`
-	After  *intent.Object `json:"after,omitempty"`
-}
 
 // getHistory returns the changes of an object, the newest first. A deleted object still
 // has its history.
@@ -35,9 +28,7 @@ func getHistory(r *request) (*rest.Response, error) {
 	if !exists {
 		return nil, objectNotFound(p)
 	}
-	return r.listHistory(r.Set.HistoryOf(p), func(e *intent.HistoryEntry, after *intent.Object) any {
-		return historyEntry{e, codec.RedactKeys(e.Before), codec.RedactKeys(after)}
-	})
+	return r.listHistory(r.Set.HistoryOf(p), true)
 }
 
 // getAudit returns who changed what, the newest change first. It leaves out the objects
@@ -60,12 +51,12 @@ func getAudit(r *request) (*rest.Response, error) {
 			}
 		}
 	}
-	return r.listHistory(entries, func(e *intent.HistoryEntry, _ *intent.Object) any { return e })
+	return r.listHistory(entries, false)
 }
 
-// listHistory returns one page of entries, each as show returns it. Unlike a list of
+// listHistory returns one page of entries. Unlike a list of
 // objects, a page has a limit even if the request sets none.
-func (r *request) listHistory(entries iter.Seq2[*intent.HistoryEntry, *intent.Object], show func(e *intent.HistoryEntry, after *intent.Object) any) (*rest.Response, error) {
+func (r *request) listHistory(entries iter.Seq2[*intent.HistoryEntry, *intent.Object], withObjects bool) (*rest.Response, error) {
 	limit, err := r.pageLimit()
 	if err != nil {
 		return nil, err
@@ -80,7 +71,7 @@ func (r *request) listHistory(entries iter.Seq2[*intent.HistoryEntry, *intent.Ob
 			return nil, invalidPageToken()
 		}
 	}
-	resp, page := &rest.Response{Status: http.StatusOK}, []any{}
+	resp, page := &rest.Response{Status: http.StatusOK}, []response.HistoryEntry{}
 	last := ""
 	for e, after := range entries {
 		if e.Revision > revision || e.Revision == revision && e.Nth >= nth {
@@ -90,7 +81,11 @@ func (r *request) listHistory(entries iter.Seq2[*intent.HistoryEntry, *intent.Ob
 			resp.Link = r.nextPageLink(last)
 			break
 		}
-		page, last = append(page, show(e, after)), e.Revision.String()+"."+strconv.Itoa(e.Nth)
+		entry := response.HistoryEntry{Revision: e.Revision, At: e.At, By: e.By, Path: e.Path, Effect: e.Effect}
+		if withObjects {
+			entry.Before, entry.After = objectBody(e.Before), objectBody(after)
+		}
+		page, last = append(page, entry), e.Revision.String()+"."+strconv.Itoa(e.Nth)
 	}
 	resp.Body = page
 	return resp, nil

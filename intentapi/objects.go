@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
@@ -26,7 +27,7 @@ func getObject(r *request) (*rest.Response, error) {
 	if matchesETag(r.Gin.GetHeader("If-None-Match"), version) {
 		return &rest.Response{Status: http.StatusNotModified, ETag: version}, nil
 	}
-	return &rest.Response{Status: http.StatusOK, Body: codec.RedactKeys(o), ETag: version}, nil
+	return &rest.Response{Status: http.StatusOK, Body: objectBody(o), ETag: version}, nil
 }
 
 // listObjects returns the objects of a collection, ordered by name.
@@ -128,20 +129,16 @@ func (r *request) writeGroupPart(u *update, body any, err error) (*rest.Response
 	return objectResponse(done)
 }
 
-// writtenObject is the body of the response to a write.
-type writtenObject struct {
-	*intent.Object
-	Warnings []string `json:"warnings,omitempty"`
-}
-
 // objectResponse returns the response to a write of one object.
 func objectResponse(done commitResult) (*rest.Response, error) {
 	o := done.Objects[0]
 	if o == nil {
 		return nil, problem.New(http.StatusGone, "this write was already carried out, at revision "+done.Revision.String()+", and the object has been deleted since")
 	}
+	body := objectBody(o)
+	body.Warnings = done.warnings
 	resp := &rest.Response{
-		Status: http.StatusOK, Body: writtenObject{codec.RedactKeys(o), done.warnings},
+		Status: http.StatusOK, Body: body,
 		ETag: o.Metadata.ResourceVersion, Revision: done.Revision,
 	}
 	if version, _ := strconv.ParseUint(resp.ETag, 10, 64); intent.Revision(version) > done.Revision {
@@ -157,4 +154,12 @@ func objectResponse(done commitResult) (*rest.Response, error) {
 
 func objectNotFound(p intent.Path) error {
 	return intent.Errorf(intent.NotFound, "the %s %s does not exist", p.Kind().Noun(), p)
+}
+
+// objectBody returns an object as responses show it, without private keys. It returns nil for nil.
+func objectBody(o *intent.Object) *response.Object {
+	if o == nil {
+		return nil
+	}
+	return &response.Object{Metadata: o.Metadata, Spec: codec.RedactKeys(o).Spec}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
@@ -26,14 +27,6 @@ const (
 	maxJoinTokens = 100
 	tokenMemory   = 24 * time.Hour
 )
-
-// joinToken is the only response that shows a join token.
-type joinToken struct {
-	Cluster   string    `json:"cluster"` // provider/cluster
-	Token     string    `json:"token"`
-	ExpiresAt time.Time `json:"expiresAt"`
-	Warnings  []string  `json:"warnings,omitempty"`
-}
 
 // createJoinToken makes a token with which one relay can join. It also makes the relay
 // authority if the store has none.
@@ -56,7 +49,7 @@ func createJoinToken(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	token, hash := access.NewJoinToken(cluster)
-	answer := joinToken{Cluster: cluster.ClusterName(), Token: token, ExpiresAt: r.CommandTime().Add(lifetime)}
+	answer := response.JoinToken{Cluster: cluster.ClusterName(), Token: token, ExpiresAt: r.CommandTime().Add(lifetime)}
 	done, err := r.changeRelay(cluster, func(relay *intent.RelaySpec) ([]intent.Op, error) {
 		relay.JoinTokens = slices.DeleteFunc(slices.Clone(relay.JoinTokens), func(t intent.JoinToken) bool { return r.Now().Sub(t.ExpiresAt) > tokenMemory })
 		if len(relay.JoinTokens) >= maxJoinTokens {

@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
@@ -100,10 +100,10 @@ func restoreGroup(r *request) (*rest.Response, error) {
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), locateViolations(err, "")
 	}
-	out := transactionResult{Revision: done.Revision, Results: []operationResult{}, Warnings: done.warnings}
+	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Warnings: done.warnings}
 	for _, c := range done.Changes {
 		if c.Path.IsWithin(group) {
-			out.Results = append(out.Results, operationResult{c.Path, c.Effect(), codec.RedactKeys(c.New)})
+			out.Results = append(out.Results, response.OperationResult{Path: c.Path, Effect: c.Effect(), Object: objectBody(c.New)})
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil

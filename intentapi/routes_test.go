@@ -2,7 +2,6 @@ package intentapi_test
 
 import "testing"
 
-
 func TestUnknownPathsAndMethods(t *testing.T) {
 	s := start(t)
 	diff(t, "path", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
@@ -13,4 +12,3 @@ func TestUnknownPathsAndMethods(t *testing.T) {
 	head := s.raw("HEAD", clustersPath+"/a", "")
 	diff(t, "HEAD", []any{200, "", `"1"`}, []any{head.status, head.body, head.header.Get("ETag")})
 }
-

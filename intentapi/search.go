@@ -5,16 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 )
-
-// foundObject is an object that a search has found.
-type foundObject struct {
-	Path        intent.Path `json:"path"`
-	Kind        intent.Kind `json:"kind"`
-	Description string      `json:"description,omitempty"`
-}
 
 // searchObjects finds objects by the words in their paths. It returns the first ones, kind by
 // kind in path order.
@@ -27,14 +21,14 @@ func searchObjects(r *request) (*rest.Response, error) {
 		limit = r.MaxPage
 	}
 	top, words := canonicalPrefix(r.Gin.Query("path")), strings.Fields(strings.ToLower(r.Gin.Query("search")))
-	found := []foundObject{}
+	found := []response.FoundObject{}
 	for _, k := range intent.Kinds {
 		for o := range r.Set.List(k, intent.Path(top)) {
 			path := strings.ToLower(string(o.Path))
 			if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(path, word) }) || !r.CanRead(o.Path) {
 				continue
 			}
-			if found = append(found, foundObject{o.Path, k, o.Metadata.Description}); len(found) == limit {
+			if found = append(found, response.FoundObject{Path: o.Path, Kind: k, Description: o.Metadata.Description}); len(found) == limit {
 				return &rest.Response{Status: http.StatusOK, Body: found}, nil
 			}
 		}

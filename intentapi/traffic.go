@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
@@ -18,6 +19,9 @@ func getTraffic(r *request) (*rest.Response, error) {
 	}
 	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), Cluster: cluster, CanSee: r.CanSee}
 	graph, err := traffic.NewGraph(r.Set, q)
+	if err == nil {
+		graph.Columns = diagram.Columns(graph)
+	}
 	return trafficResponse(graph, err)
 }
 

@@ -21,6 +21,7 @@ func TestTraffic(t *testing.T) {
 	s.fleet()
 	web, basket := groupPath+"/apps/web", groupPath+"/apps/basket"
 	want := parse(t, `{
+		"columns": [["`+web+`"],["`+basket+`"]],
 		"nodes": [
 			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupPath+`","clusters":["acme/edge-1"]},
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],

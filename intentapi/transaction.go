@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -14,19 +15,6 @@ import (
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/problem"
 )
-
-// transactionResult is the body of the response to a transaction.
-type transactionResult struct {
-	Revision intent.Revision   `json:"revision"`
-	Results  []operationResult `json:"results"`
-	Warnings []string          `json:"warnings,omitempty"`
-}
-
-type operationResult struct {
-	Path   intent.Path    `json:"path"`
-	Effect intent.Effect  `json:"effect"`
-	Object *intent.Object `json:"object,omitempty"` // nil if it is deleted
-}
 
 // postTransaction carries out all operations of a transaction, or none.
 func postTransaction(r *request) (*rest.Response, error) {
@@ -53,9 +41,9 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), locateOperation(err, ops)
 	}
-	out := transactionResult{Revision: done.Revision, Results: []operationResult{}, Warnings: done.warnings}
+	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Warnings: done.warnings}
 	for i, op := range ops {
-		out.Results = append(out.Results, operationResult{op.Path, done.Effects[i], codec.RedactKeys(done.Objects[i])})
+		out.Results = append(out.Results, response.OperationResult{Path: op.Path, Effect: done.Effects[i], Object: objectBody(done.Objects[i])})
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out, Revision: done.Revision}, nil
 }

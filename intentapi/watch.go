@@ -9,20 +9,12 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/problem"
 )
-
-// event is one change of one object.
-type event struct {
-	Revision intent.Revision `json:"revision"`
-	Path     intent.Path     `json:"path"`
-	Type     intent.Method   `json:"type"` // PUT or DELETE
-	Object   *intent.Object  `json:"object,omitempty"`
-}
 
 // watchChanges streams every change after a revision as server-sent events.
 func watchChanges(r *request) (*rest.Response, error) {
@@ -138,9 +130,9 @@ func (r *request) encodeEvents(t intent.Transaction) iter.Seq2[[]byte, error] {
 		for chunk := range slices.Chunk(changes, maxEventsInMemory) {
 			var b bytes.Buffer
 			for _, c := range chunk {
-				e := event{Revision: t.Revision, Path: c.Path, Type: intent.Delete}
+				e := response.Event{Revision: t.Revision, Path: c.Path, Type: intent.Delete}
 				if c.New != nil {
-					e.Type, e.Object = intent.Put, codec.RedactKeys(c.New)
+					e.Type, e.Object = intent.Put, objectBody(c.New)
 				}
 				data, err := manifest.EncodeJSON(e)
 				if err != nil {

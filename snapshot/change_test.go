@@ -10,6 +10,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -253,7 +254,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !slices.ContainsFunc(diff.Clusters, func(c ClusterDiff) bool { return c.Cluster == "edge/c1" }) {
+		if !slices.ContainsFunc(diff.Clusters, func(c response.ClusterDiff) bool { return c.Cluster == "edge/c1" }) {
 			t.Errorf("the preview of %s says nothing of the caller's cluster", step.ops[0].Path)
 		}
 	}

@@ -13,52 +13,25 @@ import (
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Diff is what a change does to each cluster.
-type Diff struct {
-	Revision intent.Revision `json:"revision"` // of the store before the change
-	Clusters []ClusterDiff   `json:"clusters"` // in name order; only those that see a change
-	Warnings []string        `json:"warnings"` // the caller adds those of [generate.ValidateChanges]
-}
-
-// ClusterDiff is what a change does to one cluster.
-type ClusterDiff struct {
-	Cluster string           `json:"cluster"` // provider/cluster
-	Added   []map[string]any `json:"added"`   // manifests
-	Changed []ObjectPatch    `json:"changed"`
-	Removed []ObjectRef      `json:"removed"`
-}
-
-// ObjectRef names an object in a cluster.
-type ObjectRef struct {
-	Kind      string `json:"kind"`
-	Namespace string `json:"namespace"`
-	Name      string `json:"name"`
-}
-
-// ObjectPatch is an object's change as a JSON merge patch (RFC 7396).
-type ObjectPatch struct {
-	ObjectRef
-	Patch json.RawMessage `json:"patch"`
-}
-
 // Preview returns what a change does to each cluster. It compares the objects of all
 // affected units together, because an object may move from one unit to another. It leaves
 // out an object unless canShow returns true for its cluster and the intents that it comes
 // from; a nil canShow means all objects.
-func Preview(old, next *intent.Set, changes []intent.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*Diff, error) {
-	d := &Diff{Revision: old.Revision(), Clusters: []ClusterDiff{}, Warnings: []string{}}
+func Preview(old, next *intent.Set, changes []intent.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
+	d := &response.Preview{Revision: old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
 	before, after, err := affectedObjects(transitions(old, next, changes), canShow)
 	if err != nil {
 		return nil, err
 	}
 	for _, cluster := range sortedClusters(before, after) {
-		c := ClusterDiff{Cluster: cluster.ClusterName(), Added: []map[string]any{}, Changed: []ObjectPatch{}, Removed: []ObjectRef{}}
-		if err := c.compare(before[cluster], after[cluster]); err != nil {
+		c := response.ClusterDiff{Cluster: cluster.ClusterName(), Added: []map[string]any{}, Changed: []response.ObjectPatch{}, Removed: []response.ObjectRef{}}
+		if err := compareObjects(&c, before[cluster], after[cluster]); err != nil {
 			return nil, err
 		}
 		if len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
@@ -92,7 +65,7 @@ func affectedObjects(all []*transition, canShow func(intent.Path, ...intent.Path
 }
 
 // objectsByCluster holds the objects of each cluster.
-type objectsByCluster map[intent.Path]map[ObjectRef]*resource.Resource
+type objectsByCluster map[intent.Path]map[response.ObjectRef]*resource.Resource
 
 // add generates the objects of one unit for its clusters that make a transition.
 func (m objectsByCluster) add(t *transition, set *intent.Set, path intent.Path, canShow func(intent.Path, ...intent.Path) bool) error {
@@ -106,7 +79,7 @@ func (m objectsByCluster) add(t *transition, set *intent.Set, path intent.Path, 
 		}
 		resources, _ := generate.Configs(set, unit, set.Get(cluster))
 		if m[cluster] == nil {
-			m[cluster] = map[ObjectRef]*resource.Resource{}
+			m[cluster] = map[response.ObjectRef]*resource.Resource{}
 		}
 		for i := range resources {
 			if canShow != nil && !canShow(cluster, resources[i].Origins...) {
@@ -116,7 +89,7 @@ func (m objectsByCluster) add(t *transition, set *intent.Set, path intent.Path, 
 			if err != nil {
 				return err
 			}
-			m[cluster][ObjectRef{o.Type.Kind, o.Namespace, o.Name}] = o
+			m[cluster][response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}] = o
 		}
 	}
 	return nil
@@ -129,8 +102,8 @@ func sortedClusters[V any](a, b map[intent.Path]V) []intent.Path {
 	return slices.Compact(keys)
 }
 
-// compare adds what differs between two states of the cluster.
-func (c *ClusterDiff) compare(before, after map[ObjectRef]*resource.Resource) error {
+// compareObjects adds what differs between two states of the cluster.
+func compareObjects(c *response.ClusterDiff, before, after map[response.ObjectRef]*resource.Resource) error {
 	for _, ref := range sortRefs(after) {
 		now, was := after[ref], before[ref]
 		switch {
@@ -145,7 +118,7 @@ func (c *ClusterDiff) compare(before, after map[ObjectRef]*resource.Resource) er
 			if err != nil {
 				return err
 			}
-			c.Changed = append(c.Changed, ObjectPatch{ref, patch})
+			c.Changed = append(c.Changed, response.ObjectPatch{ObjectRef: ref, Patch: patch})
 		}
 	}
 	for _, ref := range sortRefs(before) {
@@ -174,8 +147,8 @@ func redactedManifest(o *resource.Resource) (map[string]any, error) {
 }
 
 // sortRefs lists the objects by kind, namespace and name.
-func sortRefs(m map[ObjectRef]*resource.Resource) []ObjectRef {
-	return slices.SortedFunc(maps.Keys(m), func(a, b ObjectRef) int {
+func sortRefs(m map[response.ObjectRef]*resource.Resource) []response.ObjectRef {
+	return slices.SortedFunc(maps.Keys(m), func(a, b response.ObjectRef) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
 }

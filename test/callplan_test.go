@@ -13,6 +13,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
@@ -75,7 +76,7 @@ func TestCallPlan(t *testing.T) {
 // callPlan compares a graph with the configuration of proxies.
 type callPlan struct {
 	set      *state.Set
-	graph    *traffic.Graph
+	graph    *response.Traffic
 	istiods  map[intent.Path]*istiod.Istiod
 	configs  map[string]*proxy.Config // by proxy
 	gateways map[string]string        // the cluster of each gateway's address
@@ -103,7 +104,7 @@ func (p *callPlan) check(t *testing.T, client *intent.Object) {
 	inbound, spec := p.set.Get(client.Path.Inbound()), client.Spec.(*intent.ClientSpec)
 	from := string(intent.ClientGroup(client)) + "/apps/" + spec.App
 	for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
-		i := slices.IndexFunc(p.graph.Calls, func(c traffic.Call) bool {
+		i := slices.IndexFunc(p.graph.Calls, func(c response.Call) bool {
 			return c.From == from && c.Intent == inbound.Path && c.Port == port.Port
 		})
 		if i < 0 {
@@ -135,7 +136,7 @@ func labels(appLabel string) map[string]string {
 }
 
 // checkAccess makes some calls to the service on each cluster to which the client's calls go.
-func (p *callPlan) checkAccess(t *testing.T, client, inbound *intent.Object, port intent.ServicePort, way *traffic.Way, caller intent.Path) {
+func (p *callPlan) checkAccess(t *testing.T, client, inbound *intent.Object, port intent.ServicePort, way *response.Way, caller intent.Path) {
 	t.Helper()
 	calls := []proxy.Call{{}}
 	if port.Protocol.IsHTTP() {
@@ -150,7 +151,7 @@ func (p *callPlan) checkAccess(t *testing.T, client, inbound *intent.Object, por
 	for server, tls := range serversOf(way, caller.ClusterName()) {
 		node := proxy.Node{Namespace: p.set.Namespace(inbound.Path), Labels: labels(inbound.Spec.(*intent.InboundSpec).AppLabel)}
 		config := p.read(t, intent.ParseClusterName(server), node)
-		i := slices.IndexFunc(way.Access, func(a traffic.Access) bool { return len(a.Clusters) == 0 || slices.Contains(a.Clusters, server) })
+		i := slices.IndexFunc(way.Access, func(a response.Access) bool { return len(a.Clusters) == 0 || slices.Contains(a.Clusters, server) })
 		for _, call := range calls {
 			if call.Port = cmp.Or(port.TargetPort, port.Port); tls == intent.TLSMutual {
 				call.From = identity
@@ -171,12 +172,12 @@ func (p *callPlan) checkAccess(t *testing.T, client, inbound *intent.Object, por
 
 // serversOf returns the clusters to which calls may go, and the TLS mode of the connection: mutual TLS if some
 // calls have it.
-func serversOf(way *traffic.Way, caller string) map[string]string {
+func serversOf(way *response.Way, caller string) map[string]string {
 	out := map[string]string{}
 	for _, r := range way.Routes {
 		for _, s := range r.Shares {
 			for _, server := range slices.Concat(s.Clusters...) {
-				if server == traffic.OwnCluster {
+				if server == response.OwnCluster {
 					server = caller
 				}
 				if out[server] != intent.TLSMutual {
@@ -189,8 +190,8 @@ func serversOf(way *traffic.Way, caller string) map[string]string {
 }
 
 // allows reports whether a call without a token, from an unknown address, is allowed.
-func allows(a *traffic.Access, method, path string) bool {
-	matches := func(p traffic.Permission) bool {
+func allows(a *response.Access, method, path string) bool {
+	matches := func(p response.Permission) bool {
 		hasValues := func(c intent.Condition) bool { return len(c.Values) > 0 }
 		return len(p.Users) == 0 && !slices.ContainsFunc(p.When, hasValues) &&
 			(len(p.Methods) == 0 || slices.Contains(p.Methods, method)) &&
@@ -213,20 +214,20 @@ func matchesPath(pattern, path string) bool {
 // checkOrder compares the clusters to which all calls go, in the order of their use. It leaves out calls that
 // routing rules divide, and those that stay on their cluster: without a Kubernetes registry, istiod does not
 // know the service there.
-func (p *callPlan) checkOrder(t *testing.T, client *intent.Object, call *traffic.Call, way *traffic.Way, caller intent.Path) {
+func (p *callPlan) checkOrder(t *testing.T, client *intent.Object, call *response.Call, way *response.Way, caller intent.Path) {
 	t.Helper()
 	if len(way.Routes) != 1 || len(way.Routes[0].Shares) != 1 {
 		return
 	}
 	share, own := way.Routes[0].Shares[0], caller.ClusterName()
-	if share.Version != nil || len(share.Clusters) == 1 && slices.Equal(share.Clusters[0], []string{traffic.OwnCluster}) {
+	if share.Version != nil || len(share.Clusters) == 1 && slices.Equal(share.Clusters[0], []string{response.OwnCluster}) {
 		return
 	}
 	var want [][]string
 	for _, together := range share.Clusters {
 		names := slices.Clone(together)
 		for i, name := range names {
-			if name == traffic.OwnCluster {
+			if name == response.OwnCluster {
 				names[i] = own
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -50,13 +51,13 @@ func TestWait(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer bundle.Body.Close()
-		var list struct{ Items []cli.KubernetesObject }
+		var list metav1.PartialObjectMetadataList
 		if err := json.NewDecoder(bundle.Body).Decode(&list); err != nil {
 			t.Fatal(err)
 		}
 		objects := ""
 		if last := list.Items[len(list.Items)-1]; !isWhole {
-			objects = fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no such kind"}`, last.Kind, last.Metadata.Namespace, last.Metadata.Name)
+			objects = fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no such kind"}`, last.Kind, last.Namespace, last.Name)
 		}
 		body := fmt.Appendf(nil, `{"revision":%s,"hash":%s,"objects":[%s]}`, bundle.Header.Get("Meshwright-Revision"), bundle.Header.Get("ETag"), objects)
 		if _, err := c.Do(t.Context(), client.Request{Method: http.MethodPost, Path: cluster + "/reports", Body: body}); err != nil {

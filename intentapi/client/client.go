@@ -1,6 +1,3 @@
-// Package client is the REST client of the meshwright command. It sends requests,
-// groups changes into transactions, transfers backups, and turns refusals into
-// messages that name the line in the user's file.
 package client
 
 import (
@@ -126,37 +123,32 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	return resp, nil
 }
 
-// Get reads the JSON at a path into answer.
+// Get decodes the JSON at a path into answer.
 func (c *Client) Get(ctx context.Context, path string, query url.Values, answer any) error {
-	body, err := c.Do(ctx, Request{Method: http.MethodGet, Path: path, Query: query})
+	return c.doJSON(ctx, Request{Method: http.MethodGet, Path: path, Query: query}, answer)
+}
+
+// doJSON sends a request, and decodes the response into answer.
+func (c *Client) doJSON(ctx context.Context, r Request, answer any) error {
+	body, err := c.Do(ctx, r)
 	if err != nil {
 		return err
 	}
 	if err := json.Unmarshal(body, answer); err != nil {
-		return fmt.Errorf("read the answer to GET %s: %w", path, err)
+		return fmt.Errorf("read the answer to %s %s: %w", r.Method, r.Path, err)
 	}
 	return nil
 }
 
-// GetPage reads one page of a list, and the value of the query parameter
-// "continue" that asks for the next page. It is "" after the last page.
-func (c *Client) GetPage(ctx context.Context, path string, query url.Values) (items []json.RawMessage, next string, err error) {
-	resp, err := c.Send(ctx, Request{Method: http.MethodGet, Path: path, Query: query})
-	if err != nil {
-		return nil, "", err
-	}
-	defer resp.Body.Close()
-	if err := json.NewDecoder(resp.Body).Decode(&items); err != nil {
-		return nil, "", fmt.Errorf("read the answer to GET %s: %w", path, err)
-	}
-	if link, _, found := strings.Cut(strings.TrimPrefix(resp.Header.Get("Link"), "<"), ">"); found {
-		u, err := url.Parse(link)
-		if err != nil {
-			return nil, "", fmt.Errorf("read the answer to GET %s: header Link: %w", path, err)
+// newQuery returns the query parameters whose values are not empty.
+func newQuery(parameters map[string]string) url.Values {
+	query := url.Values{}
+	for name, value := range parameters {
+		if value != "" {
+			query.Set(name, value)
 		}
-		next = u.Query().Get("continue")
 	}
-	return items, next, nil
+	return query
 }
 
 // UnreachableError says that no server answered.

@@ -7,17 +7,12 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // Problem is a server's refusal, in the form of RFC 9457.
 type Problem struct {
-	Title     string            `json:"title"`
-	Status    int               `json:"status"`
-	Detail    string            `json:"detail"`
-	Errors    []field.Violation `json:"errors"`
-	Outcome   string            `json:"outcome"`
-	RequestID string            `json:"requestId"`
+	problem.Problem
 
 	request string // method and path
 	locate  Locator
@@ -30,11 +25,11 @@ type Locator func(field string) (place, name string)
 // locateNowhere is the [Locator] of a request that was made from no file.
 func locateNowhere(field string) (place, name string) { return "", field }
 
-// WithPlaces makes a refusal name places in the user's files. Other errors are
+// withPlaces makes a refusal name places in the user's files. Other errors are
 // returned as they are.
-func WithPlaces(err error, locate Locator) error {
+func withPlaces(err error, locate Locator) error {
 	var p *Problem
-	if errors.As(err, &p) {
+	if errors.As(err, &p) && locate != nil {
 		p.locate = locate
 	}
 	return err
@@ -51,7 +46,7 @@ func IsNotFound(err error) bool {
 func parseProblem(request string, status int, body []byte) *Problem {
 	p := &Problem{}
 	if err := json.Unmarshal(body, p); err != nil || p.Title == "" && p.Detail == "" {
-		p = &Problem{Detail: strings.TrimSpace(truncate(string(body)))}
+		p = &Problem{Problem: problem.Problem{Detail: strings.TrimSpace(truncate(string(body)))}}
 	}
 	p.Status, p.request, p.locate = status, request, locateNowhere
 	if p.Title == "" {

@@ -2,14 +2,11 @@ package client
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
-	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // The most that one transaction takes.
@@ -70,39 +67,6 @@ func (t *Transaction) Len() int { return len(t.operations) }
 // body is the transaction as the body of a request.
 func (t *Transaction) body() []byte {
 	return []byte(transactionHead + t.encoded.String() + transactionTail)
-}
-
-// Result is what a transaction did to one object.
-type Result struct {
-	Path   intent.Path   `json:"path"`
-	Effect intent.Effect `json:"effect"`
-}
-
-// Apply sends a transaction, and returns the server's answer.
-func (c *Client) Apply(ctx context.Context, t *Transaction) (json.RawMessage, error) {
-	return c.transact(ctx, t, false)
-}
-
-// Preview returns the server's preview of a transaction, which it does not apply.
-func (c *Client) Preview(ctx context.Context, t *Transaction) (json.RawMessage, error) {
-	return c.transact(ctx, t, true)
-}
-
-func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (json.RawMessage, error) {
-	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Query: WriteQuery(dryRun, t.Rollout), Body: t.body()})
-	return body, WithPlaces(err, t.locate)
-}
-
-// WriteQuery returns the query of a write. rollout is a strategy in JSON, or "".
-func WriteQuery(dryRun bool, rollout string) url.Values {
-	query := url.Values{}
-	if dryRun {
-		query.Set("dryRun", "true")
-	}
-	if rollout != "" {
-		query.Set("rollout", rollout)
-	}
-	return query
 }
 
 // locate is the transaction's [Locator]: it finds /operations/3/body/spec/port in

@@ -2081,6 +2081,10 @@ components:
       additionalProperties: false
       properties:
         nodes: { type: array, items: { $ref: '#/components/schemas/TrafficNode' } }
+        columns:
+          type: array
+          description: 'A layout for a drawing: the ids of the nodes from left to right, and from top to bottom. A graph with more than 200 nodes has none.'
+          items: { type: array, items: { type: string } }
         calls:
           type: array
           items:

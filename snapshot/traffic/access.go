@@ -9,27 +9,13 @@ import (
 
 	security "istio.io/api/security/v1beta1"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Access says what a caller may do at a service: what Allow has, except what Deny has.
-type Access struct {
-	Clusters []string     `json:"clusters,omitempty"` // of the service; none: all of them
-	Allow    []Permission `json:"allow"`
-	Deny     []Permission `json:"deny,omitempty"`
-}
-
-// Permission describes calls. An empty field matches all of them.
-type Permission struct {
-	Methods []string           `json:"methods,omitempty"`
-	Paths   []string           `json:"paths,omitempty"` // as in an access point
-	Users   []string           `json:"users,omitempty"` // the call has a token of one of them: issuer/subject
-	When    []intent.Condition `json:"when,omitempty"`  // all of them hold
-}
-
-func (p *Permission) isEverything() bool {
+func isEverything(p *response.Permission) bool {
 	return len(p.Methods)+len(p.Paths)+len(p.Users)+len(p.When) == 0
 }
 
@@ -60,10 +46,10 @@ type accessKey struct {
 }
 
 // accessAt returns what a caller may do at a port of the service on a cluster.
-func (c *serviceCalls) accessAt(r *generate.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) Access {
+func (c *serviceCalls) accessAt(r *generate.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) response.Access {
 	if !r.Service.HasSidecar() {
 		isAllowed := slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port })
-		return Access{Allow: make([]Permission, map[bool]int{true: 1}[isAllowed])}
+		return response.Access{Allow: make([]response.Permission, map[bool]int{true: 1}[isAllowed])}
 	}
 	key := accessKey{workload{c.inbound.Path, cluster}, port.Port, id}
 	if known, ok := c.accesses[key]; ok {
@@ -126,8 +112,8 @@ type evaluation struct {
 	isHTTP       bool
 }
 
-func (e *evaluation) evaluate(policies []policy) Access {
-	var out Access
+func (e *evaluation) evaluate(policies []policy) response.Access {
+	var out response.Access
 	isRestricted := false
 	for _, p := range policies {
 		for _, rule := range p.GetRules() {
@@ -141,19 +127,19 @@ func (e *evaluation) evaluate(policies []policy) Access {
 		isRestricted = isRestricted || p.GetAction() == security.AuthorizationPolicy_ALLOW
 	}
 	if !isRestricted {
-		out.Allow = []Permission{{}}
+		out.Allow = []response.Permission{{}}
 	}
 	out.Allow, out.Deny = simplify(out.Allow), simplify(out.Deny)
 	return out
 }
 
 // rule returns which of the caller's calls a rule matches.
-func (e *evaluation) rule(rule *security.Rule, denies bool) []Permission {
+func (e *evaluation) rule(rule *security.Rule, denies bool) []response.Permission {
 	conditions, isMatch := e.conditions(rule.GetWhen())
 	if !isMatch {
 		return nil
 	}
-	sources := []Permission{{}}
+	sources := []response.Permission{{}}
 	if len(rule.GetFrom()) > 0 {
 		sources = nil
 		for _, from := range rule.GetFrom() {
@@ -162,7 +148,7 @@ func (e *evaluation) rule(rule *security.Rule, denies bool) []Permission {
 			}
 		}
 	}
-	operations := []Permission{{}}
+	operations := []response.Permission{{}}
 	if len(rule.GetTo()) > 0 {
 		operations = nil
 		for _, to := range rule.GetTo() {
@@ -171,16 +157,16 @@ func (e *evaluation) rule(rule *security.Rule, denies bool) []Permission {
 			}
 		}
 	}
-	var out []Permission
+	var out []response.Permission
 	for _, source := range sources {
 		for _, p := range operations {
 			p.Users = source.Users
 			p.When = slices.Concat(p.When, source.When, conditions)
-			if !e.isHTTP && p.needsHTTP() {
+			if !e.isHTTP && needsHTTP(&p) {
 				if !denies {
 					return nil // Istio drops the whole rule
 				}
-				p = p.withoutHTTP()
+				p = withoutHTTP(&p)
 			}
 			out = append(out, p)
 		}
@@ -188,18 +174,18 @@ func (e *evaluation) rule(rule *security.Rule, denies bool) []Permission {
 	return out
 }
 
-func (p *Permission) needsHTTP() bool {
+func needsHTTP(p *response.Permission) bool {
 	return len(p.Methods)+len(p.Paths)+len(p.Users) > 0 || slices.ContainsFunc(p.When, func(c intent.Condition) bool { return c.NeedsHTTP() })
 }
 
 // withoutHTTP returns the permission as Istio applies a DENY rule to a TCP port: without the conditions on
 // requests.
-func (p *Permission) withoutHTTP() Permission {
-	return Permission{When: slices.DeleteFunc(slices.Clone(p.When), func(c intent.Condition) bool { return c.NeedsHTTP() })}
+func withoutHTTP(p *response.Permission) response.Permission {
+	return response.Permission{When: slices.DeleteFunc(slices.Clone(p.When), func(c intent.Condition) bool { return c.NeedsHTTP() })}
 }
 
 // source returns what else has to hold for a caller that a source may match.
-func (e *evaluation) source(s *security.Source) (also Permission, isMatch bool) {
+func (e *evaluation) source(s *security.Source) (also response.Permission, isMatch bool) {
 	namespaces, notNamespaces := s.GetNamespaces(), s.GetNotNamespaces()
 	switch {
 	case len(s.GetPrincipals()) > 0 && !e.hasPrincipal(s.GetPrincipals()), len(namespaces) > 0 && !matchesAny(namespaces, e.id.namespace),
@@ -207,29 +193,29 @@ func (e *evaluation) source(s *security.Source) (also Permission, isMatch bool) 
 		return also, false
 	}
 	also.Users = s.GetRequestPrincipals()
-	also.addCondition("request.auth.principal", nil, s.GetNotRequestPrincipals())
-	also.addCondition("source.ip", s.GetIpBlocks(), s.GetNotIpBlocks())
-	also.addCondition("remote.ip", s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
-	also.addCondition("source.serviceAccount", s.GetServiceAccounts(), s.GetNotServiceAccounts())
+	addCondition(&also, "request.auth.principal", nil, s.GetNotRequestPrincipals())
+	addCondition(&also, "source.ip", s.GetIpBlocks(), s.GetNotIpBlocks())
+	addCondition(&also, "remote.ip", s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
+	addCondition(&also, "source.serviceAccount", s.GetServiceAccounts(), s.GetNotServiceAccounts())
 	return also, true
 }
 
-func (p *Permission) addCondition(key string, values, notValues []string) {
+func addCondition(p *response.Permission, key string, values, notValues []string) {
 	if len(values)+len(notValues) > 0 {
 		p.When = append(p.When, intent.Condition{Key: key, Values: values, NotValues: notValues})
 	}
 }
 
 // operation returns the requests to the port that an operation matches.
-func (e *evaluation) operation(o *security.Operation) (requests Permission, isMatch bool) {
+func (e *evaluation) operation(o *security.Operation) (requests response.Permission, isMatch bool) {
 	port := strconv.Itoa(e.port)
 	if len(o.GetPorts()) > 0 && !slices.Contains(o.GetPorts(), port) || slices.Contains(o.GetNotPorts(), port) {
 		return requests, false
 	}
 	requests.Methods, requests.Paths = o.GetMethods(), o.GetPaths()
-	requests.addCondition("request.method", nil, o.GetNotMethods())
-	requests.addCondition("request.path", nil, o.GetNotPaths())
-	requests.addCondition("request.host", o.GetHosts(), o.GetNotHosts())
+	addCondition(&requests, "request.method", nil, o.GetNotMethods())
+	addCondition(&requests, "request.path", nil, o.GetNotPaths())
+	addCondition(&requests, "request.host", o.GetHosts(), o.GetNotHosts())
 	return requests, true
 }
 
@@ -286,10 +272,10 @@ func matchesAny(patterns []string, text string) bool {
 }
 
 // simplify merges permissions that differ only in their paths, and drops those that others include.
-func simplify(all []Permission) []Permission {
-	var merged []Permission
+func simplify(all []response.Permission) []response.Permission {
+	var merged []response.Permission
 	for _, p := range all {
-		i := slices.IndexFunc(merged, func(m Permission) bool {
+		i := slices.IndexFunc(merged, func(m response.Permission) bool {
 			return len(m.Paths) > 0 && len(p.Paths) > 0 && slices.Equal(m.Methods, p.Methods) && slices.Equal(m.Users, p.Users) && reflect.DeepEqual(m.When, p.When)
 		})
 		if i < 0 {
@@ -298,9 +284,9 @@ func simplify(all []Permission) []Permission {
 		}
 		merged[i].Paths = slices.Compact(slices.Sorted(slices.Values(slices.Concat(merged[i].Paths, p.Paths))))
 	}
-	var out []Permission
+	var out []response.Permission
 	for i, p := range merged {
-		isIncluded := func(j int) bool { return i != j && merged[j].includes(&p) && (j < i || !p.includes(&merged[j])) }
+		isIncluded := func(j int) bool { return i != j && includes(&merged[j], &p) && (j < i || !includes(&p, &merged[j])) }
 		if !slices.ContainsFunc(indexes(merged), isIncluded) {
 			out = append(out, p)
 		}
@@ -317,7 +303,7 @@ func indexes[T any](list []T) []int {
 }
 
 // includes reports whether a permission certainly has all calls of another one.
-func (p *Permission) includes(other *Permission) bool {
+func includes(p *response.Permission, other *response.Permission) bool {
 	isWithin := func(wide, narrow []string) bool {
 		return len(wide) == 0 || len(narrow) > 0 && !slices.ContainsFunc(narrow, func(s string) bool { return !slices.Contains(wide, s) })
 	}
@@ -330,24 +316,24 @@ func (p *Permission) includes(other *Permission) bool {
 }
 
 // addAccess adds what the caller may do at the service on one cluster.
-func (w *Way) addAccess(a Access, cluster intent.Path) {
+func addAccess(w *response.Way, a response.Access, cluster intent.Path) {
 	for i, known := range w.Access {
 		if reflect.DeepEqual(known.Allow, a.Allow) && reflect.DeepEqual(known.Deny, a.Deny) {
 			w.Access[i].Clusters = append(known.Clusters, cluster.ClusterName())
 			return
 		}
 	}
-	w.Access = append(w.Access, Access{Clusters: []string{cluster.ClusterName()}, Allow: a.Allow, Deny: a.Deny})
+	w.Access = append(w.Access, response.Access{Clusters: []string{cluster.ClusterName()}, Allow: a.Allow, Deny: a.Deny})
 }
 
 // finishAccess finds out whether any call is possible, and says why not.
-func (w *Way) finishAccess() {
+func finishAccess(w *response.Way) {
 	for i, a := range w.Access {
 		w.Access[i].Clusters = slices.Compact(slices.Sorted(slices.Values(a.Clusters)))
 		if a.Allow == nil {
-			w.Access[i].Allow = []Permission{}
+			w.Access[i].Allow = []response.Permission{}
 		}
-		isDenied := slices.ContainsFunc(a.Deny, func(p Permission) bool { return p.isEverything() })
+		isDenied := slices.ContainsFunc(a.Deny, func(p response.Permission) bool { return isEverything(&p) })
 		w.Possible = w.Possible || len(a.Allow) > 0 && !isDenied
 	}
 	if len(w.Access) == 1 {

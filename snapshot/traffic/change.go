@@ -7,39 +7,15 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Effect says what a change means for a call.
-type Effect string
-
-// The effects.
-const (
-	BecomesPossible   Effect = "possible"
-	BecomesImpossible Effect = "impossible"
-	Differs           Effect = "different"
-)
-
-// Change says what a write means for the calls of one caller to one port. Callers on several clusters
-// share it if it is the same for all of them.
-type Change struct {
-	From     Node     `json:"from"`
-	To       Node     `json:"to"`
-	Host     string   `json:"host"`
-	Port     int      `json:"port"`
-	Clusters []string `json:"clusters"` // of the callers
-	Effect   Effect   `json:"effect"`
-	Aspects  []Aspect `json:"aspects"` // in which the calls differ, if they stay possible
-	Now      []string `json:"now"`     // what holds only after the change, such as "may GET /items"
-	Before   []string `json:"before"`  // what held only before it, or why the calls are impossible now
-	Text     string   `json:"text"`    // the change in one sentence
-}
-
 // Compare returns how calls change between two Sets: those that become possible or impossible, or that are
 // routed or secured differently. Its work depends on what the changes affect.
-func Compare(old, next *intent.Set, changes []intent.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]Change, error) {
+func Compare(old, next *intent.Set, changes []intent.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
 	units, _ := generate.UnitsAffectedBy(old, next, changes)
 	for _, c := range changes {
 		units = append(units, protectedInbounds(old, c.Old)...)
@@ -51,7 +27,7 @@ func Compare(old, next *intent.Set, changes []intent.Change, canSee func(cluster
 			return nil, err
 		}
 	}
-	out := []Change{}
+	out := []response.CallChange{}
 	for _, key := range unionOfKeys(before.calls, after.calls) {
 		out = append(out, compareCall(key, before, after)...)
 	}
@@ -92,8 +68,8 @@ func (k callKey) compare(other callKey) int {
 }
 
 // compareCall compares the ways of one call from all clusters.
-func compareCall(key callKey, before, after *survey) []Change {
-	var out []Change
+func compareCall(key callKey, before, after *survey) []response.CallChange {
+	var out []response.CallChange
 	byText := map[string]int{} // the place of each change in out
 	was, is := before.waysOf(key), after.waysOf(key)
 	clusters := maps.Clone(was)
@@ -119,14 +95,14 @@ func compareCall(key callKey, before, after *survey) []Change {
 		out[i].Clusters = append(out[i].Clusters, cluster)
 	}
 	for i := range out {
-		out[i].Text = out[i].describe()
+		out[i].Text = describeChange(&out[i])
 	}
 	return out
 }
 
 // missingReason says why nobody makes a call any more, from one cluster or from any.
 func missingReason(key callKey, before, after *survey) string {
-	isApp := before.nodes[key.from].Kind == App
+	isApp := before.nodes[key.from].Kind == response.NodeApp
 	switch isLeft := len(after.waysOf(key)) > 0; {
 	case after.set.Get(before.calls[key].intent) == nil:
 		return "no intent describes the service any more"
@@ -140,37 +116,37 @@ func missingReason(key callKey, before, after *survey) string {
 	return "only declared clients may call it"
 }
 
-func (s *survey) waysOf(key callKey) map[string]Way {
+func (s *survey) waysOf(key callKey) map[string]response.Way {
 	if call := s.calls[key]; call != nil {
 		return call.ways
 	}
-	return map[string]Way{}
+	return map[string]response.Way{}
 }
 
 // nodeOf returns a node that one of the surveys knows.
-func nodeOf(id string, surveys ...*survey) Node {
+func nodeOf(id string, surveys ...*survey) response.TrafficNode {
 	for _, s := range surveys {
 		if n, ok := s.nodes[id]; ok {
 			return n
 		}
 	}
-	return Node{}
+	return response.TrafficNode{}
 }
 
 // compareWays compares how calls from a cluster were and are.
-func compareWays(was, is Way, cluster string) (c Change, differs bool) {
-	c = Change{Clusters: []string{}, Aspects: []Aspect{}, Now: []string{}, Before: []string{}, Effect: Differs}
+func compareWays(was, is response.Way, cluster string) (c response.CallChange, differs bool) {
+	c = response.CallChange{Clusters: []string{}, Aspects: []response.Aspect{}, Now: []string{}, Before: []string{}, Effect: response.CallsDiffer}
 	switch {
 	case !was.Possible && !is.Possible:
 		return c, false
 	case !was.Possible:
-		c.Effect, c.Now = BecomesPossible, is.summarize(cluster)
+		c.Effect, c.Now = response.BecomesPossible, summarize(&is, cluster)
 		return c, true
 	case !is.Possible:
-		c.Effect, c.Before = BecomesImpossible, is.Problems
+		c.Effect, c.Before = response.BecomesImpossible, is.Problems
 		return c, true
 	}
-	old, now := was.facts(cluster), is.facts(cluster)
+	old, now := listFacts(&was, cluster), listFacts(&is, cluster)
 	only := func(facts, others []fact) []string {
 		texts := []string{}
 		for _, f := range facts {
@@ -189,16 +165,16 @@ func compareWays(was, is Way, cluster string) (c Change, differs bool) {
 	return c, len(c.Now)+len(c.Before) > 0
 }
 
-// describe returns the change in one sentence.
-func (c *Change) describe() string {
-	caller, service := c.From.Title(), c.Host+":"+strconv.Itoa(c.Port)
+// describeChange returns the change in one sentence.
+func describeChange(c *response.CallChange) string {
+	caller, service := nodeTitle(&c.From), c.Host+":"+strconv.Itoa(c.Port)
 	if len(c.Clusters) > 0 && c.Clusters[0] != "" {
 		caller += " on " + listClusters(c.Clusters, "")
 	}
 	switch c.Effect {
-	case BecomesPossible:
+	case response.BecomesPossible:
 		return caller + " can now call " + service + ": " + strings.Join(c.Now, "; ")
-	case BecomesImpossible:
+	case response.BecomesImpossible:
 		return caller + " can no longer call " + service + ": " + strings.Join(c.Before, "; ")
 	}
 	text := caller + " calls " + service + " differently."

@@ -6,78 +6,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
-
-// Graph has callers and services, and the calls between them.
-type Graph struct {
-	Nodes []Node `json:"nodes"`
-	Calls []Call `json:"calls"`
-}
-
-// NodeKind says what calls or is called.
-type NodeKind string
-
-// The kinds of nodes.
-const (
-	App     NodeKind = "app"     // an app of a deployment intent group, with its services
-	AnyApp  NodeKind = "anyApp"  // all apps that are not declared as clients of the service that they call
-	Outside NodeKind = "outside" // callers outside the mesh
-	Host    NodeKind = "host"    // a service outside the mesh
-)
-
-// Node calls or is called.
-type Node struct {
-	ID       string      `json:"id"`
-	Kind     NodeKind    `json:"kind"`
-	Name     string      `json:"name"`
-	Group    intent.Path `json:"group,omitempty"`    // of an app
-	Clusters []string    `json:"clusters,omitempty"` // from which the app calls, or on which it is called
-}
-
-// Call says how one node calls a port of another.
-type Call struct {
-	From     string          `json:"from"` // the id of a node
-	To       string          `json:"to"`
-	Host     string          `json:"host"` // the name that callers use
-	Port     int             `json:"port"`
-	Protocol intent.Protocol `json:"protocol"`
-	Intent   intent.Path     `json:"intent"` // that describes the service: an inbound or an outbound
-	Ways     []Way           `json:"ways"`   // callers on different clusters may have different ones
-}
-
-// Way says how callers on some clusters call a service.
-type Way struct {
-	Clusters []string `json:"clusters"` // of the callers; none if the caller runs on no cluster
-	Possible bool     `json:"possible"`
-	Summary  []string `json:"summary"`            // the rest in words, such as "may GET /items"
-	Problems []string `json:"problems,omitempty"` // that keep calls from the service
-	Access   []Access `json:"access,omitempty"`   // has more than one element if it depends on the cluster
-	Routes   []Route  `json:"routes,omitempty"`   // in the order in which proxies try them
-	Gateways []string `json:"gateways,omitempty"` // the roles of the gateways that calls may pass: eastwest, ingress, egress
-}
-
-// Route says where the calls go that match it, and no route before it.
-type Route struct {
-	Rule     intent.Path `json:"rule,omitempty"` // the routing rule that decides
-	When     []string    `json:"when,omitempty"` // a call has to match one of them
-	Redirect bool        `json:"redirect,omitempty"`
-	Shares   []Share     `json:"shares,omitempty"`
-}
-
-// Share is the part of a route's calls that goes to some instances.
-type Share struct {
-	Weight   int               `json:"weight"`            // of 100
-	Version  map[string]string `json:"version,omitempty"` // labels of the instances
-	Clusters [][]string        `json:"clusters"`          // the next element is used when all instances of those before it fail; see [OwnCluster]
-	More     int               `json:"more,omitempty"`    // how many clusters are left out at the end
-	TLS      string            `json:"tls"`               // MUTUAL, SIMPLE or NONE
-	Refused  bool              `json:"refused,omitempty"` // the service refuses these calls, and accepts others: they have no identity
-}
-
-// OwnCluster stands for the cluster of the caller in a [Share] of a [Graph], so that callers on several clusters
-// have the same one.
-const OwnCluster = "own"
 
 // maxListed bounds the clusters in a Share. With thousands of clusters, each caller has a list of them.
 const maxListed = 20
@@ -93,15 +24,15 @@ type callKey struct {
 type callWays struct {
 	intent   intent.Path
 	protocol intent.Protocol
-	ways     map[string]Way // by the caller's cluster, "" if it runs on none
+	ways     map[string]response.Way // by the caller's cluster, "" if it runs on none
 }
 
 // graph returns everything that was surveyed, except for the ways that leave out drops.
-func (s *survey) graph(leaveOut func(key callKey, cluster string, way *Way) bool) *Graph {
-	g := &Graph{Nodes: []Node{}, Calls: []Call{}}
+func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
+	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	clusters := map[string]map[string]bool{} // by node
 	for key, call := range s.calls {
-		byWay := map[string]*Way{}
+		byWay := map[string]*response.Way{}
 		for _, cluster := range slices.Sorted(maps.Keys(call.ways)) {
 			way := call.ways[cluster]
 			if leaveOut(key, cluster, &way) {
@@ -112,11 +43,11 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *Way) bool
 					clusters[node] = map[string]bool{}
 				}
 			}
-			for _, server := range way.firstChoice() {
+			for _, server := range firstChoice(&way) {
 				clusters[key.to][server] = true
 			}
-			way.Summary = way.summarize(cluster)
-			shown := way.shownTo(cluster)
+			way.Summary = summarize(&way, cluster)
+			shown := wayShownTo(way, cluster)
 			text, err := json.Marshal(shown)
 			if err != nil {
 				panic("encode a way: " + err.Error()) // it has only texts and numbers
@@ -133,19 +64,19 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *Way) bool
 		if len(byWay) == 0 {
 			continue
 		}
-		out := Call{From: key.from, To: key.to, Host: key.host, Port: key.port, Protocol: call.protocol, Intent: call.intent}
+		out := response.Call{From: key.from, To: key.to, Host: key.host, Port: key.port, Protocol: call.protocol, Intent: call.intent}
 		for _, way := range byWay {
 			out.Ways = append(out.Ways, *way)
 		}
-		slices.SortFunc(out.Ways, func(a, b Way) int { return slices.Compare(a.Clusters, b.Clusters) })
+		slices.SortFunc(out.Ways, func(a, b response.Way) int { return slices.Compare(a.Clusters, b.Clusters) })
 		g.Calls = append(g.Calls, out)
 	}
-	slices.SortFunc(g.Calls, func(a, b Call) int {
+	slices.SortFunc(g.Calls, func(a, b response.Call) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Port, b.Port))
 	})
 	for _, id := range slices.Sorted(maps.Keys(clusters)) {
 		node := s.nodes[id]
-		if node.Kind == App {
+		if node.Kind == response.NodeApp {
 			node.Clusters = slices.Sorted(maps.Keys(clusters[id]))
 		}
 		g.Nodes = append(g.Nodes, node)
@@ -154,7 +85,7 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *Way) bool
 }
 
 // firstChoice lists the clusters that answer while no instance fails.
-func (w *Way) firstChoice() []string {
+func firstChoice(w *response.Way) []string {
 	var out []string
 	for _, r := range w.Routes {
 		for _, s := range r.Shares {
@@ -166,19 +97,19 @@ func (w *Way) firstChoice() []string {
 	return out
 }
 
-// shownTo returns a copy for callers on a cluster, with at most maxListed clusters in each share.
-func (w Way) shownTo(caller string) *Way {
+// wayShownTo returns a copy for callers on a cluster, with at most maxListed clusters in each share.
+func wayShownTo(w response.Way, caller string) *response.Way {
 	w.Routes = slices.Clone(w.Routes)
 	for i := range w.Routes {
 		w.Routes[i].Shares = slices.Clone(w.Routes[i].Shares)
 		for j := range w.Routes[i].Shares {
-			w.Routes[i].Shares[j].showTo(caller)
+			showShareTo(&w.Routes[i].Shares[j], caller)
 		}
 	}
 	return &w
 }
 
-func (s *Share) showTo(caller string) {
+func showShareTo(s *response.Share, caller string) {
 	room := maxListed
 	shown := [][]string{}
 	for _, together := range s.Clusters {
@@ -186,7 +117,7 @@ func (s *Share) showTo(caller string) {
 		room -= len(listed)
 		s.More += len(together) - len(listed)
 		if i := slices.Index(listed, caller); i >= 0 {
-			listed[i] = OwnCluster
+			listed[i] = response.OwnCluster
 		}
 		if len(listed) > 0 {
 			shown = append(shown, listed)

@@ -4,52 +4,16 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
-// Outage says what the loss of a cluster would mean for the services and apps on other clusters.
-type Outage struct {
-	Cluster  string        `json:"cluster"`
-	Services []ServiceLoss `json:"services"` // that run on the cluster
-	Calls    []CallLoss    `json:"calls"`    // from other clusters, which the cluster answers now
-}
-
-// ServiceLoss is a service that loses its instances on a cluster.
-type ServiceLoss struct {
-	Intent   intent.Path `json:"intent"`
-	Host     string      `json:"host"`
-	Clusters []string    `json:"clusters"` // on which it still runs; none: it is lost
-	Text     string      `json:"text"`     // the loss in one sentence
-}
-
-// Loss says what happens to calls.
-type Loss string
-
-// The losses.
-const (
-	AllFail  Loss = "fail"
-	SomeFail Loss = "someFail"
-	Stay     Loss = "stay"     // instances on other clusters, which answer some of the calls already, answer all
-	FailOver Loss = "failOver" // instances on other clusters begin to answer them
-)
-
-// CallLoss says what happens to the calls of one caller to one port.
-type CallLoss struct {
-	From     Node     `json:"from"`
-	Host     string   `json:"host"`
-	Port     int      `json:"port"`
-	Clusters []string `json:"clusters"` // of the callers
-	Effect   Loss     `json:"effect"`
-	To       []string `json:"to"`   // the clusters that answer the calls then
-	Text     string   `json:"text"` // the loss in one sentence
-}
-
 // NewOutage returns what the loss of a cluster would mean. The objects of the other clusters stay as they
 // are: their proxies notice that the instances fail, and use others.
-func NewOutage(set *intent.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*Outage, error) {
+func NewOutage(set *intent.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
 	s := newSurvey(set, canSee)
-	out := &Outage{Cluster: cluster.ClusterName(), Services: []ServiceLoss{}, Calls: []CallLoss{}}
+	out := &response.Outage{Cluster: cluster.ClusterName(), Services: []response.ServiceLoss{}, Calls: []response.CallLoss{}}
 	var units []intent.Path
 	for _, path := range generate.ClusterUnits(set, cluster) {
 		unit := set.Get(path)
@@ -68,8 +32,8 @@ func NewOutage(set *intent.Set, cluster intent.Path, canSee func(cluster intent.
 	return out, nil
 }
 
-func newServiceLoss(set *intent.Set, inbound *intent.Object, cluster intent.Path) ServiceLoss {
-	loss := ServiceLoss{Intent: inbound.Path, Host: set.Host(inbound), Clusters: []string{}}
+func newServiceLoss(set *intent.Set, inbound *intent.Object, cluster intent.Path) response.ServiceLoss {
+	loss := response.ServiceLoss{Intent: inbound.Path, Host: set.Host(inbound), Clusters: []string{}}
 	for _, server := range set.ServerClusters(inbound) {
 		if server != cluster {
 			loss.Clusters = append(loss.Clusters, server.ClusterName())
@@ -82,30 +46,30 @@ func newServiceLoss(set *intent.Set, inbound *intent.Object, cluster intent.Path
 }
 
 // lossesOf returns what happens to a call when a cluster is lost, for callers on other clusters.
-func (s *survey) lossesOf(key callKey, lost string) []CallLoss {
-	var out []CallLoss
+func (s *survey) lossesOf(key callKey, lost string) []response.CallLoss {
+	var out []response.CallLoss
 	ways := s.calls[key].ways
 	for _, caller := range sortedKeys(ways) {
 		way := ways[caller]
-		if caller == lost || caller == "" || !way.Possible || !slices.Contains(way.firstChoice(), lost) {
+		if caller == lost || caller == "" || !way.Possible || !slices.Contains(firstChoice(&way), lost) {
 			continue
 		}
-		effect, to := way.without(lost)
-		i := slices.IndexFunc(out, func(l CallLoss) bool { return l.Effect == effect && slices.Equal(l.To, to) })
+		effect, to := lossWithout(&way, lost)
+		i := slices.IndexFunc(out, func(l response.CallLoss) bool { return l.Effect == effect && slices.Equal(l.To, to) })
 		if i < 0 {
 			i = len(out)
-			out = append(out, CallLoss{From: s.nodes[key.from], Host: key.host, Port: key.port, Effect: effect, To: to})
+			out = append(out, response.CallLoss{From: s.nodes[key.from], Host: key.host, Port: key.port, Effect: effect, To: to})
 		}
 		out[i].Clusters = append(out[i].Clusters, caller)
 	}
 	for i := range out {
-		out[i].Text = out[i].describe()
+		out[i].Text = describeLoss(&out[i])
 	}
 	return out
 }
 
-// without returns what happens to calls when all instances on a cluster fail, and who answers them then.
-func (w *Way) without(lost string) (effect Loss, to []string) {
+// lossWithout returns what happens to calls when all instances on a cluster fail, and who answers them then.
+func lossWithout(w *response.Way, lost string) (effect response.Loss, to []string) {
 	to = []string{}
 	failing, answered, switching := false, false, false
 	for _, r := range w.Routes {
@@ -127,23 +91,23 @@ func (w *Way) without(lost string) (effect Loss, to []string) {
 	to = slices.Compact(to)
 	switch {
 	case failing && answered:
-		return SomeFail, to
+		return response.SomeFail, to
 	case failing:
-		return AllFail, to
+		return response.AllFail, to
 	case switching:
-		return FailOver, to
+		return response.FailOver, to
 	}
-	return Stay, to
+	return response.Stay, to
 }
 
-func (l *CallLoss) describe() string {
-	calls := "calls of " + l.From.Title() + " on " + listClusters(l.Clusters, "") + " to " + l.Host + ":" + strconv.Itoa(l.Port)
+func describeLoss(l *response.CallLoss) string {
+	calls := "calls of " + nodeTitle(&l.From) + " on " + listClusters(l.Clusters, "") + " to " + l.Host + ":" + strconv.Itoa(l.Port)
 	switch l.Effect {
-	case AllFail:
+	case response.AllFail:
 		return calls + " fail"
-	case SomeFail:
+	case response.SomeFail:
 		return "some " + calls + " fail, and " + listClusters(l.To, "") + " answers the others"
-	case FailOver:
+	case response.FailOver:
 		return calls + " fail over to " + listClusters(l.To, "")
 	}
 	return calls + " are all answered by " + listClusters(l.To, "")

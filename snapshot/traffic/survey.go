@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
@@ -29,12 +30,12 @@ const maxWork = 1_000_000
 type survey struct {
 	set    *intent.Set
 	canSee func(cluster intent.Path, intents ...intent.Path) bool
-	nodes  map[string]Node
+	nodes  map[string]response.TrafficNode
 	calls  map[callKey]*callWays
 	work   int
 
 	policies map[workload][]policy
-	accesses map[accessKey]Access
+	accesses map[accessKey]response.Access
 }
 
 func newSurvey(set *intent.Set, canSee func(intent.Path, ...intent.Path) bool) *survey {
@@ -42,13 +43,13 @@ func newSurvey(set *intent.Set, canSee func(intent.Path, ...intent.Path) bool) *
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
 	return &survey{
-		set: set, canSee: canSee, nodes: map[string]Node{}, calls: map[callKey]*callWays{},
-		policies: map[workload][]policy{}, accesses: map[accessKey]Access{},
+		set: set, canSee: canSee, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
+		policies: map[workload][]policy{}, accesses: map[accessKey]response.Access{},
 	}
 }
 
 // NewGraph returns who may call whom.
-func NewGraph(set *intent.Set, q Query) (*Graph, error) {
+func NewGraph(set *intent.Set, q Query) (*response.Traffic, error) {
 	s := newSurvey(set, q.CanSee)
 	var units []intent.Path
 	if q.Cluster != "" {
@@ -59,15 +60,17 @@ func NewGraph(set *intent.Set, q Query) (*Graph, error) {
 	if err := s.addUnits(units); err != nil {
 		return nil, err
 	}
-	isWithin := func(id string) bool { return q.Path == "" || s.nodes[id].isWithin(q.Path) }
-	return s.graph(func(key callKey, cluster string, way *Way) bool {
+	isWithin := func(id string) bool { return q.Path == "" || isNodeWithin(s.nodes[id], q.Path) }
+	return s.graph(func(key callKey, cluster string, way *response.Way) bool {
 		isRequested := q.Path == "" || s.calls[key].intent.IsWithin(q.Path) || isWithin(key.from) || isWithin(key.to)
-		isHere := q.Cluster == "" || cluster == q.Cluster.ClusterName() || slices.Contains(way.firstChoice(), q.Cluster.ClusterName())
+		isHere := q.Cluster == "" || cluster == q.Cluster.ClusterName() || slices.Contains(firstChoice(way), q.Cluster.ClusterName())
 		return !isRequested || !isHere
 	}), nil
 }
 
-func (n Node) isWithin(p intent.Path) bool { return n.Group != "" && n.Group.IsWithin(p) }
+func isNodeWithin(n response.TrafficNode, p intent.Path) bool {
+	return n.Group != "" && n.Group.IsWithin(p)
+}
 
 // unitsWithin lists the services at or below a path, and those of other groups that its apps call.
 func unitsWithin(set *intent.Set, p intent.Path) []intent.Path {
@@ -115,26 +118,26 @@ func (s *survey) addUnits(units []intent.Path) error {
 // appNode returns the id of an app's node.
 func (s *survey) appNode(group intent.Path, app string) string {
 	id := string(group) + "/apps/" + app
-	s.nodes[id] = Node{ID: id, Kind: App, Name: app, Group: group}
+	s.nodes[id] = response.TrafficNode{ID: id, Kind: response.NodeApp, Name: app, Group: group}
 	return id
 }
 
 // otherNode returns the id of a node that is no app.
-func (s *survey) otherNode(kind NodeKind, name string) string {
+func (s *survey) otherNode(kind response.NodeKind, name string) string {
 	id := string(kind)
-	if kind == Host {
+	if kind == response.NodeHost {
 		id = "hosts/" + name
 	}
-	s.nodes[id] = Node{ID: id, Kind: kind, Name: name}
+	s.nodes[id] = response.TrafficNode{ID: id, Kind: kind, Name: name}
 	return id
 }
 
 // add adds the way of a call from one cluster, or "" if the caller runs on none. If several intents
 // declare the call, the first one that makes it possible counts.
-func (s *survey) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way Way) {
+func (s *survey) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way response.Way) {
 	call := s.calls[key]
 	if call == nil {
-		call = &callWays{intent: of, protocol: protocol, ways: map[string]Way{}}
+		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}
 		s.calls[key] = call
 	}
 	if known, exists := call.ways[cluster.ClusterName()]; !exists || !known.Possible && way.Possible {
@@ -203,10 +206,10 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePo
 
 // wayFromAddresses returns the way of a client that runs on no cluster. It may run outside the mesh, and be
 // recognized by its addresses, if the service accepts calls without an identity.
-func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) Way {
+func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.ServicePort) response.Way {
 	spec := client.Spec.(*intent.ClientSpec)
 	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.inbound.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual {
-		return Way{Problems: []string{"the calling app runs on no cluster"}}
+		return response.Way{Problems: []string{"the calling app runs on no cluster"}}
 	}
 	r := c.from(c.servers[0])
 	return c.newWay(r, r.OfOthers(port), port, c.servers[0], identity{}, client.Path)
@@ -222,7 +225,7 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 		id := identity{trustDomain: trustDomain(c.set, cluster)}
 		for _, port := range ports {
 			if way := c.newWay(r, r.OfOthers(port), port, cluster, id, ""); way.Possible {
-				from := c.otherNode(AnyApp, "any app")
+				from := c.otherNode(response.NodeAnyApp, "any app")
 				c.add(callKey{from, c.to, r.OwnHost, port.Port}, c.inbound.Path, port.Protocol, cluster, way)
 			}
 		}
@@ -240,29 +243,29 @@ func (c *serviceCalls) addIngress() {
 			id := identity{trustDomain: trustDomain(c.set, cluster), namespace: in.Gateway.Namespace}
 			way := c.newWay(r, r.OfIngress(in.Service), in.Service, cluster, id, "")
 			way.Gateways = []string{string(intent.Ingress)}
-			from := c.otherNode(Outside, "outside the mesh")
+			from := c.otherNode(response.NodeOutside, "outside the mesh")
 			c.add(callKey{from, c.to, in.Host, in.Port}, c.inbound.Path, in.Service.Protocol, cluster, way)
 		}
 	}
 }
 
 // newWay returns the way of calls from a cluster to a port.
-func (c *serviceCalls) newWay(r *generate.CallerRoutes, routes []generate.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, client intent.Path) Way {
+func (c *serviceCalls) newWay(r *generate.CallerRoutes, routes []generate.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, client intent.Path) response.Way {
 	if len(routes) == 0 {
 		if len(r.Problems) == 0 {
-			return Way{Problems: []string{"the service can't be reached from this cluster"}}
+			return response.Way{Problems: []string{"the service can't be reached from this cluster"}}
 		}
-		return Way{Problems: r.Problems}
+		return response.Way{Problems: r.Problems}
 	}
-	way := Way{}
-	leaves, accesses := false, map[intent.Path]Access{} // by the cluster of the service
+	way := response.Way{}
+	leaves, accesses := false, map[intent.Path]response.Access{} // by the cluster of the service
 	for _, route := range routes {
-		out := Route{Rule: route.Rule, Redirect: route.IsRedirect}
+		out := response.Route{Rule: route.Rule, Redirect: route.IsRedirect}
 		for _, m := range route.Match {
 			out.When = append(out.When, describeMatch(m))
 		}
 		for _, share := range route.Shares {
-			to := Share{Weight: share.Weight, Version: share.Version, TLS: share.TLSMode, Refused: true}
+			to := response.Share{Weight: share.Weight, Version: share.Version, TLS: share.TLSMode, Refused: true}
 			for _, together := range share.Clusters {
 				names := []string{}
 				for _, server := range together {
@@ -282,7 +285,7 @@ func (c *serviceCalls) newWay(r *generate.CallerRoutes, routes []generate.CallRo
 		way.Possible = way.Possible || route.IsRedirect
 	}
 	for _, server := range sortedKeys(accesses) {
-		way.addAccess(accesses[server], server)
+		addAccess(&way, accesses[server], server)
 	}
 	switch {
 	case !leaves:
@@ -291,7 +294,7 @@ func (c *serviceCalls) newWay(r *generate.CallerRoutes, routes []generate.CallRo
 	default:
 		way.Gateways = []string{string(intent.Ingress)}
 	}
-	way.finishAccess()
+	finishAccess(&way)
 	return way
 }
 
@@ -301,7 +304,7 @@ func trustDomain(set *intent.Set, cluster intent.Path) string {
 
 func (s *survey) addOutbound(unit *intent.Object) {
 	spec := unit.Spec.(*intent.OutboundSpec)
-	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(Host, spec.ExternalServiceName)
+	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(response.NodeHost, spec.ExternalServiceName)
 	key := callKey{from, to, spec.ExternalServiceName, spec.Port}
 	for _, cluster := range s.set.OutboundClusters(unit) {
 		if !s.canSee(cluster, unit.Path) {
@@ -309,7 +312,7 @@ func (s *survey) addOutbound(unit *intent.Object) {
 		}
 		s.work++
 		gateway, canLeave := generate.EgressGateway(s.set, unit, s.set.Get(cluster))
-		way := Way{Possible: canLeave}
+		way := response.Way{Possible: canLeave}
 		if gateway != nil {
 			way.Gateways = []string{string(intent.Egress)}
 		}
@@ -320,7 +323,7 @@ func (s *survey) addOutbound(unit *intent.Object) {
 		if spec.OriginatesTLS() {
 			tls = spec.TLS.Mode
 		}
-		way.Routes = []Route{{Shares: []Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
+		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
 		s.add(key, unit.Path, spec.Protocol, cluster, way)
 	}
 }

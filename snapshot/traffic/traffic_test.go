@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
 )
@@ -50,8 +51,8 @@ func TestCalls(t *testing.T) {
 }
 
 // sentences describes each way of each call.
-func sentences(g *Graph) []string {
-	nodes := map[string]Node{}
+func sentences(g *response.Traffic) []string {
+	nodes := map[string]response.TrafficNode{}
 	for _, n := range g.Nodes {
 		nodes[n.ID] = n
 	}
@@ -59,7 +60,7 @@ func sentences(g *Graph) []string {
 	for _, c := range g.Calls {
 		from := nodes[c.From]
 		for _, w := range c.Ways {
-			text := from.Title()
+			text := nodeTitle(&from)
 			if len(w.Clusters) > 0 {
 				text += " on " + listClusters(w.Clusters, "")
 			}

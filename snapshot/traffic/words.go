@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -41,9 +42,9 @@ func describeString(m routing.StringMatch) string {
 	return m.Regex
 }
 
-// String describes the calls, such as "GET /items, /items/*".
-func (p *Permission) String() string {
-	if p.isEverything() {
+// DescribePermission describes the calls, such as "GET /items, /items/*".
+func DescribePermission(p *response.Permission) string {
+	if isEverything(p) {
 		return "call everything"
 	}
 	words := []string{"call"}
@@ -79,75 +80,65 @@ func describeCondition(c intent.Condition) string {
 
 // A fact is something that holds for calls, in words.
 type fact struct {
-	aspect Aspect
+	aspect response.Aspect
 	text   string // such as "may GET /items"
 }
 
-// Aspect says what a fact is about.
-type Aspect string
-
-// The aspects.
-const (
-	AspectAccess   Aspect = "access"
-	AspectRoutes   Aspect = "routes"
-	AspectSecurity Aspect = "security"
-)
-
-// facts lists what holds for calls from a cluster, so that two ways can be compared one fact at a time.
-func (w *Way) facts(cluster string) []fact {
+// listFacts lists what holds for calls from a cluster, so that two ways can be compared one fact at a time.
+func listFacts(w *response.Way, cluster string) []fact {
 	var out []fact
-	add := func(aspect Aspect, text string) {
+	add := func(aspect response.Aspect, text string) {
 		if f := (fact{aspect, text}); !slices.Contains(out, f) {
 			out = append(out, f)
 		}
 	}
-	for _, text := range w.accessWords() {
-		add(AspectAccess, text)
+	for _, text := range accessWords(w) {
+		add(response.AspectAccess, text)
 	}
 	for _, r := range w.Routes {
-		prefix := r.prefix()
+		prefix := routePrefix(&r)
 		if r.Redirect {
-			add(AspectRoutes, prefix+"gets a redirect")
+			add(response.AspectRoutes, prefix+"gets a redirect")
 		}
 		for _, s := range r.Shares {
 			for i, together := range s.Clusters {
 				for _, server := range together {
-					add(AspectRoutes, prefix+s.prefix()+[]string{"goes to ", "fails over to ", "fails over at last to "}[min(i, 2)]+placeName(server, cluster)+s.suffix())
+					add(response.AspectRoutes, prefix+sharePrefix(&s)+[]string{"goes to ", "fails over to ", "fails over at last to "}[min(i, 2)]+placeName(server, cluster)+shareSuffix(&s))
 				}
 			}
 		}
 	}
-	for _, text := range w.securityWords() {
-		add(AspectSecurity, text)
+	for _, text := range securityWords(w) {
+		add(response.AspectSecurity, text)
 	}
 	return out
 }
 
 // summarize says in a few phrases what holds for calls from a cluster.
-func (w *Way) summarize(cluster string) []string {
-	out := w.accessWords()
+func summarize(w *response.Way, cluster string) []string {
+	out := accessWords(w)
 	for _, r := range w.Routes {
 		if r.Redirect {
-			out = append(out, r.prefix()+"gets a redirect")
+			out = append(out, routePrefix(&r)+"gets a redirect")
 		}
 		for _, s := range r.Shares {
 			if len(s.Clusters) == 0 {
 				continue
 			}
-			text := r.prefix() + s.prefix() + "goes to "
+			text := routePrefix(&r) + sharePrefix(&s) + "goes to "
 			for i, together := range s.Clusters {
 				if i > 0 {
 					text += ", else to "
 				}
 				text += listClusters(together, cluster)
 			}
-			out = append(out, text+s.suffix())
+			out = append(out, text+shareSuffix(&s))
 		}
 	}
-	return append(out, w.securityWords()...)
+	return append(out, securityWords(w)...)
 }
 
-func (w *Way) accessWords() []string {
+func accessWords(w *response.Way) []string {
 	out := []string{}
 	for _, a := range w.Access {
 		at := ""
@@ -158,18 +149,18 @@ func (w *Way) accessWords() []string {
 			out = append(out, "may call nothing"+at)
 		}
 		for _, p := range a.Allow {
-			out = append(out, "may "+p.String()+at)
+			out = append(out, "may "+DescribePermission(&p)+at)
 		}
 		for _, p := range a.Deny {
 			if len(a.Allow) > 0 {
-				out = append(out, "may not "+p.String()+at)
+				out = append(out, "may not "+DescribePermission(&p)+at)
 			}
 		}
 	}
 	return out
 }
 
-func (w *Way) securityWords() []string {
+func securityWords(w *response.Way) []string {
 	var out []string
 	add := func(text string) {
 		if !slices.Contains(out, text) {
@@ -189,16 +180,16 @@ func (w *Way) securityWords() []string {
 	return out
 }
 
-// prefix says to which calls a route applies.
-func (r *Route) prefix() string {
+// routePrefix says to which calls a route applies.
+func routePrefix(r *response.Route) string {
 	if len(r.When) == 0 {
 		return ""
 	}
 	return strings.Join(r.When, ", or ") + " "
 }
 
-// prefix says which part of the calls a share is.
-func (s *Share) prefix() string {
+// sharePrefix says which part of the calls a share is.
+func sharePrefix(s *response.Share) string {
 	if s.Weight == 100 && s.Version == nil {
 		return ""
 	}
@@ -212,7 +203,7 @@ func (s *Share) prefix() string {
 	return text
 }
 
-func (s *Share) suffix() string {
+func shareSuffix(s *response.Share) string {
 	if s.Refused {
 		return ", which refuses it"
 	}
@@ -251,12 +242,12 @@ func joinWith(words []string, last string) string {
 	return strings.Join(words[:len(words)-1], ", ") + last + words[len(words)-1]
 }
 
-// Title names a node for people, such as shop/frontend.
-func (n *Node) Title() string {
+// nodeTitle names a node for people, such as shop/frontend.
+func nodeTitle(n *response.TrafficNode) string {
 	switch n.Kind {
-	case App:
+	case response.NodeApp:
 		return n.Group.Name() + "/" + n.Name
-	case Outside:
+	case response.NodeOutside:
 		return "callers outside the mesh"
 	}
 	return n.Name

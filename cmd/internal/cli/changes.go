@@ -2,12 +2,12 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/intent"
 )
@@ -61,43 +61,35 @@ func (r *ChangeReport) Add(changes ...Change) {
 
 // Apply sends a transaction and reports what it did.
 func (r *ChangeReport) Apply(ctx context.Context, c *client.Client, t *client.Transaction) error {
-	answer, err := c.Apply(ctx, t)
+	result, err := c.Apply(ctx, t)
 	if err != nil {
 		return err
 	}
-	return r.AddAnswer(answer)
+	r.AddResult(result)
+	return nil
 }
 
-// AddAnswer reports the server's answer to a write: the results of a transaction, or a rollout. If it
-// is neither, it reports the given changes.
-func (r *ChangeReport) AddAnswer(body []byte, otherwise ...Change) error {
-	var answer struct {
-		Results  []client.Result `json:"results"`
-		Rollout  string          `json:"name"`
-		Warnings []string        `json:"warnings"`
-	}
-	if err := json.Unmarshal(body, &answer); err != nil {
-		return fmt.Errorf("read the answer to the write: %w", err)
-	}
+// AddResult reports the results of a transaction, or the start of a rollout. For the write of a
+// single object it reports the given changes.
+func (r *ChangeReport) AddResult(written client.WriteResult, otherwise ...Change) {
 	switch {
-	case answer.Rollout != "":
-		r.Add(Change{intent.Path("/v2/rollouts/" + answer.Rollout), "started"})
-	case answer.Results == nil:
+	case written.Rollout != "":
+		r.Add(Change{intent.Path("/v2/rollouts/" + written.Rollout), "started"})
+	case written.Results == nil:
 		r.Add(otherwise...)
 	}
-	for _, result := range mergeResults(answer.Results) {
+	for _, result := range mergeResults(written.Results) {
 		r.Add(Change{result.Path, EffectName(result.Effect)})
 	}
-	PrintWarnings(r.Stderr, answer.Warnings)
-	return nil
+	PrintWarnings(r.Stderr, written.Warnings)
 }
 
 // mergeResults returns one result for each object, in the order of the first operations on
 // them. Several operations of a transaction may write parts of one object.
-func mergeResults(results []client.Result) []client.Result {
-	var out []client.Result
+func mergeResults(results []response.OperationResult) []response.OperationResult {
+	var out []response.OperationResult
 	for _, result := range results {
-		i := slices.IndexFunc(out, func(r client.Result) bool { return r.Path == result.Path })
+		i := slices.IndexFunc(out, func(r response.OperationResult) bool { return r.Path == result.Path })
 		switch {
 		case i < 0:
 			out = append(out, result)

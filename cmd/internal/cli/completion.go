@@ -39,10 +39,8 @@ func listNames(ctx context.Context, conn *Connection, collection string) []strin
 	if err != nil {
 		return nil
 	}
-	var objects []struct {
-		Metadata intent.Metadata `json:"metadata"`
-	}
-	if err := c.Get(ctx, collection, nil, &objects); err != nil {
+	objects, err := c.ListObjects(ctx, collection, "")
+	if err != nil {
 		return nil
 	}
 	var out []string

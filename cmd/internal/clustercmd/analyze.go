@@ -1,17 +1,16 @@
 package clustercmd
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -38,7 +37,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var found findings
+			var found response.FindingList
 			var err error
 			switch {
 			case len(files.Names) > 0 && len(args) > 0:
@@ -46,15 +45,15 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 			case len(files.Names) > 0:
 				found, err = analyzeFiles(cmd, files)
 			default:
-				found, err = getFindings(cmd, conn, args)
+				found, err = analyzeClusters(cmd, conn, args)
 			}
 			if err != nil {
 				return err
 			}
-			if err := cli.PrintValue(cmd.OutOrStdout(), f, found, found.writeRows); err != nil {
+			if err := cli.PrintValue(cmd.OutOrStdout(), f, found, func(w io.Writer) { writeFindings(w, found) }); err != nil {
 				return err
 			}
-			return found.err()
+			return checkFindings(found)
 		},
 	}
 	cli.AddInputFlags(cmd, &files)
@@ -62,61 +61,34 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// findings is what the analyzers have found.
-type findings struct {
-	Findings []finding `json:"findings"`
-	LeftOut  int       `json:"leftOut,omitempty"` // clusters
-}
-
-// finding is what is wrong with one object.
-type finding struct {
-	Level     string   `json:"level"`
-	Code      string   `json:"code"`
-	Kind      string   `json:"kind"`
-	Namespace string   `json:"namespace"`
-	Name      string   `json:"name"`
-	Message   string   `json:"message"`
-	Intent    string   `json:"intent,omitempty"`
-	Clusters  []string `json:"clusters,omitempty"`
-}
-
-// getFindings asks the server about one cluster, or about all.
-func getFindings(cmd *cobra.Command, conn *cli.Connection, args []string) (findings, error) {
-	path := "/v2/analysis"
+// analyzeClusters asks the server about one cluster, or about all.
+func analyzeClusters(cmd *cobra.Command, conn *cli.Connection, args []string) (found response.FindingList, err error) {
+	var cluster intent.Path
 	if len(args) > 0 {
-		cluster, err := documents.ClusterPath(args[0])
-		if err != nil {
-			return findings{}, cli.Usagef("%w", err)
+		if cluster, err = documents.ClusterPath(args[0]); err != nil {
+			return found, cli.Usagef("%w", err)
 		}
-		path = string(cluster) + "/analysis"
 	}
 	c, err := conn.Open()
 	if err != nil {
-		return findings{}, err
+		return found, err
 	}
-	body, err := c.Do(cmd.Context(), client.Request{Method: http.MethodGet, Path: path})
-	if err != nil {
-		return findings{}, err
-	}
-	var found findings
-	if err := json.Unmarshal(body, &found); err != nil {
-		return findings{}, fmt.Errorf("read the answer to GET %s: %w", path, err)
-	}
-	return found, nil
+	result, err := c.Analysis(cmd.Context(), cluster)
+	return result.FindingList, err
 }
 
 // analyzeFiles analyzes the Kubernetes objects in files.
-func analyzeFiles(cmd *cobra.Command, files documents.Input) (findings, error) {
+func analyzeFiles(cmd *cobra.Command, files documents.Input) (response.FindingList, error) {
 	manifests, err := readManifests(cmd, files)
 	if err != nil {
-		return findings{}, err
+		return response.FindingList{}, err
 	}
 	var objects []resource.Config
 	hasServices := false
 	for _, manifest := range manifests {
 		o, err := resource.ParseManifest(manifest.Object)
 		if err != nil {
-			return findings{}, cli.Usagef("%w", err)
+			return response.FindingList{}, cli.Usagef("%w", err)
 		}
 		if o == nil {
 			continue // of a kind that no analyzer reads
@@ -124,9 +96,9 @@ func analyzeFiles(cmd *cobra.Command, files documents.Input) (findings, error) {
 		hasServices = hasServices || o.Type.ID == resource.Service
 		objects = append(objects, *o)
 	}
-	found := findings{Findings: []finding{}}
+	found := response.FindingList{Findings: []response.Finding{}}
 	for _, f := range analysis.Analyze(objects, hasServices) {
-		found.Findings = append(found.Findings, finding{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.Message})
+		found.Findings = append(found.Findings, response.Finding{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.Message})
 	}
 	return found, nil
 }
@@ -134,7 +106,7 @@ func analyzeFiles(cmd *cobra.Command, files documents.Input) (findings, error) {
 // maxClusterNames is how many clusters a row names.
 const maxClusterNames = 3
 
-func (f findings) writeRows(w io.Writer) {
+func writeFindings(w io.Writer, f response.FindingList) {
 	if len(f.Findings) == 0 {
 		fmt.Fprintln(w, "Nothing was found.")
 	} else {
@@ -152,8 +124,8 @@ func (f findings) writeRows(w io.Writer) {
 	}
 }
 
-// err returns an error if something found is one.
-func (f findings) err() error {
+// checkFindings returns an error if a finding has the level Error.
+func checkFindings(f response.FindingList) error {
 	n := 0
 	for _, found := range f.Findings {
 		if found.Level == "Error" {

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
@@ -117,16 +118,14 @@ func printBundle(w io.Writer, f cli.Format, body []byte) error {
 		_, err := w.Write(body)
 		return err
 	}
-	var list struct {
-		Items []cli.KubernetesObject `json:"items"`
-	}
+	var list metav1.PartialObjectMetadataList
 	if err := json.Unmarshal(body, &list); err != nil {
 		return fmt.Errorf("read the bundle: %w", err)
 	}
 	return cli.PrintValue(w, f, json.RawMessage(body), func(w io.Writer) {
 		cli.WriteRow(w, "KIND", "NAMESPACE", "NAME")
 		for _, o := range list.Items {
-			cli.WriteRow(w, o.Kind, o.Metadata.Namespace, o.Metadata.Name)
+			cli.WriteRow(w, o.Kind, o.Namespace, o.Name)
 		}
 	})
 }

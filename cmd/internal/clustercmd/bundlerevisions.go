@@ -2,14 +2,13 @@ package clustercmd
 
 import (
 	"io"
-	"net/url"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 const bundleRevisionsLong = `Print the revisions at which the bundle of a cluster changed, newest first, and how many objects it had then.
@@ -31,7 +30,10 @@ func newBundleRevisions(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
-			return cli.PrintPages(cmd, conn, string(path)+"/bundle/revisions", url.Values{}, limit, f, writeBundleRevisions)
+			list := func(c *client.Client) ([]response.BundleRevision, error) {
+				return c.BundleRevisions(cmd.Context(), path, limit)
+			}
+			return cli.PrintChanges(cmd, conn, limit, f, list, writeBundleRevisions)
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "How to print.")
@@ -39,15 +41,7 @@ func newBundleRevisions(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// bundleRevision is a revision at which a bundle changed.
-type bundleRevision struct {
-	Revision intent.Revision
-	At       time.Time
-	Hash     string
-	Objects  int
-}
-
-func writeBundleRevisions(w io.Writer, revisions []bundleRevision) {
+func writeBundleRevisions(w io.Writer, revisions []response.BundleRevision) {
 	cli.WriteRow(w, "REVISION", "AT", "OBJECTS", "HASH")
 	for _, r := range revisions {
 		cli.WriteRow(w, r.Revision, cli.FormatTime(r.At), r.Objects, r.Hash)

@@ -1,9 +1,8 @@
 package clustercmd
 
 import (
-	"encoding/json"
+	"context"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,10 +37,10 @@ func newCluster(conn *cli.Connection) *cobra.Command {
 		RunE:    cli.ShowHelp,
 	}
 	cmd.AddCommand(newJoinToken(conn),
-		newRelayChange(conn, "revoke", "revoke-relays", "Revoke the certificates of a cluster's relays", revokeLong, func(relay intent.RelaySpec) string {
+		newRelayChange(conn, "revoke", (*client.Client).RevokeRelays, "Revoke the certificates of a cluster's relays", revokeLong, func(relay intent.RelaySpec) string {
 			return "revoked the certificates that were issued before " + cli.FormatTime(relay.CertificatesValidFrom)
 		}),
-		newRelayChange(conn, "permit-deletes", "permit-deletes", "Let relays delete most of what a cluster has", permitDeletesLong, func(relay intent.RelaySpec) string {
+		newRelayChange(conn, "permit-deletes", (*client.Client).PermitDeletions, "Let relays delete most of what a cluster has", permitDeletesLong, func(relay intent.RelaySpec) string {
 			return "permitted all deletions up to revision " + relay.DeletionsPermittedUntil.String()
 		}))
 	return cmd
@@ -58,21 +57,18 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var token struct {
-				Cluster, Token string
-				ExpiresAt      time.Time
-				Warnings       []string
-			}
-			request := map[string]any{"spec": map[string]any{"validFor": validFor.String()}}
-			if err := postToCluster(cmd, conn, args[0], "join-tokens", request, &token); err != nil {
+			c, cluster, err := openCluster(conn, args[0])
+			if err != nil {
 				return err
 			}
-			for _, warning := range token.Warnings {
-				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", warning)
+			token, err := c.CreateJoinToken(cmd.Context(), cluster, validFor)
+			if err != nil {
+				return err
 			}
+			cli.PrintWarnings(cmd.ErrOrStderr(), token.Warnings)
 			fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one relay of cluster %s join, until %s. Start the relay in the cluster:\n"+
 				"  meshwright relay --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the server's --xds-tls-addr, as the cluster reaches it.\n", token.Cluster, cli.FormatTime(token.ExpiresAt))
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), token.Token)
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), token.Token)
 			return err
 		},
 	}
@@ -80,9 +76,12 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
+// relayChange is a method of the client that changes the relay record of a cluster.
+type relayChange func(*client.Client, context.Context, intent.Path) (intent.RelaySpec, error)
+
 // newRelayChange makes a command that changes what the server knows of a cluster's relays.
 // describe says what was done.
-func newRelayChange(conn *cli.Connection, name, action, short, long string, describe func(intent.RelaySpec) string) *cobra.Command {
+func newRelayChange(conn *cli.Connection, name string, change relayChange, short, long string, describe func(intent.RelaySpec) string) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:               name + " PROVIDER/CLUSTER",
 		Short:             short,
@@ -91,38 +90,26 @@ func newRelayChange(conn *cli.Connection, name, action, short, long string, desc
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var changed struct{ Spec intent.RelaySpec }
-			if err := postToCluster(cmd, conn, args[0], action, nil, &changed); err != nil {
+			c, cluster, err := openCluster(conn, args[0])
+			if err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", args[0], describe(changed.Spec))
+			relay, err := change(c, cmd.Context(), cluster)
+			if err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", args[0], describe(relay))
 			return err
 		},
 	})
 }
 
-// postToCluster sends a request about a cluster, and reads the answer.
-func postToCluster(cmd *cobra.Command, conn *cli.Connection, cluster, action string, body, answer any) error {
-	path, err := documents.ClusterPath(cluster)
+// openCluster returns a client, and the path of the cluster that an argument names.
+func openCluster(conn *cli.Connection, argument string) (*client.Client, intent.Path, error) {
+	path, err := documents.ClusterPath(argument)
 	if err != nil {
-		return cli.Usagef("%w", err)
+		return nil, "", cli.Usagef("%w", err)
 	}
 	c, err := conn.Open()
-	if err != nil {
-		return err
-	}
-	request := client.Request{Method: http.MethodPost, Path: string(path) + "/" + action}
-	if body != nil {
-		if request.Body, err = json.Marshal(body); err != nil {
-			return err
-		}
-	}
-	text, err := c.Do(cmd.Context(), request)
-	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(text, answer); err != nil {
-		return fmt.Errorf("read the answer to POST %s: %w", request.Path, err)
-	}
-	return nil
+	return c, path, err
 }

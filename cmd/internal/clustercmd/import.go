@@ -92,8 +92,8 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 		return err
 	}
 	i.out, i.stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
-	var record struct{ Spec intent.ClusterSpec }
-	if err := i.client.Get(cmd.Context(), string(path), nil, &record); err != nil {
+	record, err := i.client.GetObject(cmd.Context(), path)
+	if err != nil {
 		return err
 	}
 	var bundle unstructured.UnstructuredList
@@ -104,7 +104,7 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	if err != nil {
 		return err
 	}
-	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, &record.Spec, bundle.Items
+	i.cluster.Path, i.cluster.Spec, i.cluster.Bundle = path, record.Spec.(*intent.ClusterSpec), bundle.Items
 	i.plan = importer.NewPlan(i.objects, i.cluster)
 	return nil
 }
@@ -176,12 +176,12 @@ func (i *importCommand) missingParents(ctx context.Context, items []*importer.It
 				continue
 			}
 			isKnown[path] = true
-			_, err := i.client.Do(ctx, client.Request{Method: http.MethodGet, Path: string(path)})
-			if err == nil {
-				continue
-			}
-			if !client.IsNotFound(err) {
+			exists, err := i.client.Exists(ctx, path)
+			if err != nil {
 				return nil, err
+			}
+			if exists {
+				continue
 			}
 			spec := map[string]any{}
 			if path == i.cluster.Group() {
@@ -209,7 +209,7 @@ func (i *importCommand) store(ctx context.Context, parents []client.Operation, i
 			ops = append(ops, client.Operation{Method: intent.Put, Path: string(item.Intent), Body: i.cluster.Body(*item), State: state})
 		}
 		t := client.Transactions(ops)[0]
-		answer, err := i.client.Preview(ctx, t)
+		preview, err := i.client.Preview(ctx, t)
 		if refused := refusedItem(err, len(parents)); refused >= 0 {
 			var problem *client.Problem
 			errors.As(err, &problem)
@@ -225,7 +225,8 @@ func (i *importCommand) store(ctx context.Context, parents []client.Operation, i
 			if len(rest) > 0 {
 				fmt.Fprintf(i.stderr, "The server has checked the first %d objects. The others need transactions of their own.\n", t.Len()-len(parents))
 			}
-			return printPreviewWarnings(i.stderr, answer)
+			cli.PrintWarnings(i.stderr, preview.Warnings)
+			return nil
 		}
 		report := cli.ChangeReport{Out: io.Discard, Stderr: i.stderr}
 		if err := report.Apply(ctx, i.client, t); err != nil {
@@ -263,15 +264,6 @@ func describeRefusal(p *client.Problem) string {
 		}
 	}
 	return strings.Join(out, "; ")
-}
-
-func printPreviewWarnings(stderr io.Writer, answer []byte) error {
-	var preview struct{ Warnings []string }
-	if err := json.Unmarshal(answer, &preview); err != nil {
-		return fmt.Errorf("read the answer to the dry run: %w", err)
-	}
-	cli.PrintWarnings(stderr, preview.Warnings)
-	return nil
 }
 
 // importedObject is what is printed of an object.

@@ -6,9 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 const outageLong = `Print what the loss of a cluster would mean for the others: which services still run elsewhere, and which calls fail
@@ -24,16 +23,12 @@ func newOutage(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := documents.ClusterPath(args[0])
-			if err != nil {
-				return cli.Usagef("%w", err)
-			}
-			c, err := conn.Open()
+			c, cluster, err := openCluster(conn, args[0])
 			if err != nil {
 				return err
 			}
-			var outage traffic.Outage
-			if err := c.Get(cmd.Context(), string(path)+"/outage", nil, &outage); err != nil {
+			outage, err := c.Outage(cmd.Context(), cluster)
+			if err != nil {
 				return err
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), format, outage, func(w io.Writer) { writeOutage(w, &outage) })
@@ -43,7 +38,7 @@ func newOutage(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-func writeOutage(w io.Writer, outage *traffic.Outage) {
+func writeOutage(w io.Writer, outage *response.Outage) {
 	if len(outage.Services)+len(outage.Calls) == 0 {
 		fmt.Fprintf(w, "No service runs on %s.\n", outage.Cluster)
 	}

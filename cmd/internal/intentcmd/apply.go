@@ -2,7 +2,6 @@ package intentcmd
 
 import (
 	"context"
-	"net/http"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -144,15 +143,15 @@ func (a *applier) plan(ctx context.Context, docs []documents.Document) (ops, par
 				continue // another document has the whole object, or says the same
 			}
 			isDescribed[d.Path] = true
-			_, err := a.client.Do(ctx, client.Request{Method: http.MethodGet, Path: string(d.Path)})
-			if err == nil {
+			exists, err := a.client.Exists(ctx, d.Path)
+			if err != nil {
+				return nil, nil, nil, err
+			}
+			if exists {
 				if !hasParts[d.Path] { // the writes of those say whether it changes
 					unchanged = append(unchanged, cli.Change{Path: d.Path, Effect: cli.EffectName(intent.Unchanged)})
 				}
 				continue
-			}
-			if !client.IsNotFound(err) {
-				return nil, nil, nil, err
 			}
 			op.Method = intent.Create
 		}

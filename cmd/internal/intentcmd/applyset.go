@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"slices"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -20,14 +19,13 @@ const setLabel = "meshwright.io/set"
 // joinSet makes the objects of operations members of the set. To prune, it adds operations
 // that delete the other members, except those that documents describe without an operation.
 func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []client.Operation) ([]client.Operation, error) {
-	var stored export // the members of all sets, and what is below them
-	if err := a.client.Get(ctx, "/v2/export", url.Values{"labelSelector": {setLabel}}, &stored); err != nil {
+	stored, err := a.client.Export(ctx, client.ExportOptions{Selector: setLabel}) // the members of all sets, and the objects below them
+	if err != nil {
 		return nil, err
 	}
 	setOf := map[intent.Path]string{}
 	for _, d := range stored.Documents {
-		labels, _ := d.Metadata["labels"].(map[string]any)
-		setOf[d.Anchor], _ = labels[setLabel].(string)
+		setOf[d.Anchor] = d.Metadata.Labels[setLabel]
 	}
 	isDescribed := map[intent.Path]bool{}
 	for _, d := range docs {
@@ -38,7 +36,6 @@ func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []
 		if other := setOf[path]; other != "" && other != a.set {
 			return nil, cli.Usagef("%s belongs to the set %s: describe it in one set only, or apply it once without --set", path, other)
 		}
-		var err error
 		if ops[i].Body, err = addLabel(op.Body, setLabel, a.set); err != nil {
 			return nil, err
 		}

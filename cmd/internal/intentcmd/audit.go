@@ -2,13 +2,14 @@ package intentcmd
 
 import (
 	"io"
-	"net/url"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
 )
 
 const auditLong = `Print who changed which objects, newest first: all objects, or those at and below PATH. The server keeps a limited
@@ -27,14 +28,15 @@ func newAudit(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			query := url.Values{"sinceRevision": {strconv.FormatUint(since, 10)}}
+			options := client.AuditOptions{Since: intent.Revision(since)}
 			if len(args) > 0 {
-				query.Set("path", documents.RESTPath(args[0]))
+				options.Path = documents.RESTPath(args[0])
 			}
 			if cmd.Flags().Changed("by") {
-				query.Set("by", by)
+				options.By = &by
 			}
-			return cli.PrintPages(cmd, conn, "/v2/audit", query, limit, f, writeAudit)
+			list := func(c *client.Client) ([]response.HistoryEntry, error) { return c.Audit(cmd.Context(), options, limit) }
+			return cli.PrintChanges(cmd, conn, limit, f, list, writeAudit)
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "How to print.")
@@ -44,7 +46,7 @@ func newAudit(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-func writeAudit(w io.Writer, entries []historyEntry) {
+func writeAudit(w io.Writer, entries []response.HistoryEntry) {
 	cli.WriteRow(w, "REVISION", "AT", "BY", "EFFECT", "PATH")
 	for _, e := range entries {
 		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), e.Path)

@@ -2,7 +2,6 @@ package intentcmd
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -117,12 +116,12 @@ func (d *deleter) delete(ctx context.Context, paths []intent.Path) error {
 func (d *deleter) existing(ctx context.Context, paths []intent.Path) ([]intent.Path, error) {
 	var out []intent.Path
 	for _, p := range paths {
-		_, err := d.client.Do(ctx, client.Request{Method: http.MethodGet, Path: string(p)})
-		switch {
-		case err == nil:
-			out = append(out, p)
-		case !client.IsNotFound(err):
+		exists, err := d.client.Exists(ctx, p)
+		if err != nil {
 			return nil, err
+		}
+		if exists {
+			out = append(out, p)
 		}
 	}
 	return out, nil

@@ -2,18 +2,15 @@ package intentcmd
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
-	"net/url"
-	"slices"
 
 	"github.com/aymanbagabas/go-udiff"
 	"github.com/aymanbagabas/go-udiff/myers"
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/intent"
 )
@@ -42,8 +39,8 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 				return m.compare(cmd, conn)
 			}
 			differs := false
-			a.show = func(answer []byte) error {
-				d, err := printDifferences(cmd.OutOrStdout(), answer, "stored", "given")
+			a.show = func(preview *response.Preview) error {
+				d, err := printDifferences(cmd.OutOrStdout(), preview, "stored", "given")
 				differs = differs || d
 				return err
 			}
@@ -74,40 +71,25 @@ func (m moments) compare(cmd *cobra.Command, conn *cli.Connection) error {
 	if err != nil {
 		return err
 	}
-	query := url.Values{"from": {m.from}, "to": {m.to}, "cluster": {m.cluster}}
-	maps.DeleteFunc(query, func(_ string, values []string) bool { return values[0] == "" })
-	var answer json.RawMessage
-	if err := c.Get(cmd.Context(), "/v2/diff", query, &answer); err != nil {
-		return cli.FailedComparison(err)
-	}
-	intentsDiffer, err := printDifferences(cmd.OutOrStdout(), answer, m.from, cmp.Or(m.to, "now"))
+	diff, err := c.Diff(cmd.Context(), m.from, m.to, m.cluster)
 	if err != nil {
 		return cli.FailedComparison(err)
 	}
-	clustersDiffer, err := cli.PrintEffects(cmd.OutOrStdout(), cmd.ErrOrStderr(), answer)
-	if err == nil && (intentsDiffer || clustersDiffer) {
+	intentsDiffer, err := printDifferences(cmd.OutOrStdout(), &diff, m.from, cmp.Or(m.to, "now"))
+	if err != nil {
+		return cli.FailedComparison(err)
+	}
+	cli.PrintWarnings(cmd.ErrOrStderr(), diff.Warnings)
+	err = cli.PrintEffects(cmd.OutOrStdout(), &diff)
+	if err == nil && (intentsDiffer || len(diff.Clusters) > 0) {
 		return cli.ErrDifferent
 	}
 	return cli.FailedComparison(err)
 }
 
-// changedObject is an object before and after a write.
-type changedObject struct {
-	Path   intent.Path    `json:"path"`
-	Effect intent.Effect  `json:"effect"`
-	Before map[string]any `json:"before"`
-	After  map[string]any `json:"after"`
-}
-
 // printDifferences prints what a dry run would change in the store, and reports whether that
 // is anything.
-func printDifferences(w io.Writer, answer []byte, oldName, newName string) (differs bool, err error) {
-	var preview struct {
-		Objects []changedObject `json:"objects"`
-	}
-	if err := json.Unmarshal(answer, &preview); err != nil {
-		return false, fmt.Errorf("read the answer to the dry run: %w", err)
-	}
+func printDifferences(w io.Writer, preview *response.Preview, oldName, newName string) (differs bool, err error) {
 	for _, o := range preview.Objects {
 		before, after := writeDocument(o.Path, o.Before), writeDocument(o.Path, o.After)
 		text, err := unifiedDiff(oldName+string(o.Path), newName+string(o.Path), before, after)
@@ -127,16 +109,13 @@ func unifiedDiff(oldName, newName, before, after string) (string, error) {
 }
 
 // writeDocument returns an object as users write it, "" for none.
-func writeDocument(p intent.Path, object map[string]any) string {
+func writeDocument(p intent.Path, object *response.Object) string {
 	if object == nil {
 		return ""
 	}
-	metadata, _ := object["metadata"].(map[string]any)
-	maps.DeleteFunc(metadata, func(name string, _ any) bool { return slices.Contains(serverMetadata, name) })
-	object["anchor"] = p
-	text, err := yaml.Marshal(object)
+	text, err := yaml.Marshal(object.Document(p))
 	if err != nil {
-		panic("write as YAML what came as JSON: " + err.Error())
+		panic("convert JSON to YAML: " + err.Error())
 	}
 	return string(text)
 }

@@ -7,17 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"os"
 	"os/exec"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -111,22 +109,14 @@ const editHeader = `# Change the object, save the file and close it. Lines that 
 # If nothing has changed, nothing is written.
 `
 
-// serverMetadata lists the metadata that the server sets.
-var serverMetadata = []string{"resourceVersion", "generation", "createdAt", "updatedAt", "managedFields"}
-
 // read gets the current object.
 func (e *editor) read(ctx context.Context) error {
-	var object map[string]any
+	var object response.Object // with a map as its spec, so that fields of a newer server are kept
 	if err := e.client.Get(ctx, string(e.path), nil, &object); err != nil {
 		return err
 	}
-	metadata, _ := object["metadata"].(map[string]any)
-	e.version, _ = metadata["resourceVersion"].(string)
-	maps.DeleteFunc(metadata, func(name string, _ any) bool { return slices.Contains(serverMetadata, name) })
-	object["anchor"] = e.path
-	text, err := yaml.Marshal(object)
-	e.current = string(text)
-	return err
+	e.version, e.current = object.Metadata.ResourceVersion, writeDocument(e.path, &object)
+	return nil
 }
 
 // open lets the user edit a text, and returns it without the comments above it.

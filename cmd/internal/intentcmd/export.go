@@ -2,17 +2,15 @@ package intentcmd
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -30,7 +28,8 @@ The server never shows private keys. With --seal-to it encrypts them for the own
 documents with --identity. Without it, the documents have the fingerprints of the keys.`
 
 func newExport(conn *cli.Connection) *cobra.Command {
-	var selector, directory, recipient string
+	var options client.ExportOptions
+	var directory string
 	cmd := &cobra.Command{
 		Use:   "export [PATH]",
 		Short: "Write objects as documents to apply elsewhere",
@@ -41,27 +40,20 @@ func newExport(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			query := url.Values{}
 			if len(args) > 0 {
-				query.Set("path", documents.RESTPath(args[0]))
-			}
-			if selector != "" {
-				query.Set("labelSelector", selector)
-			}
-			if recipient != "" {
-				query.Set("sealTo", recipient)
+				options.Path = documents.RESTPath(args[0])
 			}
 			c, err := conn.Open()
 			if err != nil {
 				return err
 			}
-			all, err := readExport(cmd, c, query)
+			all, err := c.Export(cmd.Context(), options)
 			if err != nil {
 				return err
 			}
-			all.printWarnings(cmd.ErrOrStderr())
+			printExportWarnings(cmd.ErrOrStderr(), all)
 			if directory != "" {
-				return all.writeDirectory(cmd.OutOrStdout(), cmd.ErrOrStderr(), directory, recipient)
+				return writeExport(all, cmd.OutOrStdout(), cmd.ErrOrStderr(), directory, options.SealTo)
 			}
 			text, err := joinYAML(all.Documents)
 			if err == nil {
@@ -70,43 +62,13 @@ func newExport(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVarP(&selector, "selector", "l", "", "Export only objects that have these `labels`, and what is below them: key=value,...")
+	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "", "Export only objects that have these `labels`, and what is below them: key=value,...")
 	cmd.Flags().StringVar(&directory, "out", "", "Write a file for each group into this `directory`, for example of a Git repository. Later runs change only what differs.")
-	cmd.Flags().StringVar(&recipient, "seal-to", "", "The age `recipient` for whom private keys are encrypted. It takes the role admin.")
+	cmd.Flags().StringVar(&options.SealTo, "seal-to", "", "The age `recipient` for whom private keys are encrypted. It takes the role admin.")
 	return conn.AddTo(cmd)
 }
 
-// export is the server's answer.
-type export struct {
-	HostSuffix string             `json:"hostSuffix"` // of default global names
-	Documents  []exportedDocument `json:"documents"`
-	WithoutKey []intent.Path      `json:"withoutKey"` // have the fingerprint of a private key
-}
-
-type exportedDocument struct {
-	Anchor   intent.Path    `json:"anchor"`
-	Metadata map[string]any `json:"metadata"`
-	Spec     map[string]any `json:"spec"`
-	State    map[string]any `json:"state,omitempty"`
-}
-
-// readExport gets the documents of one moment.
-func readExport(cmd *cobra.Command, c *client.Client, query url.Values) (*export, error) {
-	transfer := c.StartTransfer(cmd.Context())
-	defer transfer.Stop()
-	resp, err := transfer.Send(client.Request{Method: http.MethodGet, Path: "/v2/export", Query: query})
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	var out export
-	if err := json.NewDecoder(transfer.Reader(resp.Body)).Decode(&out); err != nil {
-		return nil, fmt.Errorf("read the answer to GET /v2/export: %w", err)
-	}
-	return &out, nil
-}
-
-func (e *export) printWarnings(stderr io.Writer) {
+func printExportWarnings(stderr io.Writer, e response.Export) {
 	for _, p := range e.WithoutKey {
 		cli.PrintWarnings(stderr, []string{string(p) + ": the document lacks its private key: only an object that has the key takes it. --seal-to exports the key"})
 	}
@@ -116,7 +78,7 @@ func (e *export) printWarnings(stderr io.Writer) {
 }
 
 // joinYAML writes documents as a YAML stream.
-func joinYAML(all []exportedDocument) ([]byte, error) {
+func joinYAML(all []response.Document) ([]byte, error) {
 	texts := make([][]byte, len(all))
 	for i, d := range all {
 		var err error
@@ -129,15 +91,15 @@ func joinYAML(all []exportedDocument) ([]byte, error) {
 
 const exportMark = "# Written by meshwright export, which overwrites changes.\n"
 
-// writeDirectory writes a file for each group, for the clusters of each provider, and for
+// writeExport writes a file for each group, for the clusters of each provider, and for
 // each other kind.
-func (e *export) writeDirectory(stdout, stderr io.Writer, path, recipient string) error {
+func writeExport(e response.Export, stdout, stderr io.Writer, path, recipient string) error {
 	directory := cli.Directory{Path: path, Mark: exportMark, Command: "meshwright export --out"}
 	written, err := directory.Written()
 	if err != nil {
 		return err
 	}
-	names, byName := []string{}, map[string][]exportedDocument{}
+	names, byName := []string{}, map[string][]response.Document{}
 	for _, d := range e.Documents {
 		name := fileName(d.Anchor)
 		if byName[name] == nil {

@@ -2,14 +2,13 @@ package intentcmd
 
 import (
 	"fmt"
-	"net/url"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/cmd/internal/diagram"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/intentapi/diagram"
 )
 
 const graphLong = `Draw who may call whom. Each box is an app, and each arrow has what the caller may do, and the gateways on the way.
@@ -26,7 +25,7 @@ func (f *graphFormat) String() string { return string(*f) }
 // Type is the name of the value in help.
 func (f *graphFormat) Type() string { return "svg|mermaid|dot" }
 
-var graphFormats = map[graphFormat]func(*traffic.Graph) string{"svg": diagram.SVG, "mermaid": diagram.Mermaid, "dot": diagram.DOT}
+var graphFormats = map[graphFormat]func(*response.Traffic) string{"svg": diagram.SVG, "mermaid": diagram.Mermaid, "dot": diagram.DOT}
 
 // Set takes one of the formats.
 func (f *graphFormat) Set(s string) error {
@@ -48,19 +47,16 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			query := url.Values{}
-			if cluster != "" {
-				query.Set("cluster", cluster)
-			}
+			path := ""
 			if len(args) > 0 {
-				query.Set("path", documents.RESTPath(args[0]))
+				path = documents.RESTPath(args[0])
 			}
 			c, err := conn.Open()
 			if err != nil {
 				return err
 			}
-			var graph traffic.Graph
-			if err := c.Get(cmd.Context(), "/v2/traffic", query, &graph); err != nil {
+			graph, err := c.Traffic(cmd.Context(), path, cluster)
+			if err != nil {
 				return err
 			}
 			_, err = fmt.Fprint(cmd.OutOrStdout(), graphFormats[format](&graph))

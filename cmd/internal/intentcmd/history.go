@@ -5,15 +5,16 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net/url"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
+	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/intent"
 )
 
@@ -34,7 +35,8 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
-			return cli.PrintPages(cmd, conn, string(path)+"/history", url.Values{}, limit, f, writeHistory)
+			list := func(c *client.Client) ([]response.HistoryEntry, error) { return c.History(cmd.Context(), path, limit) }
+			return cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "How to print.")
@@ -42,23 +44,25 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// historyEntry is one change of one object. The audit has no Before.
-type historyEntry struct {
-	intent.HistoryEntry
-	Before map[string]any `json:"before"`
-	After  map[string]any `json:"after"`
-}
-
 // writeHistory calls a revision VERSION: it is the version that rollback takes.
-func writeHistory(w io.Writer, entries []historyEntry) {
+func writeHistory(w io.Writer, entries []response.HistoryEntry) {
 	cli.WriteRow(w, "VERSION", "AT", "BY", "EFFECT", "CHANGE")
 	for _, e := range entries {
 		difference := ""
 		if e.Before != nil && e.After != nil {
-			difference = strings.Join(listDifferences("", e.Before, e.After), ", ")
+			difference = strings.Join(listDifferences("", fieldsOf(e.Before), fieldsOf(e.After)), ", ")
 		}
 		cli.WriteRow(w, e.Revision, cli.FormatTime(e.At), e.By, cli.EffectName(e.Effect), difference)
 	}
+}
+
+// fieldsOf returns an object as a tree of maps.
+func fieldsOf(o *response.Object) (fields map[string]any) {
+	text, err := json.Marshal(o)
+	if err != nil || json.Unmarshal(text, &fields) != nil {
+		panic("an object that came as JSON can't be converted to JSON and back")
+	}
+	return fields
 }
 
 // serverFields change with every write.

@@ -1,10 +1,6 @@
 package intentcmd
 
 import (
-	"encoding/json"
-	"fmt"
-	"net/http"
-
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -37,31 +33,27 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
-			action, member := "/rollback", "resourceVersion"
+			write := (*client.Client).Rollback
 			if cascade {
 				if kind != intent.KindGroup {
 					return cli.Usagef("--cascade needs the path of a deployment intent group")
 				}
-				action, member = "/restore", "to"
-			}
-			body, err := json.Marshal(map[string]string{member: args[1]})
-			if err != nil {
-				return fmt.Errorf("encode the version: %w", err)
+				write = (*client.Client).RestoreGroup
 			}
 			c, err := conn.Open()
 			if err != nil {
 				return err
 			}
-			r := client.Request{Method: http.MethodPost, Path: string(path) + action, Query: client.WriteQuery(dryRun, string(rollout)), Body: body}
-			answer, err := c.Do(cmd.Context(), r)
+			result, err := write(c, cmd.Context(), path, args[1], client.WriteOptions{DryRun: dryRun, Rollout: string(rollout)})
 			if err != nil {
 				return err
 			}
 			if dryRun {
-				return cli.PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, answer)
+				return cli.PrintPreview(cmd.OutOrStdout(), cmd.ErrOrStderr(), f, result.Preview)
 			}
 			report := cli.ChangeReport{Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr(), Format: f}
-			return report.Finish(report.AddAnswer(answer, cli.Change{Path: path, Effect: "restored"}))
+			report.AddResult(result, cli.Change{Path: path, Effect: "restored"})
+			return report.Finish(nil)
 		},
 	}
 	rollout.addTo(cmd)

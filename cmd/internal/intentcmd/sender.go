@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -15,14 +16,14 @@ type sender struct {
 	report  cli.ChangeReport
 	rollout strategyFlag
 	dryRun  bool
-	show    func(answer []byte) error // prints the answer to a dry run
+	show    func(preview *response.Preview) error // prints the answer to a dry run
 }
 
 // addTo gives a command the flags that say how to send, and how to print.
 func (s *sender) addTo(cmd *cobra.Command) {
 	s.report.Format = cli.FormatTable
-	s.show = func(answer []byte) error {
-		return cli.PrintPreview(s.report.Out, s.report.Stderr, s.report.Format, answer)
+	s.show = func(preview *response.Preview) error {
+		return cli.PrintPreview(s.report.Out, s.report.Stderr, s.report.Format, preview)
 	}
 	s.rollout.addTo(cmd)
 	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
@@ -61,11 +62,11 @@ func (s *sender) send(ctx context.Context, ops []client.Operation) error {
 }
 
 func (s *sender) preview(ctx context.Context, t *client.Transaction) error {
-	answer, err := s.client.Preview(ctx, t)
+	preview, err := s.client.Preview(ctx, t)
 	if err != nil {
 		return err
 	}
-	return s.show(answer)
+	return s.show(preview)
 }
 
 // finish ends the output. The output of a dry run is its preview alone.

@@ -2,10 +2,8 @@ package nodecmd
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -35,24 +33,24 @@ func newMembers(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			body, members, err := getMembers(cmd.Context(), c)
+			members, err := c.Members(cmd.Context())
 			if err != nil {
 				return err
 			}
-			return cli.PrintValue(cmd.OutOrStdout(), f, body, func(w io.Writer) { writeMembers(w, members) })
+			return cli.PrintValue(cmd.OutOrStdout(), f, members, func(w io.Writer) { writeMembers(w, members) })
 		},
 	}
 	cli.AddOutputFlag(cmd, &f, "How to print.")
 	cmd.AddCommand(
-		conn.AddTo(newMemberChange(conn, "remove", http.MethodDelete, "", "Remove a member for good",
+		conn.AddTo(newMemberChange(conn, "remove", (*client.Client).RemoveMember, "Remove a member for good",
 			"Its node stops, and its data directory is of no more use. If it is the leader, it hands over first.")),
-		conn.AddTo(newMemberChange(conn, "promote", http.MethodPost, "/promote", "Make a read replica a voter",
+		conn.AddTo(newMemberChange(conn, "promote", (*client.Client).PromoteMember, "Make a read replica a voter",
 			"A member that was started without --read-replica becomes a voter by itself when it has caught up.")))
 	return conn.AddTo(cmd)
 }
 
 // newMemberChange makes a command that sends one request about one member.
-func newMemberChange(conn *cli.Connection, name, method, path, short, more string) *cobra.Command {
+func newMemberChange(conn *cli.Connection, name string, change func(*client.Client, context.Context, string) error, short, more string) *cobra.Command {
 	return &cobra.Command{
 		Use:     name + " ADDRESS",
 		Short:   short,
@@ -64,32 +62,18 @@ func newMemberChange(conn *cli.Connection, name, method, path, short, more strin
 			if err != nil {
 				return err
 			}
-			_, members, err := getMembers(cmd.Context(), c)
+			members, err := c.Members(cmd.Context())
 			if err != nil {
 				return err
 			}
 			for _, m := range members {
 				if args[0] == m.ID || args[0] == m.Address {
-					_, err := c.Do(cmd.Context(), client.Request{Method: method, Path: "/v2/members/" + m.ID + path})
-					return err
+					return change(c, cmd.Context(), m.ID)
 				}
 			}
 			return fmt.Errorf("no member has the address or id %s: `meshwright members` lists them", args[0])
 		},
 	}
-}
-
-// getMembers returns the members, and the answer that they were read from.
-func getMembers(ctx context.Context, c *client.Client) (json.RawMessage, []intent.Member, error) {
-	var body json.RawMessage
-	if err := c.Get(ctx, "/v2/members", nil, &body); err != nil {
-		return nil, nil, err
-	}
-	var members []intent.Member
-	if err := json.Unmarshal(body, &members); err != nil {
-		return nil, nil, fmt.Errorf("read the answer to GET /v2/members: %w", err)
-	}
-	return body, members, nil
 }
 
 func writeMembers(w io.Writer, members []intent.Member) {

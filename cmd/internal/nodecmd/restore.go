@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 )
@@ -102,14 +103,7 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 }
 
 func printRestored(w io.Writer, body []byte, dryRun bool) error {
-	var result struct {
-		Revision uint64
-		Backup   struct {
-			Store    string
-			Revision uint64
-		}
-		Created, Replaced, Deleted int
-	}
+	var result response.Restore
 	if err := json.Unmarshal(body, &result); err != nil {
 		return fmt.Errorf("read the answer to POST /v2/backup: %w", err)
 	}

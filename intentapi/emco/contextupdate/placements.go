@@ -107,16 +107,12 @@ func (a *api) commit(ctx context.Context, changes []*placementChange) error {
 		c.group.Spec.Placements = c.new
 		body.Operations = append(body.Operations, operation{http.MethodPut, c.path, c.group, c.group.Metadata.ResourceVersion})
 	}
-	var done struct {
-		Results []struct {
-			Object group `json:"object"`
-		} `json:"results"`
-	}
+	var done response.Transaction
 	if err := a.call(ctx, http.MethodPost, "/v2/transactions", body, &done); err != nil {
 		return err
 	}
 	for i, c := range changes {
-		c.group = done.Results[i].Object
+		c.group.Metadata = done.Results[i].Object.Metadata
 	}
 	return nil
 }

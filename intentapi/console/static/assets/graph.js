@@ -17,55 +17,26 @@ function svg(name, attributes, ...children) {
 
 const clip = (text, length) => (text.length > length ? `${text.slice(0, length - 1)}…` : text);
 
-/** Returns the column of each node: one more than that of its last caller. Circles are cut. */
-function findColumns(nodes, arrows) {
-  const columns = new Map();
-  const visiting = new Set();
-  const visit = (id) => {
-    if (columns.has(id)) return columns.get(id);
-    if (visiting.has(id)) return -1;
-    visiting.add(id);
-    const column = 1 + Math.max(-1, ...arrows.filter(({ to, from }) => to === id && from !== id).map(({ from }) => visit(from)));
-    visiting.delete(id);
-    columns.set(id, column);
-    return column;
-  };
-  nodes.forEach(({ id }) => visit(id));
-  return columns;
-}
-
-/** Places the nodes. Within a column they are near those that they are connected with. */
-function place(nodes, arrows) {
-  const columnOf = findColumns(nodes, arrows);
+/** Gives each node a size and a position. The server has chosen its column and its row. */
+function place(nodes, arrows, layout) {
   const boxes = new Map(nodes.map((node) => {
     const leaving = arrows.filter(({ from }) => from === node.id);
     const entering = arrows.filter(({ to }) => to === node.id);
     const height = Math.max(54, leaving.length * arrowHeight + 4, entering.length * headHeight + 10);
-    return [node.id, { node, leaving, entering, height, x: margin + columnOf.get(node.id) * (boxWidth + columnGap), y: 0 }];
+    return [node.id, { node, leaving, entering, height, x: 0, y: 0 }];
   }));
-  const columns = [];
-  for (const box of boxes.values()) (columns[columnOf.get(box.node.id)] ??= []).push(box);
+  const columns = layout.map((ids) => ids.map((id) => boxes.get(id)));
   const heights = columns.map((column) => column.reduce((sum, { height }) => sum + height + rowGap, -rowGap));
   const tallest = Math.max(...heights);
-  const stack = (column, i) => {
+  columns.forEach((column, i) => {
     let y = margin + (tallest - heights[i]) / 2;
     for (const box of column) {
+      box.x = margin + i * (boxWidth + columnGap);
       box.y = y;
       y += box.height + rowGap;
     }
-  };
-  columns.forEach(stack);
+  });
   const center = (id) => boxes.get(id).y + boxes.get(id).height / 2;
-  for (let sweep = 0; sweep < 8; sweep++) {
-    for (const i of sweep % 2 ? [...columns.keys()].reverse() : columns.keys()) {
-      const pull = new Map(columns[i].map((box) => {
-        const others = [...box.leaving.map(({ to }) => center(to)), ...box.entering.map(({ from }) => center(from))];
-        return [box, others.length ? others.reduce((a, b) => a + b) / others.length : box.y];
-      }));
-      columns[i].sort((a, b) => pull.get(a) - pull.get(b));
-      stack(columns[i], i);
-    }
-  }
   // Each arrow has a place of its own at both ends, in the order of the other ends.
   const spread = (box, ends, other, size) => ends.toSorted((a, b) => center(a[other]) - center(b[other]))
     .forEach((arrow, i) => { arrow[other === 'to' ? 'startY' : 'endY'] = box.y + box.height / 2 + (i - (ends.length - 1) / 2) * size; });
@@ -112,10 +83,10 @@ function drawArrow(arrow, boxes) {
 }
 
 /** Returns a drawing of a graph, as GET /v2/traffic answers it. */
-export function drawGraph({ nodes, calls }) {
+export function drawGraph({ nodes, calls, columns }) {
   const arrows = Object.entries(Object.groupBy(calls, ({ from, to }) => JSON.stringify([from, to])))
     .map(([ends, group]) => ({ from: JSON.parse(ends)[0], to: JSON.parse(ends)[1], calls: group }));
-  const { boxes, width, height } = place(nodes, arrows);
+  const { boxes, width, height } = place(nodes, arrows, columns);
   const head = (id) => svg('marker', { id, viewBox: '0 0 8 8', refX: 6, refY: 4, markerWidth: 7, markerHeight: 7, orient: 'auto' }, svg('path', { d: 'M0 0L8 4L0 8z' }));
   const drawing = svg('svg', { class: 'graph', viewBox: `0 0 ${width} ${height}`, width, height, role: 'img', 'aria-label': 'Who calls whom. The list below says the same.' },
     svg('defs', {}, head('head'), head('head-impossible')),

@@ -6,8 +6,6 @@ import { fleet, onFleetChange } from './fleetstate.js';
 import { drawGraph } from './graph.js';
 import { describePath, intentLink } from './intents.js';
 
-const mostNodes = 200; // in a drawing that a person can read
-
 function callItem(call, names) {
   return call.ways.map((way) => h(`li.${way.possible ? 'InSync' : 'Rejected'}`, icon(way.possible ? 'check' : 'cross'), h('div',
     h('p', h('b', names.get(call.from)), way.possible ? ' calls ' : ' can\'t call ', h('b', `${call.host}:${call.port}`)),
@@ -37,7 +35,7 @@ export async function render({ main, query, signal }) {
       shown = text;
       const names = new Map(graph.nodes.map(({ id, name }) => [id, name]));
       summary.textContent = graph.calls.length ? `${count(graph.nodes.length, 'app and outside service', 'apps and outside services')} with ${count(graph.calls.length, 'connection')}` : 'Nobody calls anybody: there are no clients yet.';
-      fill(drawing, graph.nodes.length > mostNodes ? h('p.notice', 'This is too much for a drawing: choose a group or an edge.') : graph.nodes.length > 0 && [drawGraph(graph), h('p.legend', h('span', '⬡ passes a gateway'), h('span', '┅ can\'t be called'))]);
+      fill(drawing, graph.nodes.length > 0 && !graph.columns ? h('p.notice', 'This is too much for a drawing: choose a group or an edge.') : graph.nodes.length > 0 && [drawGraph(graph), h('p.legend', h('span', '⬡ passes a gateway'), h('span', '┅ can\'t be called'))]);
       fill(list, graph.calls.map((call) => callItem(call, names)));
     } catch (error) {
       if (signal.aborted) return;

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/api/response"
 )
 
 // DOT returns a graph in the language of Graphviz.
-func DOT(g *traffic.Graph) string {
+func DOT(g *response.Traffic) string {
 	d := newDiagram(g)
 	var out strings.Builder
 	out.WriteString("digraph calls {\n  rankdir=LR\n  node [shape=box, style=rounded, fontname=\"Helvetica\"]\n  edge [fontname=\"Helvetica\", fontsize=10]\n")
@@ -31,7 +31,7 @@ func DOT(g *traffic.Graph) string {
 }
 
 // Mermaid returns a graph in the language of Mermaid, which Markdown pages of many forges draw.
-func Mermaid(g *traffic.Graph) string {
+func Mermaid(g *response.Traffic) string {
 	d := newDiagram(g)
 	var out strings.Builder
 	out.WriteString("flowchart LR\n")

@@ -1,4 +1,5 @@
-// Package diagram draws who may call whom: as SVG, and in the languages of Graphviz and Mermaid.
+// Package diagram lays out the call graph, and draws it as SVG and in the languages of Graphviz
+// and Mermaid. The web console draws the graph itself, in the arrangement of [Columns].
 package diagram
 
 import (
@@ -7,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -19,7 +21,7 @@ type diagram struct {
 // box is an app, or callers or services outside the mesh.
 type box struct {
 	title, subtitle string
-	kind            traffic.NodeKind
+	kind            response.NodeKind
 }
 
 // arrow leads from a caller to the app that it calls.
@@ -34,7 +36,7 @@ type arrow struct {
 const maxLines = 4
 
 // newDiagram makes a box of each node, and one arrow of all calls between two nodes.
-func newDiagram(g *traffic.Graph) *diagram {
+func newDiagram(g *response.Traffic) *diagram {
 	d := &diagram{}
 	places := map[string]int{}
 	for _, n := range g.Nodes {
@@ -59,10 +61,10 @@ func newDiagram(g *traffic.Graph) *diagram {
 	return d
 }
 
-func newBox(n *traffic.Node) box {
+func newBox(n *response.TrafficNode) box {
 	b := box{title: n.Name, kind: n.Kind}
 	switch n.Kind {
-	case traffic.App:
+	case response.NodeApp:
 		b.subtitle = n.Group.Name()
 		switch len(n.Clusters) {
 		case 0:
@@ -71,24 +73,24 @@ func newBox(n *traffic.Node) box {
 		default:
 			b.subtitle += fmt.Sprintf(" on %d clusters", len(n.Clusters))
 		}
-	case traffic.AnyApp:
+	case response.NodeAnyApp:
 		b.subtitle = "not declared as a client"
-	case traffic.Outside:
+	case response.NodeOutside:
 		b.title, b.subtitle = "Callers", "outside the mesh"
-	case traffic.Host:
+	case response.NodeHost:
 		b.subtitle = "outside the mesh"
 	}
 	return b
 }
 
 // add adds what a call may do, once for all clusters on which it is the same.
-func (a *arrow) add(c *traffic.Call, from, to box) {
+func (a *arrow) add(c *response.Call, from, to box) {
 	service, _, _ := strings.Cut(c.Host, ".")
-	if from.kind == traffic.Outside { // they use another host
+	if from.kind == response.NodeOutside { // they use another host
 		service = c.Host
 	}
 	service = fmt.Sprintf("%s:%d", service, c.Port)
-	if to.kind == traffic.Host { // the box has the host
+	if to.kind == response.NodeHost { // the box has the host
 		service = fmt.Sprintf("port %d", c.Port)
 	}
 	lines := []string{service}
@@ -97,7 +99,7 @@ func (a *arrow) add(c *traffic.Call, from, to box) {
 		isPossible = isPossible || w.Possible
 		for _, access := range w.Access {
 			for _, p := range access.Allow {
-				if text := strings.TrimPrefix(p.String(), "call "); text != "everything" && !slices.Contains(lines, text) {
+				if text := strings.TrimPrefix(traffic.DescribePermission(&p), "call "); text != "everything" && !slices.Contains(lines, text) {
 					lines = append(lines, text)
 				}
 			}

@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/meshwright/meshwright/snapshot/traffic"
+	"github.com/meshwright/meshwright/api/response"
 )
 
 const style = `text{font-family:system-ui,'Segoe UI','Liberation Sans',Helvetica,Arial,sans-serif;fill:#1c2733}
@@ -22,7 +22,7 @@ const (
 )
 
 // SVG returns a picture.
-func SVG(g *traffic.Graph) string {
+func SVG(g *response.Traffic) string {
 	d := newDiagram(g)
 	var boxes, texts []item
 	for _, b := range d.boxes {
@@ -66,7 +66,7 @@ func SVG(g *traffic.Graph) string {
 	}
 	for i, b := range d.boxes {
 		at, class := l.items[i], "box"
-		if b.kind != traffic.App {
+		if b.kind != response.NodeApp {
 			class += " other"
 		}
 		fmt.Fprintf(&out, "<rect class=\"%s\" rx=\"8\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>\n", class, at.x-at.width/2, at.y-at.height/2, at.width, at.height)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -23,7 +24,7 @@ func TestDiagrams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for file, got := range map[string]string{"../../../docs/images/calls.svg": SVG(g), "testdata/calls.dot": DOT(g), "testdata/calls.mermaid": Mermaid(g)} {
+	for file, got := range map[string]string{"../../docs/images/calls.svg": SVG(g), "testdata/calls.dot": DOT(g), "testdata/calls.mermaid": Mermaid(g)} {
 		if *update {
 			if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 				t.Fatal(err)
@@ -34,7 +35,7 @@ func TestDiagrams(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(string(want), got); diff != "" {
-			t.Errorf("%s (-want +got); look at the picture, then go test -update ./cmd/internal/diagram:\n%s", file, diff)
+			t.Errorf("%s (-want +got); look at the picture, then go test -update ./intentapi/diagram:\n%s", file, diff)
 		}
 	}
 }
@@ -58,7 +59,7 @@ func TestNoOverlap(t *testing.T) {
 			}
 		}
 	}
-	evil := &traffic.Graph{Nodes: []traffic.Node{{ID: "a", Kind: traffic.Host, Name: `<script>"&`}}}
+	evil := &response.Traffic{Nodes: []response.TrafficNode{{ID: "a", Kind: response.NodeHost, Name: `<script>"&`}}}
 	for d := xml.NewDecoder(strings.NewReader(SVG(evil))); ; {
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {

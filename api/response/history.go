@@ -1,0 +1,26 @@
+package response
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// HistoryEntry is one change of one object. The audit log has neither Before nor After.
+type HistoryEntry struct {
+	Revision intent.Revision `json:"revision"`
+	At       time.Time       `json:"at"`
+	By       string          `json:"by,omitempty"`
+	Path     intent.Path     `json:"path"`
+	Effect   intent.Effect   `json:"effect"`
+	Before   *Object         `json:"before,omitempty"`
+	After    *Object         `json:"after,omitempty"`
+}
+
+// BundleRevision is a revision at which the bundle of a cluster changed.
+type BundleRevision struct {
+	Revision intent.Revision `json:"revision"`
+	At       time.Time       `json:"at"`
+	Hash     string          `json:"hash"`    // the ETag of the JSON bundle
+	Objects  int             `json:"objects"` // how many it had then
+}

@@ -1,0 +1,28 @@
+package response
+
+import "github.com/meshwright/meshwright/api/intent"
+
+// Object is a stored object, without its private keys.
+type Object struct {
+	Metadata intent.Metadata `json:"metadata"`
+
+	// Spec is an [intent.Spec]. A decoder fills the one that it finds here, or else makes a map.
+	Spec any `json:"spec"`
+
+	Warnings []string `json:"warnings,omitempty"` // only in the response to a write
+}
+
+// FoundObject is a result of a search.
+type FoundObject struct {
+	Path        intent.Path `json:"path"`
+	Kind        intent.Kind `json:"kind"`
+	Description string      `json:"description,omitempty"`
+}
+
+// Event is one change of one object in a watch.
+type Event struct {
+	Revision intent.Revision `json:"revision"`
+	Path     intent.Path     `json:"path"`
+	Type     intent.Method   `json:"type"` // PUT or DELETE
+	Object   *Object         `json:"object,omitempty"`
+}

@@ -1,0 +1,40 @@
+package response
+
+import (
+	"encoding/json"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+)
+
+// Preview is the result of a dry run, or the difference between two revisions.
+type Preview struct {
+	Revision intent.Revision `json:"revision"` // of the store before the change
+	Clusters []ClusterDiff   `json:"clusters"` // in name order; only those that see a change
+	Warnings []string        `json:"warnings"`
+	Objects  []ObjectChange  `json:"objects"`
+	Traffic  []CallChange    `json:"traffic"`
+	Steps    []waves.Step    `json:"steps,omitempty"` // of a rollout
+}
+
+// ObjectChange is a stored object before and after a write.
+type ObjectChange struct {
+	Path   intent.Path   `json:"path"`
+	Effect intent.Effect `json:"effect"`
+	Before *Object       `json:"before,omitempty"`
+	After  *Object       `json:"after,omitempty"`
+}
+
+// ClusterDiff is the effect of a change on the generated objects of one cluster.
+type ClusterDiff struct {
+	Cluster string           `json:"cluster"` // provider/cluster
+	Added   []map[string]any `json:"added"`   // manifests
+	Changed []ObjectPatch    `json:"changed"`
+	Removed []ObjectRef      `json:"removed"`
+}
+
+// ObjectPatch is the change of a generated object as a JSON merge patch (RFC 7396).
+type ObjectPatch struct {
+	ObjectRef
+	Patch json.RawMessage `json:"patch"`
+}

@@ -1,0 +1,18 @@
+package response
+
+import "github.com/meshwright/meshwright/api/intent"
+
+// Restore is the result of restoring a backup.
+type Restore struct {
+	Revision intent.Revision `json:"revision"` // after the restore
+	Backup   BackupOrigin    `json:"backup"`
+	Created  int             `json:"created"` // number of objects
+	Replaced int             `json:"replaced"`
+	Deleted  int             `json:"deleted"`
+}
+
+// BackupOrigin is the store and the revision from which a backup was taken.
+type BackupOrigin struct {
+	Store    string          `json:"store"`
+	Revision intent.Revision `json:"revision"`
+}

@@ -1,0 +1,17 @@
+package response
+
+import "github.com/meshwright/meshwright/api/intent"
+
+// Transaction is the result of a transaction.
+type Transaction struct {
+	Revision intent.Revision   `json:"revision"`
+	Results  []OperationResult `json:"results"`
+	Warnings []string          `json:"warnings,omitempty"`
+}
+
+// OperationResult is the effect of one operation.
+type OperationResult struct {
+	Path   intent.Path   `json:"path"`
+	Effect intent.Effect `json:"effect"`
+	Object *Object       `json:"object,omitempty"` // nil if it is deleted
+}

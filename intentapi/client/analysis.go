@@ -1,0 +1,28 @@
+package client
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// Analysis returns the findings of Istio's analyzers on a cluster, or on all clusters for "".
+func (c *Client) Analysis(ctx context.Context, cluster intent.Path) (analysis response.Analysis, err error) {
+	err = c.Get(ctx, string(cmp.Or(cluster, "/v2"))+"/analysis", nil, &analysis)
+	return analysis, err
+}
+
+// Traffic returns the call graph of the groups at or below a path, on a provider/cluster. Each
+// may be "" for all.
+func (c *Client) Traffic(ctx context.Context, path, cluster string) (graph response.Traffic, err error) {
+	err = c.Get(ctx, "/v2/traffic", newQuery(map[string]string{"path": path, "cluster": cluster}), &graph)
+	return graph, err
+}
+
+// Outage returns the impact that the loss of a cluster would have.
+func (c *Client) Outage(ctx context.Context, cluster intent.Path) (outage response.Outage, err error) {
+	err = c.Get(ctx, string(cluster)+"/outage", nil, &outage)
+	return outage, err
+}

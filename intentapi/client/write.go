@@ -1,0 +1,76 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// WriteOptions are the options that all writes have.
+type WriteOptions struct {
+	DryRun  bool
+	Rollout string // the strategy in JSON, if clusters get the change in waves
+}
+
+// WriteResult is the outcome of a write. A write of a single object has no Results.
+type WriteResult struct {
+	response.Transaction
+	Rollout string            `json:"name"` // the name of the rollout that the write has started, if any
+	Preview *response.Preview `json:"-"`    // of a dry run; then the other fields are empty
+}
+
+// Apply commits a transaction, or starts its rollout.
+func (c *Client) Apply(ctx context.Context, t *Transaction) (WriteResult, error) {
+	return c.transact(ctx, t, false)
+}
+
+// Preview returns the effects that a transaction would have, and changes nothing.
+func (c *Client) Preview(ctx context.Context, t *Transaction) (*response.Preview, error) {
+	result, err := c.transact(ctx, t, true)
+	return result.Preview, err
+}
+
+func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (WriteResult, error) {
+	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()}, WriteOptions{dryRun, t.Rollout})
+	return result, withPlaces(err, t.locate)
+}
+
+// ApplyFields merges the body of an operation into its object by server-side apply. With force,
+// the manager takes over conflicting fields.
+func (c *Client) ApplyFields(ctx context.Context, op Operation, manager string, force bool, o WriteOptions) (WriteResult, error) {
+	query := url.Values{"fieldManager": {manager}, "force": {strconv.FormatBool(force)}}
+	result, err := c.write(ctx, Request{Method: http.MethodPatch, Path: op.Path, Query: query, Body: op.Body, Type: "application/apply-patch+yaml"}, o)
+	return result, withPlaces(err, op.Locate)
+}
+
+// Rollback writes an object again as it was at an earlier resourceVersion.
+func (c *Client) Rollback(ctx context.Context, path intent.Path, version string, o WriteOptions) (WriteResult, error) {
+	body, _ := json.Marshal(map[string]string{"resourceVersion": version}) // strings always encode
+	return c.write(ctx, Request{Method: http.MethodPost, Path: string(path) + "/rollback", Body: body}, o)
+}
+
+// RestoreGroup writes a deployment intent group and all objects below it as they were at a moment:
+// a revision or a time (RFC 3339).
+func (c *Client) RestoreGroup(ctx context.Context, group intent.Path, moment string, o WriteOptions) (WriteResult, error) {
+	body, _ := json.Marshal(map[string]string{"to": moment}) // strings always encode
+	return c.write(ctx, Request{Method: http.MethodPost, Path: string(group) + "/restore", Body: body}, o)
+}
+
+func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
+	query := newQuery(map[string]string{"rollout": o.Rollout})
+	maps.Copy(query, r.Query)
+	r.Query = query
+	var answer any = &result
+	if o.DryRun {
+		query.Set("dryRun", "true")
+		answer = &result.Preview
+	}
+	err = c.doJSON(ctx, r, answer)
+	return result, err
+}
