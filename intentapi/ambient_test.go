@@ -5,8 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -20,7 +21,7 @@ func TestAmbientStatus(t *testing.T) {
 	relaySees := func(plane intent.DataPlane) {
 		at = at.Add(time.Second)
 		report := intent.Acknowledgment{Cluster: path, Type: intent.RelayType, At: at, Relay: &intent.RelayReport{DataPlane: plane}}
-		if _, err := s.store.Propose(t.Context(), intent.Command{Kind: intent.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
+		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -12,12 +12,13 @@ import (
 	"github.com/gin-gonic/gin"
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
@@ -25,7 +26,7 @@ import (
 // DNSNames knows the external names that the server itself publishes.
 type DNSNames interface {
 	// Status returns the state of those names that the server publishes.
-	Status(ctx context.Context, set *intent.Set, names []string) []response.DNSName
+	Status(ctx context.Context, set *state.Set, names []string) []response.DNSName
 }
 
 // Config configures the API. The fields are required, except those that may be nil.

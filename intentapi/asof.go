@@ -6,14 +6,15 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // earlierSet returns the Set of a revision, or a problem if the history does not have all
 // that the bundle of the cluster depended on. Without a cluster, only the intents must be known.
-func (r *request) earlierSet(cluster intent.Path, revision intent.Revision) (*intent.Set, error) {
+func (r *request) earlierSet(cluster intent.Path, revision intent.Revision) (*state.Set, error) {
 	if revision > r.Set.Revision() { // the client may know it from another node
 		if err := r.Barrier(); err != nil {
 			return nil, err
@@ -35,7 +36,7 @@ func (r *request) earlierSet(cluster intent.Path, revision intent.Revision) (*in
 
 // setAt returns the Set at a moment, which is a revision or a time (RFC 3339). place is the field
 // of the request that gives it.
-func (r *request) setAt(cluster intent.Path, moment, place string) (*intent.Set, error) {
+func (r *request) setAt(cluster intent.Path, moment, place string) (*state.Set, error) {
 	if revision, err := strconv.ParseUint(moment, 10, 64); err == nil {
 		return r.earlierSet(cluster, intent.Revision(revision))
 	}

@@ -8,21 +8,21 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Backups writes and restores backups of the store.
 type Backups interface {
 	// WriteBackup writes a Set of this store as a backup.
-	WriteBackup(context.Context, io.Writer, *intent.Set) error
+	WriteBackup(context.Context, io.Writer, *state.Set) error
 	// ReadBackup reads a backup to its end and verifies it.
-	ReadBackup(io.Reader) (*intent.Set, error)
+	ReadBackup(io.Reader) (*state.Set, error)
 	// Restore replaces everything in the store with a backup, if author still has the
 	// roles in authorization. Its errors are those of [Store.Propose].
-	Restore(ctx context.Context, backup *intent.Set, author string, authorization *intent.Authorization) (intent.Result, error)
+	Restore(ctx context.Context, backup *state.Set, author string, authorization *state.Authorization) (state.Result, error)
 }
 
 // backupType is the media type of a backup.
@@ -73,7 +73,7 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	var done intent.Result
+	var done state.Result
 	if dryRun {
 		_, done, err = r.Store.Set().Restore(backup, r.Now())
 	} else {
@@ -103,7 +103,7 @@ func postBackup(r *request) (*rest.Response, error) {
 
 // readBackup reads the request's body, which may be larger and take longer than that of
 // other requests.
-func (r *request) readBackup() (*intent.Set, error) {
+func (r *request) readBackup() (*state.Set, error) {
 	control := http.NewResponseController(r.Gin.Writer)
 	body := http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.MaxBackup)
 	backup, err := r.Backups.ReadBackup(&deadlineReader{body, control, r.WriteTimeout})

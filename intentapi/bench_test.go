@@ -16,7 +16,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -65,7 +65,7 @@ func BenchmarkServe(b *testing.B) {
 
 // inMemory returns an API with a store that keeps nothing.
 func inMemory(b testing.TB) *intentapi.API {
-	m := &memory{set: intent.NewSet()}
+	m := &memory{set: state.NewSet()}
 	var unused struct { // by writes
 		backups
 		members
@@ -94,13 +94,13 @@ type (
 // memory is a store that applies commands, but keeps nothing.
 type memory struct {
 	rest.Store // what the benchmark doesn't use
-	set        *intent.Set
+	set        *state.Set
 }
 
-func (m *memory) Set() *intent.Set { return m.set }
-func (m *memory) Ready() error     { return nil }
+func (m *memory) Set() *state.Set { return m.set }
+func (m *memory) Ready() error    { return nil }
 
-func (m *memory) Propose(_ context.Context, c intent.Command) (intent.Result, error) {
+func (m *memory) Propose(_ context.Context, c state.Command) (state.Result, error) {
 	next, result, err := m.set.Apply(c)
 	m.set = next
 	return result, err

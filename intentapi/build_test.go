@@ -9,8 +9,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -28,7 +29,7 @@ type gatedSource struct {
 	onSince  func()
 }
 
-func (g *gatedSource) Set() *intent.Set {
+func (g *gatedSource) Set() *state.Set {
 	g.mu.Lock()
 	isClosed := g.isClosed
 	g.mu.Unlock()
@@ -42,7 +43,7 @@ func (g *gatedSource) Set() *intent.Set {
 	return g.Source.Set()
 }
 
-func (g *gatedSource) Since(revision intent.Revision) ([]intent.Transaction, bool) {
+func (g *gatedSource) Since(revision intent.Revision) ([]state.Transaction, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.onSince != nil {

@@ -8,10 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // reportInterval is the time after which a report that says nothing new is stored again,
@@ -50,7 +51,7 @@ func postReport(r *request) (*rest.Response, error) {
 	if last := set.Acknowledged(p)[intent.BundleType]; next.At.Sub(last.At) < reportInterval && next.Version == last.Version && next.Failed == last.Failed && slices.Equal(next.Failures, last.Failures) {
 		return done, nil
 	}
-	_, err = r.Propose(intent.Command{Kind: intent.Acknowledge, At: next.At, Acknowledgments: []intent.Acknowledgment{next}})
+	_, err = r.Propose(state.Command{Kind: state.Acknowledge, At: next.At, Acknowledgments: []intent.Acknowledgment{next}})
 	return done, err
 }
 

@@ -4,9 +4,10 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 )
 
@@ -65,7 +66,7 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 }
 
 // continuedSet returns the Set at which a page begins.
-func (r *request) continuedSet(cluster intent.Path) (*intent.Set, error) {
+func (r *request) continuedSet(cluster intent.Path) (*state.Set, error) {
 	token := r.Gin.Query("continue")
 	if token == "" {
 		return r.Set, nil

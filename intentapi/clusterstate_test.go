@@ -7,10 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -50,7 +51,7 @@ func (s *server) relayReports(report intent.RelayReport) {
 	s.t.Helper()
 	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &report)
-	if _, err := s.store.Propose(s.t.Context(), intent.Command{Kind: intent.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
 		s.t.Fatal(err)
 	}
 }

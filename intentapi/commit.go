@@ -3,11 +3,12 @@ package intentapi
 import (
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/conflict"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 )
 
@@ -17,10 +18,10 @@ import (
 // If it is known who manages the fields of an object, the author manages those that the
 // command changes. That depends on the current object, so it is worked out again if somebody
 // else changes the object meanwhile.
-func (r *request) commit(command intent.Command) (commitResult, error) {
-	command.Kind = intent.Transact
+func (r *request) commit(command state.Command) (commitResult, error) {
+	command.Kind = state.Transact
 	var done commitResult
-	err := conflict.Retry(r.Store, func(set *intent.Set) error {
+	err := conflict.Retry(r.Store, func(set *state.Set) error {
 		r.Set = set
 		managed, err := r.setManagers(command)
 		if err == nil {
@@ -35,7 +36,7 @@ func (r *request) commit(command intent.Command) (commitResult, error) {
 //
 // A write that changes nothing gets the current warnings: those of the first time are
 // not stored.
-func (r *request) commitOnce(command intent.Command) (commitResult, error) {
+func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	dryRun, err := r.BoolParameter("dryRun")
 	if err != nil {
 		return commitResult{}, err
@@ -78,7 +79,7 @@ func (r *request) commitOnce(command intent.Command) (commitResult, error) {
 // applyLocally applies a command to this node's Set, without committing it. Before
 // it returns a refusal, it tries again with everything that is committed: the client
 // may have written to another node just before.
-func (r *request) applyLocally(command intent.Command) (*intent.Set, intent.Result, error) {
+func (r *request) applyLocally(command state.Command) (*state.Set, state.Result, error) {
 	next, result, err := r.Set.Apply(command)
 	if err == nil {
 		return next, result, nil
@@ -103,7 +104,7 @@ func (r *request) commitOperation(op intent.Op) (commitResult, error) {
 	if err != nil {
 		return commitResult{}, err
 	}
-	done, err := r.commit(intent.Command{ID: key, Ops: []intent.Op{op}})
+	done, err := r.commit(state.Command{ID: key, Ops: []intent.Op{op}})
 	return done, locateViolations(err, op.Path)
 }
 
@@ -116,12 +117,12 @@ func (r *request) commitOperations(ops []intent.Op) (commitResult, error) {
 	if err != nil {
 		return commitResult{}, err
 	}
-	return r.commit(intent.Command{ID: key, Ops: ops})
+	return r.commit(state.Command{ID: key, Ops: ops})
 }
 
 // commitResult is the result of a command, or of its dry run.
 type commitResult struct {
-	intent.Result
+	state.Result
 	warnings []string          // for the author of the command
 	rollout  *response.Rollout // that the command has started
 	preview  *response.Preview // of a dry run

@@ -3,8 +3,8 @@ package intentapi
 import (
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // getDiff returns what differs between two moments: intents, calls, and the objects of clusters.

@@ -16,7 +16,7 @@
 //     (x-roles). Query parameters are checked against the description. The
 //     handler reads a body with r.ReadForm, which checks it.
 //  2. Add it to routes in routes.go. Its handler goes into the file of its subject.
-//  3. If the handler writes, send an [intent.Command] with r.commit or r.Propose: the
+//  3. If the handler writes, send an [state.Command] with r.commit or r.Propose: the
 //     store then checks the caller's roles, and the audit log gets the outcome. Any
 //     other write, such as a change of the members, must call r.AuthorizeLatest before
 //     and r.RecordOutcome after it.

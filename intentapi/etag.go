@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // readConditions reads the If-Match and If-None-Match headers of a write. Without

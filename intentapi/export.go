@@ -11,11 +11,12 @@ import (
 	"filippo.io/age"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // exportQuery says which objects are requested, and for whom their private keys are sealed.
@@ -63,7 +64,7 @@ func (r *request) exportQuery() (exportQuery, error) {
 }
 
 // includes reports whether an object is requested: itself, or with one above it.
-func (q *exportQuery) includes(set *intent.Set, o *intent.Object) bool {
+func (q *exportQuery) includes(set *state.Set, o *intent.Object) bool {
 	if string(o.Path) != q.top && !strings.HasPrefix(string(o.Path), q.top+"/") {
 		return false
 	}

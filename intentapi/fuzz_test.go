@@ -11,11 +11,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // fuzzCollection are collections to write to, by kind.
@@ -134,7 +135,7 @@ func FuzzTransaction(f *testing.F) {
 			checkRefusal(t, err)
 			return
 		}
-		_, _, err = intent.NewSet().Apply(intent.Command{Kind: intent.Transact, At: time.Unix(0, 0), Ops: ops})
+		_, _, err = state.NewSet().Apply(state.Command{Kind: state.Transact, At: time.Unix(0, 0), Ops: ops})
 		if err == nil {
 			return
 		}

@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // getHealth says that the process answers.

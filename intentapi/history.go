@@ -8,9 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // getHistory returns the changes of an object, the newest first. A deleted object still
@@ -40,7 +41,7 @@ func getAudit(r *request) (*rest.Response, error) {
 	}
 	author, hasAuthor := r.Gin.GetQuery("by")
 	top := canonicalPrefix(r.Gin.Query("path"))
-	entries := func(yield func(*intent.HistoryEntry, *intent.Object) bool) {
+	entries := func(yield func(*state.HistoryEntry, *intent.Object) bool) {
 		for e := range r.Set.History() {
 			if e.Revision <= since {
 				return
@@ -56,7 +57,7 @@ func getAudit(r *request) (*rest.Response, error) {
 
 // listHistory returns one page of entries. Unlike a list of
 // objects, a page has a limit even if the request sets none.
-func (r *request) listHistory(entries iter.Seq2[*intent.HistoryEntry, *intent.Object], withObjects bool) (*rest.Response, error) {
+func (r *request) listHistory(entries iter.Seq2[*state.HistoryEntry, *intent.Object], withObjects bool) (*rest.Response, error) {
 	limit, err := r.pageLimit()
 	if err != nil {
 		return nil, err

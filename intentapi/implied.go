@@ -3,9 +3,10 @@ package intentapi
 import (
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // impliedResource is a resource of EMCO that needs no object in Meshwright.
@@ -61,7 +62,7 @@ func deleteImplied(r *request) (*rest.Response, error) {
 }
 
 // isInUse reports whether there is anything below a resource that needs no object.
-func isInUse(set *intent.Set, p intent.Path) bool {
+func isInUse(set *state.Set, p intent.Path) bool {
 	if group := set.Get(p.Group()); group != nil { // a generic placement intent, or one of the group's intents
 		return p.Collection() == string(group.Path)+"/generic-placement-intents" && len(emco.AppIntentsOf(set, group, p.Name())) > 0
 	}

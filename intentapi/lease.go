@@ -5,10 +5,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 const leaseTemplate = "/v2/leases/{lease}"
@@ -52,7 +53,7 @@ func putLease(r *request) (*rest.Response, error) {
 	if err := lease.Validate(); err != nil {
 		return nil, err
 	}
-	done, renewal, err := r.proposeLease(intent.Acquire, lease)
+	done, renewal, err := r.proposeLease(state.Acquire, lease)
 	switch {
 	case err != nil:
 		return nil, err
@@ -73,7 +74,7 @@ func deleteLease(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	done, _, err := r.proposeLease(intent.Release, intent.Lease{Name: p.Name()})
+	done, _, err := r.proposeLease(state.Release, intent.Lease{Name: p.Name()})
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +83,7 @@ func deleteLease(r *request) (*rest.Response, error) {
 
 // proposeLease proposes to acquire or release a lease. ByToken says that the request
 // names the lease's token.
-func (r *request) proposeLease(kind intent.CommandKind, lease intent.Lease) (done intent.Result, byToken bool, err error) {
+func (r *request) proposeLease(kind state.CommandKind, lease intent.Lease) (done state.Result, byToken bool, err error) {
 	if tags := r.Gin.Request.Header.Values("If-Match"); len(tags) > 0 {
 		if lease.Token = parseLeaseToken(strings.Trim(tags[0], `"`)); lease.Token == 0 {
 			return done, true, problem.New(http.StatusBadRequest, "If-Match: must be the lease's token, which is its ETag")
@@ -92,14 +93,14 @@ func (r *request) proposeLease(kind intent.CommandKind, lease intent.Lease) (don
 	if err != nil {
 		return done, false, err
 	}
-	command := intent.Command{Kind: kind, ID: key, Lease: &lease}
+	command := state.Command{Kind: kind, ID: key, Lease: &lease}
 	r.SetAuthor(&command)
 	done, err = r.Propose(command)
 	return done, lease.Token != 0, err
 }
 
 // addLease makes a command depend on the lease in the request's header.
-func (r *request) addLease(command *intent.Command) error {
+func (r *request) addLease(command *state.Command) error {
 	given := r.Gin.Request.Header.Values(leaseHeader)
 	if len(given) == 0 {
 		return nil

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // getLogLevel returns the lowest level that this node logs.

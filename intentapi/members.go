@@ -4,8 +4,8 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Members changes which nodes the store has. Errors are refusals,

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // update is a write of a part of an object: it makes the next version of the object out of
@@ -227,7 +228,7 @@ func getPart(r *request) (*rest.Response, error) {
 }
 
 // findPart returns a part of an object in EMCO's form, all of them for a collection, or nil.
-func findPart(set *intent.Set, owner *intent.Object, part emco.Part, warnings []string) any {
+func findPart(set *state.Set, owner *intent.Object, part emco.Part, warnings []string) any {
 	if part.Collection == emco.Labels {
 		labels := emco.LabelsOf(owner)
 		if part.Name == "" {

@@ -1,14 +1,15 @@
 package intentapi
 
 import (
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // previewChanges returns what differs between two Sets, as far as canSee allows.
-func (r *request) previewChanges(old, next *intent.Set, changes []intent.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
+func (r *request) previewChanges(old, next *state.Set, changes []state.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
 	out, err := snapshot.Preview(old, next, changes, canSee)
 	if err != nil {
 		return nil, err

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/raftstore"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const relayPath = clustersPath + "/edge-1/relay"

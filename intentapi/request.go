@@ -3,8 +3,8 @@ package intentapi
 import (
 	"github.com/gin-gonic/gin"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // request is one request, together with the parts of the API that handlers need.

@@ -8,8 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -48,8 +49,8 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 			lost := root.must(200, "GET", binding, "").body
 
 			store.paused.Store(store.Store.Set())
-			if _, err := store.Store.Propose(t.Context(), intent.Command{
-				Kind: intent.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: intent.Path(binding)}},
+			if _, err := store.Store.Propose(t.Context(), state.Command{
+				Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: intent.Path(binding)}},
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -115,8 +116,8 @@ func TestReadAfterRoleRemoval(t *testing.T) {
 	root, viewer := caller("root"), caller("viewer")
 	viewer.must(200, "GET", inboundPath, "")
 	store.paused.Store(store.Store.Set())
-	if _, err := store.Store.Propose(t.Context(), intent.Command{
-		Kind: intent.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: "/v2/role-bindings/viewer"}},
+	if _, err := store.Store.Propose(t.Context(), state.Command{
+		Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: "/v2/role-bindings/viewer"}},
 	}); err != nil {
 		t.Fatal(err)
 	}

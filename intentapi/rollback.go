@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // rollBackObject writes an object as it was at an earlier version, like a PUT of that
@@ -110,7 +111,7 @@ func restoreGroup(r *request) (*rest.Response, error) {
 }
 
 // restoreOperations returns the operations that restore a group, if they are legal.
-func (r *request) restoreOperations(earlier *intent.Set, group intent.Path) ([]intent.Op, error) {
+func (r *request) restoreOperations(earlier *state.Set, group intent.Path) ([]intent.Op, error) {
 	for _, o := range r.rolloutsWithin(group) {
 		if o.Spec.(*intent.RolloutSpec).Progress.Phase != waves.RollingBack {
 			return nil, intent.Errorf(intent.Conflict, "rollout %s would change the group again: abort it first", o.Path.Name())

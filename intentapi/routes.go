@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // route is one operation of the OpenAPI document, with its handler.

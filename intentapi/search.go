@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // searchObjects finds objects by the words in their paths. It returns the first ones, kind by

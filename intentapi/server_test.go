@@ -23,8 +23,8 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -34,8 +34,8 @@ type faultyStore struct {
 	rest.Store
 	propose func() error
 	set     func()
-	paused  atomic.Pointer[intent.Set] // what Set shows until a barrier makes it catch up
-	cutOff  atomic.Bool                // barriers fail, and the store is not available
+	paused  atomic.Pointer[state.Set] // what Set shows until a barrier makes it catch up
+	cutOff  atomic.Bool               // barriers fail, and the store is not available
 }
 
 func (f *faultyStore) Available() error {
@@ -45,14 +45,14 @@ func (f *faultyStore) Available() error {
 	return f.Store.Available()
 }
 
-func (f *faultyStore) Propose(ctx context.Context, c intent.Command) (intent.Result, error) {
+func (f *faultyStore) Propose(ctx context.Context, c state.Command) (state.Result, error) {
 	if f.propose != nil {
-		return intent.Result{}, f.propose()
+		return state.Result{}, f.propose()
 	}
 	return f.Store.Propose(ctx, c)
 }
 
-func (f *faultyStore) Set() *intent.Set {
+func (f *faultyStore) Set() *state.Set {
 	if f.set != nil {
 		f.set()
 	}

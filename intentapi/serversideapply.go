@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // maxManagerName limits the length of a field manager's name.
@@ -53,7 +54,7 @@ func applyFields(r *request) (*rest.Response, error) {
 
 // setManagers returns a command with the managers of the fields that it changes. It then holds
 // only for the current versions of these objects.
-func (r *request) setManagers(command intent.Command) (managed intent.Command, err error) {
+func (r *request) setManagers(command state.Command) (managed state.Command, err error) {
 	if r.knowsManagers {
 		return command, nil
 	}

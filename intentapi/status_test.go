@@ -7,9 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -220,7 +221,7 @@ func TestRelayReports(t *testing.T) {
 	report := func(revision intent.Revision, r intent.RelayReport) {
 		t.Helper()
 		at = at.Add(time.Second)
-		if _, err := s.store.Propose(t.Context(), intent.Command{Kind: intent.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
+		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
 			{Cluster: path, Type: intent.RelayType, Revision: revision, At: at, Relay: &r},
 		}}); err != nil {
 			t.Fatal(err)
@@ -292,7 +293,7 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 		unused.FailedObject = intent.FailedObject{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	if _, err := s.store.Propose(t.Context(), intent.Command{Kind: intent.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
+	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
 		{Cluster: path, Type: intent.RelayType, At: at, Relay: &intent.RelayReport{Unused: []intent.UnusedObject{unused}}},
 	}}); err != nil {
 		t.Fatal(err)

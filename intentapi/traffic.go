@@ -4,10 +4,10 @@ import (
 	"errors"
 	"net/http"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 

@@ -6,14 +6,15 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/emco"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/conflict"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // postTransaction carries out all operations of a transaction, or none.
@@ -180,7 +181,7 @@ func decodeState(p intent.Path, value any) (*intent.ObjectState, error) {
 
 // transactionView is what a transaction would make of a Set, for the updates in it.
 type transactionView struct {
-	set     *intent.Set
+	set     *state.Set
 	written map[intent.Path]*intent.Object // nil for a deleted object
 }
 
@@ -238,7 +239,7 @@ func (r *request) commitUpdates(body any, ops []intent.Op, updates map[int]*upda
 	}
 	var done commitResult
 	resolved := ops
-	err = conflict.Retry(r.Store, func(set *intent.Set) (err error) {
+	err = conflict.Retry(r.Store, func(set *state.Set) (err error) {
 		r.Set = set
 		var warnings []string
 		if command.Ops, warnings, err = r.resolveUpdates(ops, updates); err != nil {

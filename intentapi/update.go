@@ -5,9 +5,10 @@ import (
 	"encoding/base64"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/conflict"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // updateObject replaces an object with what update makes of the current one, which is
@@ -29,7 +30,7 @@ func (r *request) updateObject(p intent.Path, content []any, update func(old *in
 		}
 	}
 	var done commitResult
-	err = conflict.Retry(r.Store, func(set *intent.Set) error {
+	err = conflict.Retry(r.Store, func(set *state.Set) error {
 		r.Set = set
 		old := set.Get(p)
 		o, err := update(old)
@@ -47,14 +48,14 @@ func (r *request) updateObject(p intent.Path, content []any, update func(old *in
 
 // newUpdateCommand returns the command of an update, without its operation. The digest
 // is that of the request's content, because the operation depends on the current object.
-func (r *request) newUpdateCommand(content []any) (intent.Command, error) {
+func (r *request) newUpdateCommand(content []any) (state.Command, error) {
 	key, err := r.IdempotencyKey()
 	if err != nil || key == "" {
-		return intent.Command{}, err
+		return state.Command{}, err
 	}
 	text, err := manifest.EncodeJSON(content)
 	sum := sha256.Sum256(text)
-	return intent.Command{ID: key, Digest: base64.RawStdEncoding.EncodeToString(sum[:])}, err
+	return state.Command{ID: key, Digest: base64.RawStdEncoding.EncodeToString(sum[:])}, err
 }
 
 // requireVersion returns the conditions of an update: those of the client, and that the object

@@ -9,11 +9,12 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // watchChanges streams every change after a revision as server-sent events.
@@ -118,8 +119,8 @@ const maxEventsInMemory = 1000
 // encodeEvents yields the events of a transaction that the caller may read, many at a
 // time. Only the last event has the id: a client that loses the connection before it
 // gets the whole transaction again.
-func (r *request) encodeEvents(t intent.Transaction) iter.Seq2[[]byte, error] {
-	changes := slices.DeleteFunc(slices.Clone(t.Changes), func(c intent.Change) bool {
+func (r *request) encodeEvents(t state.Transaction) iter.Seq2[[]byte, error] {
+	changes := slices.DeleteFunc(slices.Clone(t.Changes), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGeneratorResult || !r.CanRead(c.Path)
 	})
 	return func(yield func([]byte, error) bool) {

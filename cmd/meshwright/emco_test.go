@@ -17,9 +17,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // emcoFiles are the files of a folder in the order in which EMCO's examples send them.

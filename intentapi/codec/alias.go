@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // fieldAliases maps the spellings that EMCO's clients use for fields of a spec to

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/manifest"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // Decoder reads the objects in requests. The form of their bodies is that of Document.

@@ -5,7 +5,8 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // RedactKeys returns an object as clients see it: with fingerprints instead of private
@@ -89,7 +90,7 @@ var keyFields = map[intent.Kind][]string{
 // RestoreKey replaces the fingerprint in a body with the private key that the object
 // has: a client can edit an object as it read it, without having the key. Any other
 // fingerprint stays, and is refused because it is not a key.
-func RestoreKey(set *intent.Set, p intent.Path, body any) {
+func RestoreKey(set *state.Set, p intent.Path, body any) {
 	place := keyFields[p.Kind()]
 	if place == nil {
 		return
@@ -105,7 +106,7 @@ func RestoreKey(set *intent.Set, p intent.Path, body any) {
 }
 
 // RestoreKeys calls RestoreKey for each operation of a transaction.
-func RestoreKeys(set *intent.Set, body any) {
+func RestoreKeys(set *state.Set, body any) {
 	members, _ := body.(map[string]any)
 	list, _ := members["operations"].([]any)
 	for _, item := range list {

@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // AppIntent says where an app runs, as EMCO's clients write it. It is a placement of the
@@ -127,7 +128,7 @@ func WithoutAppIntent(group *intent.Object, part Part) *intent.Object {
 
 // AppIntentsOf returns the placements of a group in EMCO's form that belong to a generic
 // placement intent. Clusters that a selector matches are named.
-func AppIntentsOf(set *intent.Set, group *intent.Object, placementIntent string) []AppIntent {
+func AppIntentsOf(set *state.Set, group *intent.Object, placementIntent string) []AppIntent {
 	out := []AppIntent{}
 	for _, p := range group.Spec.(*intent.GroupSpec).Placements {
 		above, name := p.SplitIntentName()

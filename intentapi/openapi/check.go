@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // check returns where a value differs from the schema, sorted by field.

@@ -6,7 +6,7 @@ import (
 
 	merge "sigs.k8s.io/structured-merge-diff/v6/schema"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // anyType is the type of a value about which the document says nothing, such as the spec of an

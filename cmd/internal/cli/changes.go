@@ -7,9 +7,9 @@ import (
 	"io"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Change is what a command did to one object.

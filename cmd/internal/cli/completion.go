@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // CompletePath completes the path of an object: with the names that the server has

@@ -18,10 +18,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // bundleSource gets the bundles of a cluster from a server.

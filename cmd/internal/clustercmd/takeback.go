@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/importer"
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const takeBackLong = `Undo an import: create the objects in a backup again in the cluster's API server, and then delete the Istio

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/emco"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // addEMCO adds a document of EMCO's emcoctl: resourceContext.anchor is the path of

@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 func TestSortParentsFirst(t *testing.T) {

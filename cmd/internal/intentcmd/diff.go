@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const diffLong = `Print how the objects that files describe differ from those in the store, as a unified diff. The server compares

@@ -10,9 +10,9 @@ import (
 	"github.com/mitchellh/go-wordwrap"
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const explainLong = `Print what a field means, its type, and the values that it takes. Without FIELD, print the kinds of objects.

@@ -3,10 +3,10 @@ package intentcmd
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 const rollbackLong = `Write an object again as it was at an earlier version. ` + "`meshwright history PATH`" + ` lists the versions.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // applyFields merges the fields of each object into what the server has. It returns the

@@ -14,8 +14,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 )
 

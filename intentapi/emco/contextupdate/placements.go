@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // group is a deployment intent group in the REST API.

@@ -3,7 +3,7 @@ package contextupdate
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 func TestUpdateKeepsDataPlane(t *testing.T) {

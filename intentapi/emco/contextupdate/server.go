@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/contextupdatepb"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // Config configures a Server. All fields are required.

@@ -9,8 +9,8 @@ import (
 	"net/netip"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // crossOriginProtection refuses writes that a browser sends for a page of another

@@ -5,13 +5,14 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Authorize refuses the request if the caller's roles in a Set don't allow it.
-func (r *Request) Authorize(set *intent.Set) error {
+func (r *Request) Authorize(set *state.Set) error {
 	if r.Route.Public {
 		return nil
 	}
@@ -40,7 +41,7 @@ func (r *Request) needsStoredRole() bool {
 }
 
 // Authorization returns what the store checks again when it applies a write of the caller.
-func (r *Request) Authorization() *intent.Authorization {
+func (r *Request) Authorization() *state.Authorization {
 	return r.Caller.Authorization(r.required...)
 }
 

@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/manifest"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // ReadBody reads a request's body, JSON or YAML, as [manifest.DecodeJSON] returns

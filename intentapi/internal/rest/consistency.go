@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // waitForSet chooses the Set that the request is answered from: this node's

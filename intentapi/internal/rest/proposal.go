@@ -4,19 +4,20 @@ import (
 	"errors"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // SetAuthor adds to a command its time, its author, and the roles that the author must
 // still have when the command is applied.
-func (r *Request) SetAuthor(command *intent.Command) {
+func (r *Request) SetAuthor(command *state.Command) {
 	command.At, command.By = r.CommandTime(), r.Caller.Name
 	command.Authorization = r.Authorization()
 	command.Confined = !r.Caller.HasRole(r.Set, intent.EditAllProjects)
 }
 
 // Propose adds a command to the replicated log, and returns its result.
-func (r *Request) Propose(command intent.Command) (intent.Result, error) {
+func (r *Request) Propose(command state.Command) (state.Result, error) {
 	result, err := r.server.Store.Propose(r.Context, command)
 	return result, r.RecordOutcome(command.Ops, result.Revision, err)
 }

@@ -11,10 +11,11 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Request is one request, as its handler sees it.
@@ -24,7 +25,7 @@ type Request struct {
 	Route       Route
 	ID          string
 	Caller      *access.Identity // nil before the caller is authenticated
-	Set         *intent.Set      // that the request is answered from
+	Set         *state.Set       // that the request is answered from
 	IsLongLived bool             // a watch or the like: left out of the latency histogram
 
 	server   *Server

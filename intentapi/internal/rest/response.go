@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/manifest"
-	"github.com/meshwright/meshwright/internal/problem"
 )
 
 // Response is what a handler returns.

@@ -12,20 +12,21 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/openapi"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Store is the replicated store.
 type Store interface {
 	// Set returns this node's current Set.
-	Set() *intent.Set
+	Set() *state.Set
 	// Propose returns the result of a command once it is committed, and applied on
 	// this node. An *[intent.Error] says that the command was refused, and an error
 	// that wraps one of package intent says what is known of its outcome. After any
 	// other error the outcome is unknown.
-	Propose(context.Context, intent.Command) (intent.Result, error)
+	Propose(context.Context, state.Command) (state.Result, error)
 	// Barrier waits until this node has everything that was committed before the
 	// call.
 	Barrier(context.Context) error
@@ -33,7 +34,7 @@ type Store interface {
 	Changed() <-chan struct{}
 	// Since returns the transactions after a revision, in order. It returns false if
 	// it no longer has all of them.
-	Since(intent.Revision) ([]intent.Transaction, bool)
+	Since(intent.Revision) ([]state.Transaction, bool)
 	// Ready returns nil once the Set has everything that was committed before the
 	// start, else what is missing.
 	Ready() error
