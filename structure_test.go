@@ -46,9 +46,18 @@ var soleImporters = map[string]string{
 // purePackages, with the packages below them, compute the same result from the same input on
 // each node, whatever its environment. They must not import impurePackages.
 var (
-	purePackages   = []string{"api/intent", "internal/state", "snapshot/plan", "snapshot/generate"}
+	purePackages   = []string{"api/intent", "internal/state", "snapshot/plan", "snapshot/generate", "snapshot/affected", "snapshot/admission"}
 	impurePackages = []string{"os", "math/rand", "math/rand/v2", "crypto/rand", "log", "log/slog", "net/http"}
 )
+
+// forbiddenImports keeps the plan between the intents and the objects: a plan has no type of
+// Istio or Kubernetes, and a renderer does not see the store.
+var forbiddenImports = map[string][]string{
+	"snapshot/plan":             {"istio.io", "k8s.io", "sigs.k8s.io", "google.golang.org/protobuf"},
+	"snapshot/generate":         {module + "/internal/state"},
+	"snapshot/kubernetes":       {module + "/internal/state"},
+	"snapshot/internal/ambient": {module + "/internal/state"},
+}
 
 // listedPackage is a package as go list prints it.
 type listedPackage struct {
@@ -103,6 +112,9 @@ func TestImports(t *testing.T) {
 				if isWithin(path, prefix) && !isWithin(name, sole) {
 					t.Errorf("%s must not import %s: only %s may", name, path, sole)
 				}
+			}
+			if slices.ContainsFunc(forbiddenImports[name], func(prefix string) bool { return isWithin(path, prefix) }) {
+				t.Errorf("%s must not import %s: plans are plain data, and renderers read only plans", name, path)
 			}
 			if isPure && slices.Contains(impurePackages, path) {
 				t.Errorf("%s must not import %s: its result must depend only on its input", name, path)

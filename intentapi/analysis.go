@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
@@ -37,7 +37,7 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 
 // analyze lists what is wrong on some clusters, as far as the caller may know it.
 func (r *request) analyze(clusters ...intent.Path) *rest.Response {
-	found, leftOut := generate.Findings(r.Set, clusters, maxAnalyzed)
+	found, leftOut := admission.Findings(r.Set, clusters, maxAnalyzed)
 	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}, LeftOut: leftOut}}
 	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
 	for _, cluster := range clusters {

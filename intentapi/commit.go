@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 // commit proposes the operations of a command as one transaction. With dryRun=true it
@@ -54,11 +54,11 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return done, err
 	}
 	if !result.Repeated && len(result.Changes) > 0 {
-		if done.warnings, err = generate.ValidateChanges(r.Set, next, result.Changes, r.CanRead); err != nil {
+		if done.warnings, err = admission.ValidateChanges(r.Set, next, result.Changes, r.CanRead); err != nil {
 			return done, err
 		}
 	} else {
-		done.warnings = generate.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
+		done.warnings = admission.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
 	}
 	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
 	if err := r.planRollout(&command, next, &done); err != nil {

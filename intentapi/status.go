@@ -9,7 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // getFleetStatus returns totals, and the clusters that need attention.
@@ -102,7 +103,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	if object == nil {
 		return nil, objectNotFound(p)
 	}
-	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(generate.Warnings(r.Set, p), r.CanRead)}
+	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(admission.Warnings(r.Set, p), r.CanRead)}
 	for _, o := range r.rolloutsWithin(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
@@ -146,7 +147,7 @@ func (r *request) clusterDNSNames(cluster *intent.Object) []response.DNSName {
 		return nil
 	}
 	var inbounds []*intent.Object
-	for _, unit := range generate.ClusterUnits(r.Set, cluster.Path) {
+	for _, unit := range plan.ClusterUnits(r.Set, cluster.Path) {
 		o := r.Set.Get(unit)
 		if o.Kind() != intent.KindInbound || !r.CanSee(cluster.Path, unit) || !zone.Contains(r.Set.ExternalHost(o)) {
 			continue

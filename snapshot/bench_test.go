@@ -7,7 +7,8 @@ import (
 
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/affected"
 )
 
 // BenchmarkOneChange measures the build after a change of one access point, which affects
@@ -87,7 +88,7 @@ func BenchmarkValidate(b *testing.B) {
 	m.MustApply(b, fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
 	transactions, _ := m.Since(old.Revision())
 	for b.Loop() {
-		if _, err := generate.ValidateChanges(old, m.Set(), generate.ChangesOf(transactions), nil); err != nil {
+		if _, err := admission.ValidateChanges(old, m.Set(), affected.ChangesOf(transactions), nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -114,7 +115,7 @@ func BenchmarkServiceWithManyClients(b *testing.B) {
 				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(old.Revision())%1000}
 				m.MustApply(b, fleettest.PutOp(b, fleettest.ClusterPath(1), spec))
 				transactions, _ := m.Since(old.Revision())
-				if _, err := generate.ValidateChanges(old, m.Set(), generate.ChangesOf(transactions), nil); err != nil {
+				if _, err := admission.ValidateChanges(old, m.Set(), affected.ChangesOf(transactions), nil); err != nil {
 					b.Fatal(err)
 				}
 				cache.buildAll(m.Set())

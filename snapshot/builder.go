@@ -9,7 +9,9 @@ import (
 	"sync/atomic"
 
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -33,7 +35,7 @@ type sharedCache struct {
 // sharedKey holds everything that shared objects depend on.
 type sharedKey struct {
 	unit      *intent.Object
-	variant   generate.Variant
+	variant   plan.Variant
 	namespace string
 	set       *intent.Set // nil for an Istio resource, which depends on nothing else
 }
@@ -66,17 +68,17 @@ type unitBuild struct {
 	set       *intent.Set    // that the clusters get
 	unit      *intent.Object // nil: there is no such intent
 	clusters  []intent.Path  // for which it is built, in path order
-	variantOf func(cluster *intent.Object) generate.Variant
+	variantOf func(cluster *intent.Object) plan.Variant
 
 	// Most clusters have the variant of the one before.
-	lastVariant generate.Variant
+	lastVariant plan.Variant
 	lastShared  *generated
 }
 
-func (b *builder) unitBuild(set *intent.Set, path intent.Path, clustersOf generate.ClusterLister) *unitBuild {
+func (b *builder) unitBuild(set *intent.Set, path intent.Path, clustersOf affected.ClusterLister) *unitBuild {
 	out := &unitBuild{builder: b, set: set, unit: set.Get(path)}
 	if out.unit != nil {
-		out.clusters, out.variantOf = clustersOf(set, out.unit), generate.VariantsOf(set, out.unit)
+		out.clusters, out.variantOf = clustersOf(set, out.unit), plan.VariantsOf(set, out.unit)
 	}
 	return out
 }
@@ -110,7 +112,7 @@ func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *
 			made, reliable = made.seal(unit.Path), false
 		}
 	}()
-	variant := generate.VariantsOf(set, unit)(cluster)
+	variant := plan.VariantsOf(set, unit)(cluster)
 	if !variant.IsShared() {
 		return b.encode(set, unit, cluster, usePool), true
 	}
@@ -128,8 +130,8 @@ func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *
 // encode runs the generators of a unit, and encodes what they make.
 func (b *builder) encode(set *intent.Set, unit, cluster *intent.Object, usePool bool) *generated {
 	b.generatedCount.Add(1)
-	resources, problems := generate.Configs(set, unit, cluster)
-	made := &generated{problems: problems, owner: generate.OwnerOf(set, unit, cluster), isAmbient: generate.UsesAmbient(set, unit, cluster)}
+	resources, problems := generate.Configs(plan.Build(set, unit, cluster))
+	made := &generated{problems: problems, owner: plan.OwnerOf(set, unit, cluster), isAmbient: plan.UsesAmbient(set, unit, cluster)}
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
 		if err != nil {

@@ -11,7 +11,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // Source is the store that a Cache reads.
@@ -119,14 +120,14 @@ func (c *Cache) Summary(cluster intent.Path) *Summary {
 // Build builds a cluster's snapshot from a Set, for the caller only: the cache does
 // not keep it. It returns nil if the Set has no such cluster.
 func (c *Cache) Build(set *intent.Set, cluster intent.Path) *Snapshot {
-	return c.buildUnits(set, cluster, generate.ClusterUnits)
+	return c.buildUnits(set, cluster, plan.ClusterUnits)
 }
 
 // BuildFor is like Build, but builds only the part of the snapshot that concerns one
 // intent.
 func (c *Cache) BuildFor(set *intent.Set, cluster, of intent.Path) *Snapshot {
 	return c.buildUnits(set, cluster, func(set *intent.Set, cluster intent.Path) []intent.Path {
-		return generate.UnitsOfIntent(set, cluster, of)
+		return plan.UnitsOfIntent(set, cluster, of)
 	})
 }
 
@@ -140,11 +141,11 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.
 		return nil
 	}
 	b := builder{set: next, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
-	units, _ := generate.UnitsAffectedBy(old, next, stagedChanges(old, next, changes))
+	units, _ := affected.Units(old, next, stagedChanges(old, next, changes))
 	var d clusterDelta
 	for _, unit := range units {
 		was, _ := snap.units.Get(unit)
-		is, _ := b.unitBuild(next, unit, generate.UnitClusters).forCluster(snap.Cluster, nil, false)
+		is, _ := b.unitBuild(next, unit, plan.UnitClusters).forCluster(snap.Cluster, nil, false)
 		d.add(unit, was, is)
 	}
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))

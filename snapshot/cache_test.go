@@ -13,7 +13,8 @@ import (
 
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -189,7 +190,7 @@ func TestObjectsOfIntent(t *testing.T) {
 		t.Errorf("%d objects of the group, want all %d", got, want)
 	}
 	for p, want := range map[intent.Path][]intent.Path{fleettest.GroupPath(0): {fleettest.ClusterPath(0), fleettest.ClusterPath(1)}, fleettest.InboundPath(0, 9): nil} {
-		if diff := cmp.Diff(want, generate.ClustersOf(m.Set(), p)); diff != "" {
+		if diff := cmp.Diff(want, plan.ClustersOf(m.Set(), p)); diff != "" {
 			t.Errorf("clusters of %s (-want +got):\n%s", p, diff)
 		}
 	}
@@ -214,7 +215,7 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 		}
 
 		transactions, _ := m.Since(old.Revision())
-		diff, err := Preview(old, m.Set(), generate.ChangesOf(transactions), nil)
+		diff, err := Preview(old, m.Set(), affected.ChangesOf(transactions), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -322,7 +323,7 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	}
 	cache := newWatchedCache(m)
 	cache.buildAll(m.Set())
-	affected := generate.ClustersOf(m.Set(), tg+"/outbound-intents/a")
+	affected := plan.ClustersOf(m.Set(), tg+"/outbound-intents/a")
 	if len(affected) == 0 {
 		t.Fatal("no cluster is affected")
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -250,7 +250,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 			t.Errorf("after %s, calls are mirrored: %v", step.ops[0].Path, !step.want)
 		}
 		transactions, _ := m.Since(old.Revision())
-		diff, err := Preview(old, m.Set(), generate.ChangesOf(transactions), nil)
+		diff, err := Preview(old, m.Set(), affected.ChangesOf(transactions), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

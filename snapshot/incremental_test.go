@@ -11,7 +11,8 @@ import (
 
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -37,8 +38,8 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 				continue
 			}
 			transactions, _ := m.Since(old.Revision())
-			changes := generate.ChangesOf(transactions)
-			if _, err := generate.ValidateChanges(old, m.Set(), changes, nil); err != nil {
+			changes := affected.ChangesOf(transactions)
+			if _, err := admission.ValidateChanges(old, m.Set(), changes, nil); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
 			if _, err := Preview(old, m.Set(), changes, nil); err != nil {

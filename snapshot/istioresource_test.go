@@ -7,7 +7,8 @@ import (
 
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -54,7 +55,7 @@ func FuzzIstioResource(f *testing.F) {
 			return
 		}
 		transactions, _ := m.Since(before.Revision())
-		_, err := generate.ValidateChanges(before, m.Set(), generate.ChangesOf(transactions), nil)
+		_, err := admission.ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
 		var refusal *intent.Error
 		switch {
 		case err == nil:

@@ -15,7 +15,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -54,7 +56,7 @@ func ChangedClusters(old, next *intent.Set, changes []intent.Change) ([]intent.P
 func affectedObjects(all []*transition, canShow func(intent.Path, ...intent.Path) bool) (before, after objectsByCluster, err error) {
 	before, after = objectsByCluster{}, objectsByCluster{}
 	for _, t := range all {
-		units, _ := generate.UnitsAffectedBy(t.old, t.next, t.changes)
+		units, _ := affected.Units(t.old, t.next, t.changes)
 		for _, path := range units {
 			if err := errors.Join(before.add(t, t.old, path, canShow), after.add(t, t.next, path, canShow)); err != nil {
 				return nil, nil, err
@@ -73,11 +75,11 @@ func (m objectsByCluster) add(t *transition, set *intent.Set, path intent.Path, 
 	if unit == nil {
 		return nil
 	}
-	for _, cluster := range generate.UnitClusters(set, unit) {
+	for _, cluster := range plan.UnitClusters(set, unit) {
 		if !t.includes(cluster) {
 			continue
 		}
-		resources, _ := generate.Configs(set, unit, set.Get(cluster))
+		resources, _ := generate.Configs(plan.Build(set, unit, set.Get(cluster)))
 		if m[cluster] == nil {
 			m[cluster] = map[response.ObjectRef]*resource.Resource{}
 		}

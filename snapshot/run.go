@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -55,7 +55,7 @@ func (u *stateUpdate) catchUp(source Source) (scope string) {
 	if old := u.old.set; old != nil && u.next.set.Revision() >= old.Revision() {
 		if transactions, ok := source.Since(old.Revision()); ok {
 			u.trace = startBuildTrace(transactions)
-			u.applyChanges(generate.ChangesOf(transactions))
+			u.applyChanges(affected.ChangesOf(transactions))
 			return "change"
 		}
 	}

@@ -10,7 +10,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -38,7 +39,7 @@ type generated struct {
 	// isUnknown says that a defect in a generator kept the objects from being made, and that
 	// nobody knows which ones the cluster has.
 	isUnknown bool
-	isAmbient bool // see [generate.UsesAmbient]
+	isAmbient bool // see [plan.UsesAmbient]
 
 	hash setHash // of the unit's path and all of the above
 }
@@ -147,7 +148,7 @@ func (s *Snapshot) Problems(p intent.Path) []resource.Problem {
 // unitsBelow yields the objects of the unit that p belongs to, and of all units below
 // p.
 func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, *generated] {
-	unit := generate.UnitOf(p)
+	unit := plan.UnitOf(p)
 	return func(yield func(intent.Path, *generated) bool) {
 		s.units.Ascend(unit, func(u intent.Path, made *generated) bool {
 			if !strings.HasPrefix(string(u), string(unit)) {
@@ -163,7 +164,7 @@ func (s *Snapshot) Warnings(set *intent.Set) []resource.Problem {
 	var out []resource.Problem
 	for unit := range s.unitsBelow("") {
 		if o := set.Get(unit); o != nil {
-			out = append(out, generate.UnitWarnings(set, o)...)
+			out = append(out, admission.UnitWarnings(set, o)...)
 		}
 	}
 	resource.SortProblems(out)

@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // state is the result of the last update.
@@ -37,8 +38,8 @@ func (u *stateUpdate) applyChanges(changes []intent.Change) {
 }
 
 func (u *stateUpdate) applyTransition(t *transition) {
-	units, touched := generate.UnitsAffectedBy(t.old, t.next, t.changes)
-	made, clustersOf := make([][]rebuild, len(units)), generate.ChangedClusters(t.old, t.next, touched)
+	units, touched := affected.Units(t.old, t.next, t.changes)
+	made, clustersOf := make([][]rebuild, len(units)), affected.ChangedClusters(t.old, t.next, touched)
 	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i], clustersOf) })
 	deltas := map[intent.Path]clusterDelta{}
 	for cluster := range touched {
@@ -69,7 +70,7 @@ type rebuild struct {
 
 // rebuildUnit generates one unit again for all built clusters that it concerns. For a
 // cluster without a snapshot, it also generates what the unit made before.
-func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf generate.ClusterLister) []rebuild {
+func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf affected.ClusterLister) []rebuild {
 	was, is := u.old.unitBuild(t.old, path, clustersOf), u.next.unitBuild(t.next, path, clustersOf)
 	clusters := is.clusters
 	if !slices.Equal(was.clusters, is.clusters) {
@@ -150,7 +151,7 @@ func (u *stateUpdate) rebuildAll() {
 // regenerate generates all units of a cluster again and returns what differs.
 func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	set := u.next.set.ForCluster(snap.Cluster)
-	is := generate.ClusterUnits(set, snap.Cluster)
+	is := plan.ClusterUnits(set, snap.Cluster)
 	units := slices.Compact(slices.Sorted(slices.Values(slices.Concat(is, snap.units.Keys()))))
 	made := make([]*generated, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
@@ -181,7 +182,7 @@ func (u *stateUpdate) buildClusters(clusters []intent.Path, watched func(intent.
 	snaps, kept := make([]*Snapshot, len(clusters)), make([]bool, len(clusters))
 	forEach(len(clusters), maxWorkers(), func(i int) {
 		kept[i] = watched(clusters[i])
-		snaps[i] = u.next.build(clusters[i], generate.ClusterUnits, kept[i], workers)
+		snaps[i] = u.next.build(clusters[i], plan.ClusterUnits, kept[i], workers)
 	})
 	for i, cluster := range clusters {
 		delete(u.unbuilt, cluster)

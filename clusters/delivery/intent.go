@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -26,7 +26,7 @@ func isWorse(a, b response.State) bool {
 // not answer. A relay's report counts if it is about the revision since, or a later one. Only the
 // problems of intents that canRead allows count.
 func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, silent []string) {
-	affected := generate.ClustersOf(set, p)
+	affected := plan.ClustersOf(set, p)
 	var unanswered map[intent.Path]response.IntentDelivery
 	if p.Kind() == intent.KindGenerator {
 		unanswered = o.generatorStates(ctx, set, p)

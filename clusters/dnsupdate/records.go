@@ -8,13 +8,13 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // recordsOf returns the records that a name should have, and the host names of gateways
 // that they can't lead to.
 func recordsOf(set *state.Set, name string) (records []response.DNSRecord, omitted []string) {
-	wanted, omitted := generate.DNSRecords(set, name)
+	wanted, omitted := plan.DNSRecords(set, name)
 	for _, r := range wanted {
 		records = append(records, response.DNSRecord{Type: r.RecordType, Values: slices.Clone(r.Targets)})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
 )
 
 // Store is the replicated store.
@@ -125,7 +125,7 @@ func (u *Updater) affectedNames(old, next *state.Set) map[string]bool {
 		return names
 	}
 	names := map[string]bool{}
-	units, _ := generate.UnitsAffectedBy(old, next, generate.ChangesOf(transactions))
+	units, _ := affected.Units(old, next, affected.ChangesOf(transactions))
 	for _, unit := range units {
 		for _, set := range []*state.Set{old, next} {
 			if o := set.Get(unit); o != nil && o.Kind() == intent.KindInbound {

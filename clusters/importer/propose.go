@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -106,8 +107,8 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 		return nil, false
 	}
 	used = map[*candidate]bool{}
-	for _, unit := range generate.ClusterUnits(set, c.Path) {
-		configs, problems := generate.Configs(set, set.Get(unit), set.Get(c.Path))
+	for _, unit := range plan.ClusterUnits(set, c.Path) {
+		configs, problems := generate.Configs(plan.Build(set, set.Get(unit), set.Get(c.Path)))
 		if len(problems) > 0 {
 			return nil, false
 		}

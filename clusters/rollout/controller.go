@@ -17,7 +17,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
 )
 
 // Store is the replicated store.
@@ -123,8 +123,8 @@ func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
 	next, changes := stagedChange(set, o)
-	own, _ := generate.UnitsAffectedBy(set, next, changes)
-	written, _ := generate.UnitsAffectedBy(old, next, generate.ChangesOf(transactions))
+	own, _ := affected.Units(set, next, changes)
+	written, _ := affected.Units(old, next, affected.ChangesOf(transactions))
 	return !isKnown || slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 

@@ -12,7 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -26,7 +27,7 @@ type impact struct {
 func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
 	var out impact
 	var err error
-	out.units, _ = generate.UnitsAffectedBy(old, next, changes)
+	out.units, _ = affected.Units(old, next, changes)
 	if out.clusters, err = snapshot.ChangedClusters(old, next, changes); err != nil {
 		return nil, err
 	}
@@ -88,7 +89,7 @@ func stagedChange(set *state.Set, rollout *intent.Object) (*state.Set, []state.C
 func (i *impact) checkOverlap(set *state.Set, others []*intent.Object) error {
 	for _, o := range others {
 		next, changes := stagedChange(set, o)
-		theirs, _ := generate.UnitsAffectedBy(set, next, changes)
+		theirs, _ := affected.Units(set, next, changes)
 		if slices.ContainsFunc(theirs, func(p intent.Path) bool { return p.Kind() == intent.KindInbound && hasPath(i.units, p) }) {
 			return intent.Errorf(intent.Conflict, "rollout %s affects the same services: wait for it to end, or abort it", o.Path.Name())
 		}
@@ -155,7 +156,7 @@ func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
 // Clusters that are in no step get the change at the end.
 func Verify(set *state.Set, rollout *intent.Object) error {
 	next, changes := stagedChange(set, rollout)
-	if _, err := generate.ValidateChanges(set, next, changes, nil); err != nil {
+	if _, err := admission.ValidateChanges(set, next, changes, nil); err != nil {
 		return err
 	}
 	change, err := newImpact(set, next, changes)

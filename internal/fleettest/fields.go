@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 var clusterFields = []optionalField[*intent.ClusterSpec]{

@@ -1,8 +1,8 @@
 package fleettest
 
 import (
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 var inboundFields = []optionalField[*intent.InboundSpec]{

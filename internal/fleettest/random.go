@@ -11,8 +11,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // Dice returns a random number from 0 to n-1. The label describes it in the report of a

@@ -9,18 +9,19 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // ReadFleet applies the documents of a file in their order. Each is a transaction of its
 // own, one second after the previous one.
-func ReadFleet(t testing.TB, file string) *intent.Set {
+func ReadFleet(t testing.TB, file string) *state.Set {
 	t.Helper()
 	data, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := intent.NewSet()
+	set := state.NewSet()
 	for i, doc := range bytes.Split(data, []byte("\n---\n")) {
 		var object struct {
 			Anchor   string          `json:"anchor"`
@@ -32,7 +33,7 @@ func ReadFleet(t testing.TB, file string) *intent.Set {
 			t.Fatalf("document %d of %s: %v", i, file, err)
 		}
 		if object.Deleted {
-			next, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{RemoveOp(intent.Path(object.Anchor))}})
+			next, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{RemoveOp(intent.Path(object.Anchor))}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,7 +60,7 @@ func orEmpty(raw json.RawMessage) json.RawMessage {
 }
 
 // PutJSON stores one object. i is the time of the write in seconds.
-func PutJSON(t testing.TB, set *intent.Set, i int, anchor string, body []byte) *intent.Set {
+func PutJSON(t testing.TB, set *state.Set, i int, anchor string, body []byte) *state.Set {
 	t.Helper()
 	path, _, err := intent.ParsePath(anchor)
 	if err != nil {
@@ -74,8 +75,8 @@ func PutJSON(t testing.TB, set *intent.Set, i int, anchor string, body []byte) *
 	if err := o.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	next, _, err := set.Apply(intent.Command{
-		Kind: intent.Transact, At: time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC),
+	next, _, err := set.Apply(state.Command{
+		Kind: state.Transact, At: time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC),
 		Ops: []intent.Op{{Method: intent.Put, Path: path, Object: o}},
 	})
 	if err != nil {

@@ -8,14 +8,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // MemoryStore is a store without a log. It applies commands to a Set.
 type MemoryStore struct {
 	mu      sync.Mutex
-	set     *intent.Set
-	log     []intent.Transaction
+	set     *state.Set
+	log     []state.Transaction
 	base    intent.Revision // the revision before the first transaction in log
 	changed chan struct{}
 	Ready   chan struct{} // closed when the store may be read
@@ -26,8 +27,8 @@ var created atomic.Int64
 
 // NewMemoryStore returns an empty store that is ready.
 func NewMemoryStore() *MemoryStore {
-	id := intent.Command{Kind: intent.SetStoreID, StoreID: fmt.Sprint("store-", created.Add(1))}
-	set, _, err := intent.NewSet().Apply(id)
+	id := state.Command{Kind: state.SetStoreID, StoreID: fmt.Sprint("store-", created.Add(1))}
+	set, _, err := state.NewSet().Apply(id)
 	if err != nil {
 		panic(err) // can't happen: a new Set has no id yet
 	}
@@ -37,7 +38,7 @@ func NewMemoryStore() *MemoryStore {
 }
 
 // Set returns the current Set.
-func (m *MemoryStore) Set() *intent.Set {
+func (m *MemoryStore) Set() *state.Set {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.set
@@ -51,7 +52,7 @@ func (m *MemoryStore) Changed() <-chan struct{} {
 }
 
 // Since returns the transactions after a revision, or false if some are forgotten.
-func (m *MemoryStore) Since(r intent.Revision) ([]intent.Transaction, bool) {
+func (m *MemoryStore) Since(r intent.Revision) ([]state.Transaction, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if r < m.base {
@@ -84,11 +85,11 @@ func (m *MemoryStore) WaitReady(ctx context.Context) error {
 
 // Apply applies a transaction, and returns the error if it is refused.
 func (m *MemoryStore) Apply(ops ...intent.Op) error {
-	return m.Run(intent.Command{Kind: intent.Transact, At: Epoch, Ops: ops})
+	return m.Run(state.Command{Kind: state.Transact, At: Epoch, Ops: ops})
 }
 
 // Run is like Apply, for any command.
-func (m *MemoryStore) Run(c intent.Command) error {
+func (m *MemoryStore) Run(c state.Command) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	next, result, err := m.set.Apply(c)
@@ -96,7 +97,7 @@ func (m *MemoryStore) Run(c intent.Command) error {
 		return err
 	}
 	m.set = next
-	m.log = append(m.log, intent.Transaction{Revision: next.Revision(), Changes: result.Changes})
+	m.log = append(m.log, state.Transaction{Revision: next.Revision(), Changes: result.Changes})
 	close(m.changed)
 	m.changed = make(chan struct{})
 	return nil

@@ -2,13 +2,13 @@ package check
 
 import (
 	"fmt"
-	"math"
 	"sync"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -38,20 +38,11 @@ var firstRelease = map[protoreflect.FullName]int{
 	"istio.security.v1beta1.JWTRule.presence":                                               32,
 }
 
-// ReleaseOf returns the minor Istio release, 1.x, that a cluster runs. A cluster
-// whose record names no release is taken to run the newest.
-func ReleaseOf(cluster *intent.Object) int {
-	if minor, isStated := cluster.Spec.(*intent.ClusterSpec).Istio.MinorRelease(); isStated {
-		return minor
-	}
-	return math.MaxInt
-}
-
 // ValidateRelease refuses a spec that holds what the Istio of a cluster does not
 // know. Its istiod would ignore that part and keep the rest, which may then mean
 // something else.
 func ValidateRelease(t *resource.Type, spec proto.Message, cluster *intent.Object) error {
-	release := ReleaseOf(cluster)
+	release := plan.ReleaseOf(cluster)
 	m := spec.ProtoReflect()
 	if newestWithin()[m.Descriptor().FullName()] <= release {
 		return nil

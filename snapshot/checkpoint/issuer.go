@@ -7,16 +7,17 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Issuer makes the checkpoints of a hub that has a store.
 type Issuer struct {
-	Store       interface{ Set() *intent.Set }
+	Store       interface{ Set() *state.Set }
 	Authorities *access.AuthorityCache
 	Now         func() time.Time
 }

@@ -1,7 +1,6 @@
-package generate
+package generate_test
 
 import (
-	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -11,9 +10,12 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -40,7 +42,7 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 			existing[r.Namespace+"/"+r.Name] = true
 		}
 		for _, target := range ambient.Targets(r.Spec) {
-			if !strings.HasPrefix(f.labelOf(cluster.Path, target.Kind, r.Namespace, target.Name, ambient.UseWaypointLabel), namePrefix) {
+			if !strings.HasPrefix(f.labelOf(cluster.Path, target.Kind, r.Namespace, target.Name, ambient.UseWaypointLabel), intent.GeneratedPrefix) {
 				t.Errorf("%s on %s: its target %s has no waypoint", nameOf(r), cluster.Path, target)
 			}
 		}
@@ -49,24 +51,24 @@ func (f *generatedFleet) checkAmbient(t testing.TB, cluster *intent.Object) {
 		t.Errorf("%s uses the waypoints %v, and has %v", cluster.Path, used, existing)
 	}
 	for in := range f.set.List(intent.KindInbound, "") {
-		if slices.Contains(f.set.ServerClusters(in), cluster.Path) && servedPlane(f.set, in, cluster) == intent.Ambient {
+		if slices.Contains(f.set.ServerClusters(in), cluster.Path) && plan.ServedPlane(f.set, in, cluster) == intent.Ambient {
 			checkZtunnelPolicies(t, f.set, in, cluster)
 		}
 	}
 	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
 		for _, ep := range entry.Endpoints {
 			words, server := strings.Split(entry.Hosts[0], "."), intent.ParseClusterName(strings.Replace(ep.Network, ".", "/", 1))
-			if slices.Equal(entry.ExportTo, exportToNone) && f.labelOf(server, "Service", words[1], words[0], ambient.GlobalLabel) != "true" {
+			if slices.Equal(entry.ExportTo, []string{"~"}) && f.labelOf(server, "Service", words[1], words[0], ambient.GlobalLabel) != "true" {
 				t.Errorf("%s on %s: the gateway of %s does not take its calls", nameOf(r), cluster.Path, server)
 			}
 		}
 	}
 }
 
-func checkZtunnelPolicies(t testing.TB, set *intent.Set, inbound, cluster *intent.Object) {
+func checkZtunnelPolicies(t testing.TB, set *state.Set, inbound, cluster *intent.Object) {
 	t.Helper()
-	configs, _ := Configs(set, inbound, cluster)
-	isClosed := set.Namespace(inbound.Path) == rootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
+	configs, _ := generate.Configs(plan.Build(set, inbound, cluster))
+	isClosed := set.Namespace(inbound.Path) == plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
 	for _, c := range configs {
 		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil {
 			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW
@@ -95,25 +97,12 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 					spec.Gateways = append(slices.Clone(spec.Gateways), intent.Gateway{Name: "hbone", Role: intent.AmbientEastWest, Namespace: "istio-system", Addresses: []string{"gateway.example.com"}})
 					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
 				}
-				set, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: ops})
+				set, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: ops})
 				if err != nil {
 					t.Fatal(err)
 				}
 				checkFleet(t, set)
 			})
-		}
-	}
-}
-
-func TestAmbientRefused(t *testing.T) {
-	old := fleettest.Fleet(t, 2).Set()
-	for want, spec := range map[string]*intent.ClusterSpec{
-		"from the API server only": {DataPlane: intent.Ambient, Delivery: intent.DeliverXDS},
-		"need Istio 1.24":          {DataPlane: intent.Mixed, Istio: &intent.IstioInstall{Version: "1.23"}},
-	} {
-		next, result, _ := old.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(0), spec)}})
-		if _, err := ValidateChanges(old, next, result.Changes, nil); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}
 }

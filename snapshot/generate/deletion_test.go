@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"encoding/json"
@@ -10,8 +10,9 @@ import (
 
 	security "istio.io/api/security/v1beta1"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Objects of the fleet that TestDeletions changes.
@@ -207,7 +208,7 @@ type call struct{ domain, namespace, account, address, token, method, path strin
 
 // admittedCalls lists the calls that the policies of the ledger's cluster admit. It tries
 // every combination of callers, tokens and requests.
-func admittedCalls(t *testing.T, set *intent.Set) []string {
+func admittedCalls(t *testing.T, set *state.Set) []string {
 	t.Helper()
 	resources, _ := clusterObjects(set, set.Get(fleettest.ClusterPath(0)))
 	var policies []*security.AuthorizationPolicy
@@ -284,7 +285,11 @@ func (c call) principal() string { return c.domain + "/ns/" + c.namespace + "/sa
 // oneOf reports whether a value matches one of Istio's patterns. Without patterns, every
 // value matches.
 func oneOf(patterns []string, value string) bool {
-	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool { return value != "" && pathWithin(value, p) })
+	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(p string) bool {
+		prefix, isPrefix := strings.CutSuffix(p, "*")
+		suffix, isSuffix := strings.CutPrefix(p, "*")
+		return value != "" && (value == p || isPrefix && strings.HasPrefix(value, prefix) || isSuffix && strings.HasSuffix(value, suffix))
+	})
 }
 
 // copySpec returns a deep copy of an object's spec.

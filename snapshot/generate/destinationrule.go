@@ -9,8 +9,10 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 	networking "istio.io/api/networking/v1alpha3"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -23,54 +25,72 @@ const defaultConsecutiveErrors = 5
 //
 // An east-west gateway makes its filter chains from the rule in its namespace. That rule
 // must have every subset that a client on any cluster may ask for, or there is no chain
-// for the subset. endpoints.go says what each subset selects.
-func addDestinationRules(p *servicePlan, out *output) {
-	if p.serves {
-		spec := &networking.DestinationRule{Host: p.kubernetesHost(), TrafficPolicy: p.podTrafficPolicy()}
-		spec.Subsets = p.serviceSubsets()
-		out.configs = append(out.configs, p.newConfig(resource.DestinationRule, p.namespace, p.inbound.Path, roleService, spec, p.subsetOrigins(spec)...))
-	}
-	for _, e := range p.hostEntries() {
-		spec := &networking.DestinationRule{Host: p.host, TrafficPolicy: p.hostTrafficPolicy(&e, out), ExportTo: []string{"."}}
-		if spec.Subsets = p.callerSubsets(&e); e.isForGateway {
-			spec.Subsets = p.gatewaySubsets()
+// for the subset.
+func addDestinationRules(s *plan.Service, out output) {
+	add := func(namespace string, role naming.Role, spec *networking.DestinationRule, subsets []plan.Subset, origins ...intent.Path) {
+		for _, subset := range subsets {
+			spec.Subsets = append(spec.Subsets, &networking.Subset{Name: subset.Name, Labels: subsetLabels(subset)})
 		}
-		out.configs = append(out.configs, p.newConfig(resource.DestinationRule, e.visibleTo, p.inbound.Path, e.role(), spec, append(p.subsetOrigins(spec), e.clients...)...))
-		if p.kubernetesAlias() != "" {
-			out.configs = append(out.configs, p.newConfig(resource.DestinationRule, e.visibleTo, p.inbound.Path, roleKubernetesAlias, p.kubernetesAliasRule(), e.clients...))
+		if len(subsets) > 0 {
+			origins = slices.Concat(origins, s.RoutingRules)
+		}
+		out.add(resource.DestinationRule, namespace, role, spec, origins...)
+	}
+	if s.IsLocal {
+		add(s.Namespace, roleService, podRule(s, s.KubernetesHost), s.Subsets)
+	}
+	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
+		add(s.Namespace, roleMain, podRule(s, s.Host), s.Ambient.Subsets)
+	}
+	for _, e := range s.Entries {
+		spec := &networking.DestinationRule{Host: s.Host, TrafficPolicy: entryTrafficPolicy(s, &e), ExportTo: []string{"."}}
+		add(e.VisibleTo, entryRole(&e), spec, e.Subsets, e.Clients...)
+		if s.Alias() != "" {
+			add(e.VisibleTo, roleKubernetesAlias, aliasRule(s), nil, e.Clients...)
 		}
 	}
 }
 
-// podTrafficPolicy returns the traffic policy for a host whose endpoints are the pods on this cluster.
-func (p *servicePlan) podTrafficPolicy() *networking.TrafficPolicy {
-	policy := p.trafficPolicy(clientTLSMode(p.spec.TLSMode()), true)
-	if lb := p.loadBalancing(); lb != nil {
+// subsetLabels returns the labels of the endpoints that a subset selects.
+func subsetLabels(subset plan.Subset) map[string]string {
+	switch {
+	case subset.Cluster != "":
+		return map[string]string{clusterLabel: naming.Cluster(subset.Cluster)}
+	case subset.IsRemote:
+		return map[string]string{remoteLabel: "true"}
+	}
+	return subset.Version
+}
+
+// podRule returns the rule for a host whose endpoints are the pods on this cluster.
+func podRule(s *plan.Service, host string) *networking.DestinationRule {
+	policy := trafficPolicy(s, clientTLSMode(s.TLSMode), true)
+	if lb := s.LoadBalancing; lb != nil {
 		policy.LoadBalancer = loadBalancerSettings(lb)
 	}
-	p.passThroughTLS(policy)
-	return policy
+	passThroughTLS(s, policy)
+	return &networking.DestinationRule{Host: host, TrafficPolicy: policy}
 }
 
-// kubernetesAliasRule gives calls to the Kubernetes name the SNI of the global name. A
-// VirtualService already routes them to the global name (see [addVirtualServices]). This
+// aliasRule gives calls to the Kubernetes name the SNI of the global name. A
+// VirtualService already routes them to the global name (see [plan.Entry.Routes]). This
 // rule is for any other cluster that istiod makes for the name: gateways would refuse its
 // own SNI.
-func (p *servicePlan) kubernetesAliasRule() *networking.DestinationRule {
-	spec := &networking.DestinationRule{Host: p.kubernetesAlias(), TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
-	for _, port := range p.ports {
+func aliasRule(s *plan.Service) *networking.DestinationRule {
+	spec := &networking.DestinationRule{Host: s.Alias(), TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
+	for _, port := range s.Ports {
 		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
 			Port: &networking.PortSelector{Number: uint32(port.Port)},
 			Tls: &networking.ClientTLSSettings{
 				Mode: networking.ClientTLSSettings_ISTIO_MUTUAL,
-				Sni:  fmt.Sprintf("outbound_.%d_._.%s", port.Port, p.host),
+				Sni:  fmt.Sprintf("outbound_.%d_._.%s", port.Port, s.Host),
 			},
 		})
 	}
 	return spec
 }
 
-// clientTLSMode returns the TLS mode of calls inside a cluster.
+// clientTLSMode returns the TLS mode for a mode of [intent.Management].
 func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	switch mode {
 	case intent.TLSSimple:
@@ -81,59 +101,39 @@ func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	return networking.ClientTLSSettings_ISTIO_MUTUAL
 }
 
-// hostTrafficPolicy returns the traffic policy for the global name in a namespace.
-// Between clusters it is always mutual TLS with Istio's SNI for the global name:
-// east-west gateways accept nothing else.
-func (p *servicePlan) hostTrafficPolicy(e *hostEntry, out *output) *networking.TrafficPolicy {
-	mode := clientTLSMode(p.spec.TLSMode())
-	if e.crossesClusters() {
-		if mode == networking.ClientTLSSettings_SIMPLE && !p.hasOnlyTLSPorts() {
-			out.problem(p.inbound.Path, "management.tlsType SIMPLE applies only inside a cluster: calls between clusters use mutual TLS")
-		}
-		mode = networking.ClientTLSSettings_ISTIO_MUTUAL
-	}
-	if e.isForGateway {
+// entryTrafficPolicy returns the traffic policy for the global name in a namespace.
+func entryTrafficPolicy(s *plan.Service, e *plan.Entry) *networking.TrafficPolicy {
+	mode := clientTLSMode(e.TLSMode)
+	if e.IsForGateway {
 		// Callers have the limits and the outlier detection, not the gateway.
 		return &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
 	}
-	policy := p.trafficPolicy(mode, e.endpointsArePods(p))
-	lb := p.loadBalancing()
-	if lb != nil && lb.Type == "PASSTHROUGH" {
-		out.problem(p.inbound.Path, "trafficPolicy.loadBalancing PASSTHROUGH is not possible for %s, whose address is virtual: the default is used", p.host)
-		lb = nil
+	// DNS answers the Kubernetes name of a headless service with the addresses of its pods.
+	policy := trafficPolicy(s, mode, s.IsHeadless && !e.CrossesClusters())
+	if e.LoadBalancing != nil {
+		policy.LoadBalancer = loadBalancerSettings(e.LoadBalancing)
 	}
-	if lb != nil && lb.Type == "RANDOM" && p.localityPolicy().Mode == "weighted" && slices.Max(endpointWeights(e.servers)) > 0 {
-		out.problem(p.inbound.Path, "trafficPolicy.loadBalancing RANDOM ignores weights, so calls don't follow trafficPolicy.locality.weights: use ROUND_ROBIN or LEAST_REQUEST")
+	if len(e.Endpoints) > 1 {
+		balanceClusters(s, policy)
 	}
-	if lb != nil {
-		policy.LoadBalancer = loadBalancerSettings(lb)
-	}
-	if len(e.servers) > 1 {
-		p.balanceClusters(policy)
-	}
-	p.passThroughTLS(policy)
+	passThroughTLS(s, policy)
 	return policy
-}
-
-// hasOnlyTLSPorts reports whether the apps themselves use TLS on every port.
-func (p *servicePlan) hasOnlyTLSPorts() bool {
-	return !slices.ContainsFunc(p.ports, func(port intent.ServicePort) bool { return !isTLS(port) })
 }
 
 // passThroughTLS turns off TLS of the proxies on ports where the apps themselves use TLS:
 // it would wrap one TLS connection in another. Port settings replace the whole
 // policy, so the rest of it is repeated there.
-func (p *servicePlan) passThroughTLS(policy *networking.TrafficPolicy) {
+func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 	none := &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_DISABLE}
 	switch {
 	case policy.Tls.Mode != networking.ClientTLSSettings_SIMPLE:
 		return
-	case p.hasOnlyTLSPorts():
+	case s.HasOnlyTLSPorts():
 		policy.Tls = none
 		return
 	}
-	for _, port := range p.ports {
-		if isTLS(port) {
+	for _, port := range s.Ports {
+		if plan.IsTLS(port) {
 			policy.PortLevelSettings = append(policy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
 				Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: none,
 				LoadBalancer: policy.LoadBalancer, ConnectionPool: policy.ConnectionPool, OutlierDetection: policy.OutlierDetection,
@@ -145,8 +145,8 @@ func (p *servicePlan) passThroughTLS(policy *networking.TrafficPolicy) {
 // balanceClusters sets how calls are spread over several clusters. Failover needs
 // outlier detection that may eject every gateway of a cluster: Envoy's default
 // limit of 10 % would keep the only one forever.
-func (p *servicePlan) balanceClusters(policy *networking.TrafficPolicy) {
-	l := p.localityPolicy()
+func balanceClusters(s *plan.Service, policy *networking.TrafficPolicy) {
+	l := s.Locality
 	if policy.OutlierDetection == nil {
 		policy.OutlierDetection = outlierDetection(&routing.CircuitBreaking{}, false)
 	}
@@ -165,20 +165,13 @@ func (p *servicePlan) balanceClusters(policy *networking.TrafficPolicy) {
 	policy.LoadBalancer.LocalityLbSetting = setting
 }
 
-func (p *servicePlan) loadBalancing() *routing.LoadBalancing {
-	if t := p.spec.TrafficPolicy; t != nil {
-		return t.LoadBalancing
-	}
-	return nil
-}
-
 // trafficPolicy returns a policy with a TLS mode and the intent's circuit
 // breaking.
-func (p *servicePlan) trafficPolicy(mode networking.ClientTLSSettings_TLSmode, endpointsArePods bool) *networking.TrafficPolicy {
+func trafficPolicy(s *plan.Service, mode networking.ClientTLSSettings_TLSmode, endpointsArePods bool) *networking.TrafficPolicy {
 	policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
-	if t := p.spec.TrafficPolicy; t != nil && t.CircuitBreaking != nil {
-		policy.ConnectionPool = connectionPool(t.CircuitBreaking, p.spec.IsHTTP())
-		policy.OutlierDetection = outlierDetection(t.CircuitBreaking, endpointsArePods)
+	if s.CircuitBreaking != nil {
+		policy.ConnectionPool = connectionPool(s.CircuitBreaking, s.IsHTTP)
+		policy.OutlierDetection = outlierDetection(s.CircuitBreaking, endpointsArePods)
 	}
 	return policy
 }

@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"fmt"
@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -128,7 +130,7 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 	if port == "" {
 		port = "80"
 	}
-	set := intent.NewSet()
+	set := state.NewSet()
 	for i, o := range []struct{ anchor, spec string }{
 		{cluster, `{"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"],"ports":{"http":` + port + `}}],"istio":{"version":"` + version + `"}}`},
 		{group, `{"namespace":"shop","gatewayApi":true,"placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}`},
@@ -144,7 +146,7 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 		r = strings.Replace(r, "{", fmt.Sprintf(`{"priority":%d,`, 100-i), 1)
 		set = fleettest.PutJSON(t, set, 10+i, fmt.Sprintf("%sweb/routing-rules/r%d", inbound, i), []byte(`{"spec":`+strings.Replace(r, ",}", "}", 1)+`}`))
 	}
-	resources, problems := Configs(set, set.Get(inbound+"web"), set.Get(cluster))
+	resources, problems := generate.Configs(plan.Build(set, set.Get(inbound+"web"), set.Get(cluster)))
 	if len(problems) > 0 {
 		t.Errorf("problems: %v", problems)
 	}

@@ -1,7 +1,6 @@
-package generate
+package generate_test
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -14,8 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/api/validation"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -60,19 +63,19 @@ func TestGolden(t *testing.T) {
 }
 
 // allUnits lists all units.
-func allUnits(set *intent.Set) []*intent.Object {
+func allUnits(set *state.Set) []*intent.Object {
 	var units []*intent.Object
-	for _, kind := range unitKinds {
+	for _, kind := range plan.UnitKinds {
 		units = slices.AppendSeq(units, set.List(kind, ""))
 	}
 	return units
 }
 
 // clusterObjects returns all objects and problems of a cluster.
-func clusterObjects(set *intent.Set, cluster *intent.Object) (resources []resource.Config, problems []resource.Problem) {
+func clusterObjects(set *state.Set, cluster *intent.Object) (resources []resource.Config, problems []resource.Problem) {
 	for _, unit := range allUnits(set) {
-		if slices.Contains(UnitClusters(set, unit), cluster.Path) {
-			r, p := Configs(set, unit, cluster)
+		if slices.Contains(plan.UnitClusters(set, unit), cluster.Path) {
+			r, p := generate.Configs(plan.Build(set, unit, cluster))
 			resources, problems = append(resources, r...), append(problems, p...)
 		}
 	}
@@ -80,7 +83,7 @@ func clusterObjects(set *intent.Set, cluster *intent.Object) (resources []resour
 }
 
 // clusterGolden returns the objects and problems of a cluster, as its goldens have them.
-func clusterGolden(t testing.TB, set *intent.Set, cluster *intent.Object) (manifests, problems string) {
+func clusterGolden(t testing.TB, set *state.Set, cluster *intent.Object) (manifests, problems string) {
 	t.Helper()
 	resources, found := clusterObjects(set, cluster)
 	var docs []string
@@ -116,9 +119,9 @@ func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 }
 
 // allWarnings returns the warnings about all units, as a golden has them.
-func allWarnings(set *intent.Set) (text string) {
+func allWarnings(set *state.Set) (text string) {
 	for _, unit := range allUnits(set) {
-		for _, w := range UnitWarnings(set, unit) {
+		for _, w := range admission.UnitWarnings(set, unit) {
 			text += fmt.Sprintf("%s: %s\n", w.Intent, w.Message)
 		}
 	}
@@ -175,8 +178,8 @@ func TestAnnotationsAreLimited(t *testing.T) {
 	m.MustApply(t, ops...)
 	set := m.Set()
 	mostOrigins := 0
-	for _, cluster := range UnitClusters(set, set.Get(in)) {
-		resources, problems := Configs(set, set.Get(in), set.Get(cluster))
+	for _, cluster := range plan.UnitClusters(set, set.Get(in)) {
+		resources, problems := generate.Configs(plan.Build(set, set.Get(in), set.Get(cluster)))
 		if len(problems) > 0 {
 			t.Error(problems)
 		}
@@ -189,57 +192,5 @@ func TestAnnotationsAreLimited(t *testing.T) {
 	}
 	if mostOrigins <= clients {
 		t.Errorf("no object has more than %d origins", mostOrigins)
-	}
-}
-
-// TestValidateIstioResource checks which Istio resources are refused, and that the error
-// names the field.
-func TestValidateIstioResource(t *testing.T) {
-	const (
-		group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-		tg    = group + "/traffic-group-intents/tg"
-	)
-	set := intent.NewSet()
-	set = fleettest.PutJSON(t, set, 0, "/v2/cluster-providers/edge/clusters/one", []byte(`{"spec":{}}`))
-	set = fleettest.PutJSON(t, set, 1, group, []byte(`{"spec":{"namespace":"shop"}}`))
-	set = fleettest.PutJSON(t, set, 2, tg, []byte(`{"spec":{}}`))
-	resource := func(text string) *intent.Object {
-		body := `{"spec":{"clusters":{"clusters":[{"clusterProvider":"edge","cluster":"one"}]},"resource":` + text + `}}`
-		return fleettest.PutJSON(t, set, 3, tg+"/istio-resources/r", []byte(body)).Get(tg + "/istio-resources/r")
-	}
-	for _, test := range []struct {
-		name, resource, field, message string
-	}{
-		{"good", `{"apiVersion":"networking.istio.io/v1beta1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":["a.example.com"],"resolution":"DNS","ports":[{"number":80,"name":"http","protocol":"HTTP"}]}}`, "", ""},
-		{"Gateway API", `{"apiVersion":"gateway.networking.k8s.io/v1","kind":"HTTPRoute","metadata":{"name":"a"},"spec":{"hostnames":["a.example"]}}`, "", ""},
-		{"Gateway API's older version", `{"apiVersion":"gateway.networking.k8s.io/v1alpha2","kind":"TCPRoute","metadata":{"name":"a"}}`, "", ""},
-		{"Gateway API's unknown version", `{"apiVersion":"gateway.networking.k8s.io/v2","kind":"TCPRoute","metadata":{"name":"a"},"spec":{"rules":[]}}`, "/spec/resource/apiVersion", "use gateway.networking.k8s.io/v1 or gateway.networking.k8s.io/v1alpha2"},
-		{"Gateway API's unknown field", `{"apiVersion":"gateway.networking.k8s.io/v1","kind":"HTTPRoute","metadata":{"name":"a"},"spec":{"hosts":["a.example"]}}`, "/spec/resource/spec", `unknown field "spec.hosts"`},
-		{"Secret", `{"apiVersion":"v1","kind":"Secret","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "can't be delivered by this release"},
-		{"another kind", `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "can't be delivered by this release"},
-		{"another group", `{"apiVersion":"v1","kind":"Gateway","metadata":{"name":"a"},"spec":{}}`, "/spec/resource/kind", "can't be delivered by this release"},
-		{"unknown field", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hostz":["a.example.com"]}}`, "/spec/resource/spec", `unknown field "hostz"`},
-		{"wrong type", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":"a.example.com"}}`, "/spec/resource/spec", "can't be read as the spec of kind ServiceEntry"},
-		{"refused by Istio", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"a"},"spec":{"hosts":["a.example.com","b.example.com"],"resolution":"STATIC","ports":[{"number":80,"name":"tcp","protocol":"TCP"}]}}`, "/spec/resource/spec", "multiple hosts provided with non-HTTP, non-TLS ports"},
-		{"no spec", `{"apiVersion":"networking.istio.io/v1","kind":"DestinationRule","metadata":{"name":"a"}}`, "/spec/resource/spec", "is refused by Istio"},
-		{"a generated object's name", `{"apiVersion":"networking.istio.io/v1","kind":"ServiceEntry","metadata":{"name":"mw-p-g"},"spec":{"hosts":["a.example.com"]}}`, "/spec/resource/metadata/name", "kept for generated objects"},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			err := validateIstioResource(set, resource(test.resource))
-			if test.field == "" {
-				if err != nil {
-					t.Fatal(err)
-				}
-				return
-			}
-			var refusal *intent.Error
-			if !errors.As(err, &refusal) || refusal.Kind != intent.Invalid || len(refusal.Violations) != 1 {
-				t.Fatalf("error is %v, want one violation", err)
-			}
-			v := refusal.Violations[0]
-			if v.Field != test.field || !strings.Contains(v.Message, test.message) || strings.ContainsAny(v.Message, "\n\u00a0") {
-				t.Errorf("violation is %+v, want %s: %s", v, test.field, test.message)
-			}
-		})
 	}
 }

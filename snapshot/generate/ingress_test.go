@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"encoding/base64"
@@ -14,9 +14,10 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/kubernetes"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -50,7 +51,7 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 				t.Errorf("%s and %s both open %s", claims[claim], r.Name, claim)
 			}
 			claims[claim] = r.Name
-			if secret := server.GetTls().GetCredentialName(); strings.HasPrefix(secret, namePrefix) && !slices.ContainsFunc(resources, func(o resource.Config) bool {
+			if secret := server.GetTls().GetCredentialName(); strings.HasPrefix(secret, intent.GeneratedPrefix) && !slices.ContainsFunc(resources, func(o resource.Config) bool {
 				return o.Type.ID == resource.Secret && o.Namespace == r.Namespace && o.Name == secret
 			}) {
 				t.Errorf("Gateway %s/%s uses Secret %s, which does not exist", r.Namespace, r.Name, secret)
@@ -120,14 +121,14 @@ func TestExternalTokens(t *testing.T) {
 	spec := *inbound.Spec.(*intent.InboundSpec)
 	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{}]}`}}
 	inbound.Spec = &spec
-	set, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{{Method: intent.Put, Path: inbound.Path, Object: &inbound}}})
+	set, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Put, Path: inbound.Path, Object: &inbound}}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	resources, problems := clusterObjects(set, set.Get("/v2/cluster-providers/edge/clusters/a"))
 	var got *security.AuthorizationPolicy
 	for _, r := range resources {
-		if r.Type.ID == resource.AuthorizationPolicy && r.Name == objectName(inbound.Path, roleExternal) {
+		if r.Type.ID == resource.AuthorizationPolicy && r.Name == naming.Object(inbound.Path, naming.External) {
 			got = r.Spec.(*security.AuthorizationPolicy)
 		}
 	}
@@ -143,31 +144,5 @@ func TestExternalTokens(t *testing.T) {
 	isReported := func(p resource.Problem) bool { return strings.Contains(p.Message, "port 5432 are refused") }
 	if !slices.ContainsFunc(problems, isReported) {
 		t.Errorf("port 5432 is not reported: %v", problems)
-	}
-}
-
-// TestDNSRecords checks which records the server itself publishes. Those of a name lead to
-// all clusters with the provider rfc2136.
-func TestDNSRecords(t *testing.T) {
-	set := fleettest.ReadFleet(t, "testdata/external-dns-rfc2136/in.yaml")
-	for _, test := range []struct {
-		name    string
-		records []kubernetes.DNSRecord
-		omitted []string
-	}{
-		{"web.example.com", []kubernetes.DNSRecord{
-			{DNSName: "web.example.com", RecordType: "A", Targets: []string{"203.0.113.10", "203.0.113.20"}},
-			{DNSName: "web.example.com", RecordType: "AAAA", Targets: []string{"2001:db8::a"}},
-		}, []string{"lb.cloud.example"}},
-		{"shop.example.com", []kubernetes.DNSRecord{{DNSName: "shop.example.com", RecordType: "CNAME", Targets: []string{"lb.cloud.example"}}}, []string{}},
-		{"other.example.com", nil, nil},
-	} {
-		records, omitted := DNSRecords(set, test.name)
-		if diff := cmp.Diff(test.records, records); diff != "" {
-			t.Errorf("records of %s (-want +got):\n%s", test.name, diff)
-		}
-		if diff := cmp.Diff(test.omitted, omitted); diff != "" {
-			t.Errorf("host names that %s does not lead to (-want +got):\n%s", test.name, diff)
-		}
 	}
 }

@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"bytes"
@@ -8,7 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -17,7 +18,7 @@ import (
 // objects of a cluster have the same name, the same Set gives the same bytes, each object
 // names its intents, every reference leads to something, and east-west gateways accept
 // every SNI that clients send.
-func checkFleet(t testing.TB, set *intent.Set) {
+func checkFleet(t testing.TB, set *state.Set) {
 	t.Helper()
 	f := newGeneratedFleet(set)
 	for cluster := range set.List(intent.KindCluster, "") {
@@ -32,7 +33,7 @@ func checkFleet(t testing.TB, set *intent.Set) {
 
 // generatedFleet holds the objects of all clusters of a fleet.
 type generatedFleet struct {
-	set      *intent.Set
+	set      *state.Set
 	objects  map[intent.Path][]resource.Config
 	services map[intent.Path][]string // Kubernetes names of the services that run there
 	gateways map[string]remoteGateway // east-west, by address
@@ -45,7 +46,7 @@ type remoteGateway struct {
 }
 
 // newGeneratedFleet generates the objects of all clusters.
-func newGeneratedFleet(set *intent.Set) *generatedFleet {
+func newGeneratedFleet(set *state.Set) *generatedFleet {
 	f := &generatedFleet{set: set, objects: map[intent.Path][]resource.Config{}, services: map[intent.Path][]string{}, gateways: map[string]remoteGateway{}}
 	for in := range set.List(intent.KindInbound, "") {
 		for _, cluster := range set.ServerClusters(in) {
@@ -103,7 +104,7 @@ func (f *generatedFleet) checkObjects(t testing.TB, cluster *intent.Object) {
 		}
 		hasNamespace := (r.Namespace == "") == (r.Type.ID == resource.Namespace)
 		isOnlyLabels := r.Type.ID == resource.Service && proto.Size(r.Spec) == 0 // of a Service that others manage
-		if (r.Labels[managedByLabel] == managedBy) == isOnlyLabels || r.Annotations[intentsAnnotation] == "" || len(r.Origins) == 0 || !hasNamespace || r.CreatedAt.IsZero() {
+		if (r.Labels["app.kubernetes.io/managed-by"] == "meshwright") == isOnlyLabels || r.Annotations["meshwright.io/intents"] == "" || len(r.Origins) == 0 || !hasNamespace || r.CreatedAt.IsZero() {
 			t.Errorf("%s on %s lacks a label, an annotation, an origin, a namespace or a time: %+v", key, cluster.Path, r)
 		}
 		for _, origin := range r.Origins {

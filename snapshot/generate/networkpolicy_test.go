@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"slices"
@@ -7,60 +7,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/types/known/structpb"
 
-	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
-
-// TestSidecarlessWarnings checks the warnings about services without a sidecar or a mesh.
-func TestSidecarlessWarnings(t *testing.T) {
-	in := fleettest.InboundPath(0, 0)
-	client := fleettest.ClientSpec()
-	client.CIDRs = []string{"10.0.0.0/8", "0.0.0.0/0", "::/0"}
-	everything := &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}, Ports: []int{8080}}
-	const onlyPorts = "methods, paths, users and when can't be checked without a sidecar: only ports are"
-	for _, test := range []struct {
-		name string
-		set  func(*intent.InboundSpec)
-		want []resource.Problem
-	}{
-		{"with a proxy", func(*intent.InboundSpec) {}, nil},
-		{"without a sidecar", func(s *intent.InboundSpec) {
-			s.Management = &intent.Management{SidecarProxy: "no"}
-			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
-		}, []resource.Problem{
-			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
-		}},
-		{"without a mesh", func(s *intent.InboundSpec) {
-			s.ServiceMesh, s.Management = "none", &intent.Management{SidecarProxy: "yes"}
-			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
-		}, []resource.Problem{
-			{Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
-			{Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},
-			{Intent: in, Message: "management.sidecarProxy has no effect without a mesh"},
-			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
-			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
-		}},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			m := fleettest.Fleet(t, 2)
-			spec := fleettest.InboundSpec(0)
-			test.set(spec)
-			m.MustApply(t,
-				fleettest.PutOp(t, in, spec), fleettest.PutOp(t, in+"/clients/c", client),
-				fleettest.PutOp(t, in+"/clients/c/access-points/all", everything),
-			)
-			set := m.Set()
-			if diff := cmp.Diff(test.want, sidecarlessWarnings(set, set.Get(in))); diff != "" {
-				t.Errorf("warnings (-want +got):\n%s", diff)
-			}
-		})
-	}
-}
 
 // TestNetworkPolicyAdmitsIngressGateway checks that the NetworkPolicy of a service with
 // external clients admits the ingress gateway.
@@ -76,7 +28,7 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	client := fleettest.InboundPath(0, 0) + "/clients/c"
 	m.MustApply(t, op, fleettest.PutOp(t, client, fleettest.ClientSpec()))
 	m.MustApply(t, fleettest.RemoveOp(client))
-	resources, _ := Configs(m.Set(), m.Set().Get(fleettest.InboundPath(0, 0)), m.Set().Get(fleettest.ClusterPath(0)))
+	resources, _ := generate.Configs(plan.Build(m.Set(), m.Set().Get(fleettest.InboundPath(0, 0)), m.Set().Get(fleettest.ClusterPath(0))))
 	i := slices.IndexFunc(resources, func(r resource.Config) bool { return r.Type.ID == resource.NetworkPolicy })
 	if i < 0 {
 		t.Fatal("there is no NetworkPolicy")

@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"fmt"
@@ -8,7 +8,9 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -16,12 +18,12 @@ import (
 // checkExternalService checks the ServiceEntry of an external host. Proxies must open TLS
 // on each port for which an outbound asks for it, whichever DestinationRule applies to
 // them. With an egress gateway, all calls must go to the gateway.
-func checkExternalService(t testing.TB, set *intent.Set, resources []resource.Config, entry *resource.Config, spec *networking.ServiceEntry) {
+func checkExternalService(t testing.TB, set *state.Set, resources []resource.Config, entry *resource.Config, spec *networking.ServiceEntry) {
 	t.Helper()
 	if strings.HasSuffix(spec.Hosts[0], ".egress.meshwright") {
 		return // the entry with which the gateway calls the host
 	}
-	if HasNoEndpoints(spec) {
+	if generate.HasNoEndpoints(spec) {
 		return // there is no gateway
 	}
 	var rules []*networking.DestinationRule

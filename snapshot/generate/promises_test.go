@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"slices"
@@ -7,8 +7,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -184,7 +186,7 @@ func checkPromises(t *testing.T, name, protocol string, promises []string) {
 
 // protocolsOf lists the protocols of a fleet's services. Protocols for which the same is
 // generated count as one.
-func protocolsOf(set *intent.Set) []string {
+func protocolsOf(set *state.Set) []string {
 	var out []string
 	add := func(p intent.Protocol) {
 		switch {
@@ -215,11 +217,11 @@ func matchesPromise(t *testing.T, r *resource.Config, promise string) bool {
 		return false
 	}
 	if name != "" {
-		of := objectRole(name)
+		of := naming.Role(name)
 		if name == "main" {
-			of = roleMain
+			of = naming.Main
 		}
-		if !slices.ContainsFunc(r.Origins, func(p intent.Path) bool { return r.Name == objectName(p, of) }) {
+		if !slices.ContainsFunc(r.Origins, func(p intent.Path) bool { return r.Name == naming.Object(p, of) }) {
 			return false
 		}
 	}

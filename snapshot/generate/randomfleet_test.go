@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"encoding/json"
@@ -10,8 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // TestSmallFleets checks small random fleets (see [checkFleet]). If one fails, rapid looks
@@ -62,7 +64,7 @@ func TestRandomFleets(t *testing.T) {
 }
 
 // countIntents counts the intents below traffic groups.
-func countIntents(set *intent.Set) int {
+func countIntents(set *state.Set) int {
 	n := 0
 	for _, kind := range intent.Kinds {
 		if kind != intent.KindCluster && kind != intent.KindGroup && kind != intent.KindTrafficGroup {
@@ -112,7 +114,7 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 		if len(set.InboundsOfService(in)) == 1 || set.RestrictsCallers(in) {
 			continue
 		}
-		after, _, err := set.Apply(intent.Command{Kind: intent.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})
+		after, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})
 		if err != nil {
 			continue // a routing rule mirrors calls to it
 		}
@@ -122,7 +124,7 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 				never.MustApply(t, op)
 			}
 		}
-		for _, cluster := range UnitClusters(set, in) {
+		for _, cluster := range plan.UnitClusters(set, in) {
 			want, got := withoutVIPs(t, never.Set(), set.Get(cluster)), withoutVIPs(t, after, set.Get(cluster))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s after the deletion of %s (-never there +deleted):\n%s", cluster, in.Path, diff)
@@ -135,7 +137,7 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 
 // withoutVIPs returns the objects and problems of a cluster, with names instead of virtual
 // addresses.
-func withoutVIPs(t *testing.T, set *intent.Set, cluster *intent.Object) []string {
+func withoutVIPs(t *testing.T, set *state.Set, cluster *intent.Object) []string {
 	t.Helper()
 	hosts := map[string]string{}
 	for in := range set.List(intent.KindInbound, "") {

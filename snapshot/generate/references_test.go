@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"maps"
@@ -11,7 +11,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 	apitype "istio.io/api/type/v1beta1"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -134,7 +134,7 @@ func (f *generatedFleet) isGateway(cluster *intent.Object, namespace string, lab
 // checkSecret checks that a Secret exists if its name is that of a generated one. Users
 // create all others.
 func (f *generatedFleet) checkSecret(cluster intent.Path, r *resource.Config, name string, report reportFunc) {
-	if strings.HasPrefix(name, namePrefix) && !f.hasObject(cluster, resource.Secret, r.Namespace, name) {
+	if strings.HasPrefix(name, intent.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, r.Namespace, name) {
 		report(r, "its namespace has no Secret %s", name)
 	}
 }
@@ -176,7 +176,7 @@ func (f *generatedFleet) checkGatewayAPI(cluster intent.Path, r *resource.Config
 		for _, c := range refs {
 			ref, _ := c.(map[string]any)
 			name, _ := ref["name"].(string)
-			if strings.HasPrefix(name, namePrefix) && !f.hasObject(cluster, resource.Secret, namespaceOf(r, ref), name) {
+			if strings.HasPrefix(name, intent.GeneratedPrefix) && !f.hasObject(cluster, resource.Secret, namespaceOf(r, ref), name) {
 				report(r, "there is no Secret %v", ref)
 			}
 		}
@@ -246,5 +246,5 @@ func canSee(namespace, from string, exportTo []string) bool {
 }
 
 // isKubernetesName reports whether a host is the Kubernetes name of a service. It may be
-// called without a ServiceEntry, see [servicePlan.kubernetesAliasEntry].
+// called without a ServiceEntry, see [kubernetesAliasEntry].
 func isKubernetesName(host string) bool { return strings.Contains(host, ".svc.") }

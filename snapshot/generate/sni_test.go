@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -29,7 +29,7 @@ func (s sni) String() string { return fmt.Sprintf("outbound_.%d_.%s_.%s", s.port
 func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
-		if entry.Location != networking.ServiceEntry_MESH_INTERNAL || slices.Equal(entry.ExportTo, exportToNone) {
+		if entry.Location != networking.ServiceEntry_MESH_INTERNAL || slices.Equal(entry.ExportTo, []string{"~"}) {
 			continue
 		}
 		for _, host := range entry.Hosts {

@@ -1,4 +1,4 @@
-package generate
+package generate_test
 
 import (
 	"fmt"
@@ -8,30 +8,33 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // checkVariants checks that a variant has all that generators read of a cluster. Few clusters of a fleet are
 // alike, so it also gives each record the fields of another one, one at a time.
-func checkVariants(t testing.TB, set *intent.Set) {
+func checkVariants(t testing.TB, set *state.Set) {
 	t.Helper()
 	type key struct {
 		unit    intent.Path
-		variant Variant
+		variant plan.Variant
 	}
 	known, clusters := map[key][]string{}, slices.Collect(set.List(intent.KindCluster, ""))
 	for i, cluster := range clusters {
 		records := crossedRecords(cluster, clusters[(i+1)%len(clusters)])
-		for _, path := range ClusterUnits(set, cluster.Path) {
+		for _, path := range plan.ClusterUnits(set, cluster.Path) {
 			unit := set.Get(path)
-			variantOf := VariantsOf(set, unit)
+			variantOf := plan.VariantsOf(set, unit)
 			for _, record := range records {
 				k := key{path, variantOf(record)}
 				if !k.variant.IsShared() || k.variant != variantOf(cluster) {
 					continue
 				}
-				configs, problems := Configs(set, unit, record)
+				configs, problems := generate.Configs(plan.Build(set, unit, record))
 				got := []string{fmt.Sprint(problems)}
 				for _, c := range configs {
 					got = append(got, fmt.Sprint(nameOf(&c), c.Labels, c.Annotations, c.Revision, resource.MustMarshal(c.Spec)))

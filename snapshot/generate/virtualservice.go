@@ -2,212 +2,209 @@ package generate
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent/routing"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// addVirtualServices adds the VirtualServices that route calls as the routing rules say.
-// They also route calls to the Kubernetes name to the global name, where the service does
-// not run, so that every call has the global name's SNI, which the gateways accept.
-// (Endpoints for the Kubernetes name would get the SNI of the Kubernetes name. With the
-// global name's SNI in its DestinationRule, proxies would track load and ejections of the
-// same endpoints twice.)
-//
-// Each caller namespace has a VirtualService for the global name and the Kubernetes name,
-// which only that namespace sees. Where the service runs, its namespace has one for the
-// Kubernetes name, which all namespaces see. Without routing rules there is none for the
-// global name or the Kubernetes name, so that users can write their own as an Istio
-// resource.
-func addVirtualServices(p *servicePlan, out *output) {
-	for _, e := range p.hostEntries() {
-		if len(e.clients) == 0 {
-			continue // a gateway routes connections by their SNI
-		}
-		p.checkFailover(&e, out)
-		hosts, r := []string{p.host}, roleMain
-		if len(p.rules) == 0 {
-			hosts, r = nil, roleKubernetesAlias
-		}
-		if old := p.kubernetesAlias(); old != "" {
-			hosts = append(hosts, old)
-		}
-		if spec := p.virtualService(hosts, []callerLocation{e.callerLocation(p)}, out); spec != nil {
+// addVirtualServices adds the routes for sidecars. Each caller namespace has a VirtualService for
+// the global name and the alias, which only that namespace sees. Where the service runs, its
+// namespace has one for the Kubernetes name, which all namespaces see.
+func addVirtualServices(s *plan.Service, out output) {
+	role := roleMain
+	if len(s.RoutingRules) == 0 {
+		role = roleKubernetesAlias
+	}
+	for _, e := range s.Entries {
+		if e.Routes != nil {
+			spec := virtualService(e.Routes)
 			spec.ExportTo = []string{"."}
-			origins := append(p.rulePaths(), e.clients...)
-			out.configs = append(out.configs, p.newConfig(resource.VirtualService, e.visibleTo, p.inbound.Path, r, spec, origins...))
+			out.add(resource.VirtualService, e.VisibleTo, role, spec, slices.Concat(s.RoutingRules, e.Clients)...)
 		}
 	}
-	if !p.serves || len(p.rules) == 0 || p.ambient.isServed() {
-		return
-	}
-	hosts := []string{p.kubernetesHost()}
-	if !p.spec.IsHTTP() && slices.ContainsFunc(p.ports, isTLS) {
-		// TLS is routed by its server name only, and callers may use a shorter one.
-		hosts = append(hosts, p.spec.ServiceName+"."+p.namespace+".svc", p.spec.ServiceName+"."+p.namespace)
-	}
-	if spec := p.virtualService(hosts, p.kubernetesHostLocations(), out); spec != nil {
-		out.configs = append(out.configs, p.newConfig(resource.VirtualService, p.namespace, p.inbound.Path, roleService, spec, p.rulePaths()...))
+	if s.Routes != nil {
+		out.add(resource.VirtualService, s.Namespace, roleService, virtualService(s.Routes), s.RoutingRules...)
 	}
 }
 
-// virtualService returns the routes for hosts, the first of which is the one that
-// the locations call. It is nil when there is nothing to route. The last location is
-// the broadest: its routes are not repeated for the others.
-func (p *servicePlan) virtualService(hosts []string, from []callerLocation, out *output) *networking.VirtualService {
-	if len(hosts) == 0 {
-		return nil
-	}
-	spec := &networking.VirtualService{Hosts: hosts}
-	for _, port := range p.ports {
-		number := uint32(port.Port)
-		switch {
-		case port.Protocol.IsHTTP():
-			spec.Http = append(spec.Http, p.httpRoutesFrom(from, port, out)...)
-		case port.Protocol == "UDP":
-			// Istio routes no datagrams.
-		case isTLS(port):
-			names := p.tlsHosts(hosts)
-			for _, c := range p.connectionRoutes(from, port, out) {
-				if len(names) == 0 {
-					continue
-				}
-				spec.Tls = append(spec.Tls, &networking.TLSRoute{
-					Match: []*networking.TLSMatchAttributes{{Port: number, SniHosts: names, SourceNamespace: c.namespace}},
-					Route: c.to,
-				})
-			}
-		default:
-			for _, c := range p.connectionRoutes(from, port, out) {
-				spec.Tcp = append(spec.Tcp, &networking.TCPRoute{
-					Match: []*networking.L4MatchAttributes{{Port: number, SourceNamespace: c.namespace}},
-					Route: c.to,
-				})
-			}
+func virtualService(t *plan.RouteTable) *networking.VirtualService {
+	spec := &networking.VirtualService{Hosts: t.Hosts, Http: httpRoutes(t.HTTP)}
+	for _, r := range t.Connections {
+		if len(r.ServerNames) > 0 {
+			match := &networking.TLSMatchAttributes{Port: uint32(r.Port), SniHosts: r.ServerNames, SourceNamespace: r.SourceNamespace}
+			spec.Tls = append(spec.Tls, &networking.TLSRoute{Match: []*networking.TLSMatchAttributes{match}, Route: routeDestinations(r.Destinations)})
+		} else {
+			match := &networking.L4MatchAttributes{Port: uint32(r.Port), SourceNamespace: r.SourceNamespace}
+			spec.Tcp = append(spec.Tcp, &networking.TCPRoute{Match: []*networking.L4MatchAttributes{match}, Route: routeDestinations(r.Destinations)})
 		}
-	}
-	if len(spec.Http)+len(spec.Tls)+len(spec.Tcp) == 0 {
-		return nil
 	}
 	return spec
 }
 
-func isTLS(port intent.ServicePort) bool { return port.Protocol == "TLS" || port.Protocol == "HTTPS" }
-
-// sourceNamespace returns the namespace to which a route must be limited, or "".
-func (l callerLocation) sourceNamespace() string {
-	if l.isShared {
-		return l.namespace
+// routeDestinations leaves out the weight of a single destination.
+func routeDestinations(to []plan.Destination) []*networking.RouteDestination {
+	var out []*networking.RouteDestination
+	for _, d := range to {
+		out = append(out, &networking.RouteDestination{Destination: destination(d), Weight: int32(d.Weight)})
 	}
-	return ""
-}
-
-// problemOutput returns the output for problems of calls from a location. It discards those
-// of callers that no intent declares: any caller outside the mesh, and any
-// namespace that happens to see a shared VirtualService.
-func (l callerLocation) problemOutput(out *output) *output {
-	if l.isOutsideMesh || l.isShared && l.namespace == "" {
-		return &output{}
+	if len(out) == 1 {
+		out[0].Weight = 0
 	}
 	return out
 }
 
-// tlsHosts returns the hosts that need a TLS route. Without a routing rule for
-// connections, the global name and the Kubernetes name need none: proxies then accept any
-// server name at their addresses, and a route would accept only the listed ones.
-func (p *servicePlan) tlsHosts(hosts []string) []string {
-	if p.connectionRule() != nil {
-		return hosts
-	}
-	return slices.DeleteFunc(slices.Clone(hosts), func(h string) bool { return h != p.kubernetesAlias() })
+func destination(d plan.Destination) *networking.Destination {
+	return &networking.Destination{Host: d.Host, Subset: d.Subset, Port: &networking.PortSelector{Number: uint32(d.Port)}}
 }
 
-// connectionRule returns the routing rule for ports on which proxies don't parse
-// HTTP: the first one that matches every call and has a split. It may be nil.
-func (p *servicePlan) connectionRule() *routingRule {
-	for i, r := range p.rules {
-		if len(r.spec.Match) == 0 && len(r.spec.Split) > 0 {
-			return &p.rules[i]
+func httpRoutes(routes []plan.HTTPRoute) []*networking.HTTPRoute {
+	var out []*networking.HTTPRoute
+	for i := range routes {
+		out = append(out, httpRoute(&routes[i]))
+	}
+	return out
+}
+
+func httpRoute(r *plan.HTTPRoute) *networking.HTTPRoute {
+	s := r.Spec
+	route := &networking.HTTPRoute{
+		Timeout: protoDuration(s.Timeout), Retries: httpRetries(s.Retries), Fault: httpFault(s.Fault),
+		Headers: httpHeaders(s.Headers), CorsPolicy: corsPolicy(s.CORS),
+	}
+	if r.Path != "" {
+		route.Name = r.Path.Name()
+	}
+	for _, m := range r.Matches {
+		route.Match = append(route.Match, httpMatch(&m))
+	}
+	for _, d := range routeDestinations(r.Destinations) {
+		route.Route = append(route.Route, &networking.HTTPRouteDestination{Destination: d.Destination, Weight: d.Weight})
+	}
+	if s.Rewrite != nil {
+		route.Rewrite = &networking.HTTPRewrite{Uri: s.Rewrite.URI, Authority: s.Rewrite.Authority}
+	}
+	if d := s.Redirect; d != nil {
+		route.Redirect = &networking.HTTPRedirect{Uri: d.URI, Authority: d.Authority, Scheme: d.Scheme, RedirectCode: uint32(d.Status)}
+	}
+	if r.Mirror != nil {
+		if route.Mirror = destination(*r.Mirror); s.Mirror.Percent > 0 {
+			route.MirrorPercentage = &networking.Percent{Value: s.Mirror.Percent}
 		}
-	}
-	return nil
-}
-
-// A connectionRoute says where connections from a namespace go; "" is any
-// namespace.
-type connectionRoute struct {
-	namespace string
-	to        []*networking.RouteDestination
-}
-
-// connectionRoutes returns the routes of a port on which proxies don't parse HTTP. The
-// last location is the broadest.
-func (p *servicePlan) connectionRoutes(from []callerLocation, port intent.ServicePort, out *output) []connectionRoute {
-	var routes []connectionRoute
-	for _, caller := range from {
-		routes = append(routes, connectionRoute{caller.sourceNamespace(), p.connectionDestinations(caller, port, caller.problemOutput(out))})
-	}
-	general := routes[len(routes)-1]
-	same := func(c connectionRoute) bool {
-		return c.namespace != general.namespace && slices.EqualFunc(c.to, general.to, func(a, b *networking.RouteDestination) bool { return proto.Equal(a, b) })
-	}
-	return slices.DeleteFunc(routes, same)
-}
-
-// connectionDestinations returns where a port's connections from a location go.
-func (p *servicePlan) connectionDestinations(caller callerLocation, port intent.ServicePort, out *output) []*networking.RouteDestination {
-	to := []destination{{host: caller.host, weight: 100}}
-	if r := p.connectionRule(); r != nil {
-		to = p.destinations(caller, *r, out)
-	}
-	var route []*networking.RouteDestination
-	for _, d := range to {
-		route = append(route, &networking.RouteDestination{Destination: d.atPort(port.Port), Weight: d.routeWeight(len(to))})
 	}
 	return route
 }
 
-// atPort returns the destination with a port.
-func (d destination) atPort(port int) *networking.Destination {
-	return &networking.Destination{Host: d.host, Subset: d.subset, Port: &networking.PortSelector{Number: uint32(port)}}
+func httpMatch(m *plan.RouteMatch) *networking.HTTPMatchRequest {
+	match := &networking.HTTPMatchRequest{
+		Headers: stringMatches(m.Headers), QueryParams: stringMatches(m.QueryParams), Method: methodMatch(m.Methods),
+		Port: uint32(m.Port), SourceNamespace: m.SourceNamespace, SourceLabels: m.SourceLabels,
+	}
+	if m.Path != (routing.StringMatch{}) {
+		match.Uri = stringMatch(m.Path)
+	}
+	return match
 }
 
-// routeWeight returns the weight in a route, which is left out of a route with one
-// destination.
-func (d destination) routeWeight(of int) int32 {
-	if of == 1 {
-		return 0
+func stringMatch(m routing.StringMatch) *networking.StringMatch {
+	switch {
+	case m.Exact != "":
+		return &networking.StringMatch{MatchType: &networking.StringMatch_Exact{Exact: m.Exact}}
+	case m.Prefix != "":
+		return &networking.StringMatch{MatchType: &networking.StringMatch_Prefix{Prefix: m.Prefix}}
 	}
-	return int32(d.weight)
+	return &networking.StringMatch{MatchType: &networking.StringMatch_Regex{Regex: m.Regex}}
 }
 
-// dropRewrites leaves out changes of what access points judge. A sidecar makes them before the service's
-// policies see the call, and a waypoint afterwards: a rewrite could lead to what they deny.
-func (p *servicePlan) dropRewrites(out *output) {
-	judgesPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := httpLimits(ap); return len(paths) > 0 })
-	judgesHeader := func(name string) bool {
-		return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
-			return slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
-		})
+func stringMatches(m map[string]routing.StringMatch) map[string]*networking.StringMatch {
+	if len(m) == 0 {
+		return nil
 	}
-	for i, r := range p.rules {
-		spec := *r.spec
-		if w := spec.Rewrite; w != nil && (w.URI != "" && judgesPaths || w.Authority != "" && (judgesHeader("host") || judgesHeader(":authority"))) {
-			spec.Rewrite = nil
-		}
-		if h := spec.Headers; h != nil && h.Request != nil &&
-			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), judgesHeader) {
-			spec.Headers = &routing.Headers{Response: h.Response}
-		}
-		if spec.Rewrite != r.spec.Rewrite || spec.Headers != r.spec.Headers {
-			out.problem(r.path, "requests are not rewritten: a waypoint checks access points first, so the rewritten request would get past them. Use a redirect, or keep the service and its clients on sidecars")
-			p.rules[i].spec = &spec
+	out := map[string]*networking.StringMatch{}
+	for name, value := range m {
+		out[name] = stringMatch(value)
+	}
+	return out
+}
+
+// methodMatch matches one method exactly, or several by a regular expression.
+func methodMatch(methods []string) *networking.StringMatch {
+	if len(methods) == 0 {
+		return nil
+	}
+	if len(methods) == 1 {
+		return stringMatch(routing.StringMatch{Exact: methods[0]})
+	}
+	quoted := make([]string, len(methods))
+	for i, m := range methods {
+		quoted[i] = regexp.QuoteMeta(m)
+	}
+	return stringMatch(routing.StringMatch{Regex: strings.Join(quoted, "|")})
+}
+
+func httpRetries(r *routing.Retries) *networking.HTTPRetry {
+	if r == nil {
+		return nil
+	}
+	out := &networking.HTTPRetry{Attempts: int32(r.Attempts)}
+	if r.Attempts > 0 { // without attempts, Istio refuses the other fields
+		out.PerTryTimeout, out.RetryOn = protoDuration(r.PerTryTimeout), r.On
+	}
+	return out
+}
+
+func httpFault(f *routing.Fault) *networking.HTTPFaultInjection {
+	if f == nil {
+		return nil
+	}
+	out := &networking.HTTPFaultInjection{}
+	if d := f.Delay; d != nil {
+		out.Delay = &networking.HTTPFaultInjection_Delay{
+			Percentage:    &networking.Percent{Value: d.Percent},
+			HttpDelayType: &networking.HTTPFaultInjection_Delay_FixedDelay{FixedDelay: protoDuration(d.Duration)},
 		}
 	}
+	if a := f.Abort; a != nil {
+		out.Abort = &networking.HTTPFaultInjection_Abort{
+			Percentage: &networking.Percent{Value: a.Percent},
+			ErrorType:  &networking.HTTPFaultInjection_Abort_HttpStatus{HttpStatus: int32(a.Status)},
+		}
+	}
+	return out
+}
+
+func httpHeaders(h *routing.Headers) *networking.Headers {
+	if h == nil {
+		return nil
+	}
+	change := func(c *routing.HeaderChange) *networking.Headers_HeaderOperations {
+		if c == nil {
+			return nil
+		}
+		return &networking.Headers_HeaderOperations{Set: maps.Clone(c.Set), Add: maps.Clone(c.Add), Remove: slices.Clone(c.Remove)}
+	}
+	return &networking.Headers{Request: change(h.Request), Response: change(h.Response)}
+}
+
+func corsPolicy(c *routing.CORS) *networking.CorsPolicy {
+	if c == nil {
+		return nil
+	}
+	out := &networking.CorsPolicy{
+		AllowMethods: slices.Clone(c.AllowMethods), AllowHeaders: slices.Clone(c.AllowHeaders),
+		ExposeHeaders: slices.Clone(c.ExposeHeaders), MaxAge: protoDuration(c.MaxAge),
+	}
+	for _, o := range c.AllowOrigins {
+		out.AllowOrigins = append(out.AllowOrigins, stringMatch(o))
+	}
+	if c.AllowCredentials {
+		out.AllowCredentials = wrapperspb.Bool(true)
+	}
+	return out
 }

@@ -8,26 +8,27 @@ import (
 	"slices"
 	"strings"
 
-	networking "istio.io/api/networking/v1alpha3"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
+
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // matches translates the matches of a route: one for each method.
-func (t *Translation) matches(blocks []*networking.HTTPMatchRequest) []gatewayv1.HTTPRouteMatch {
+func (t *Translation) matches(blocks []plan.RouteMatch) []gatewayv1.HTTPRouteMatch {
 	var out []gatewayv1.HTTPRouteMatch
 	if len(blocks) == 0 && t.usesRegex { // the API server would fill in the prefix "/"
-		blocks = []*networking.HTTPMatchRequest{{}}
+		blocks = []plan.RouteMatch{{}}
 	}
 	for _, m := range blocks {
-		t.allowFields(m, "uri", "headers", "query_params", "method")
-		match := gatewayv1.HTTPRouteMatch{Path: t.path(m.Uri)}
+		match := gatewayv1.HTTPRouteMatch{Path: t.path(m.Path)}
 		for _, c := range t.valueMatches(m.Headers, 4096) {
 			match.Headers = append(match.Headers, gatewayv1.HTTPHeaderMatch{Type: new(gatewayv1.HeaderMatchType(c.match)), Name: c.name, Value: c.value})
 		}
 		for _, c := range t.valueMatches(m.QueryParams, 1024) {
 			match.QueryParams = append(match.QueryParams, gatewayv1.HTTPQueryParamMatch{Type: new(gatewayv1.QueryParamMatchType(c.match)), Name: c.name, Value: c.value})
 		}
-		for _, match.Method = range t.methods(m.Method) {
+		for _, match.Method = range t.methods(m.Methods) {
 			out = append(out, match)
 		}
 	}
@@ -39,22 +40,22 @@ func (t *Translation) matches(blocks []*networking.HTTPMatchRequest) []gatewayv1
 // compares characters, the Gateway API path elements. A regular expression can't be
 // translated, because the API ranks it below the prefix "/", so that no call would
 // reach it. For a waypoint, all three become regular expressions instead.
-func (t *Translation) path(m *networking.StringMatch) *gatewayv1.HTTPPathMatch {
-	if t.usesRegex && m.GetExact() == "" {
-		pattern := cmp.Or(m.GetRegex(), regexp.QuoteMeta(m.GetPrefix())+".*")
+func (t *Translation) path(m routing.StringMatch) *gatewayv1.HTTPPathMatch {
+	if t.usesRegex && m.Exact == "" {
+		pattern := cmp.Or(m.Regex, regexp.QuoteMeta(m.Prefix)+".*")
 		t.require(len(pattern) <= 1024)
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchRegularExpression), Value: &pattern}
 	}
-	if m == nil || m.GetPrefix() == "/" {
+	if m == (routing.StringMatch{}) || m.Prefix == "/" {
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchPathPrefix), Value: new("/")}
 	}
-	t.require(isRoutePath(m.GetExact()))
-	return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchExact), Value: new(m.GetExact())}
+	t.require(isRoutePath(m.Exact))
+	return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchExact), Value: new(m.Exact)}
 }
 
 // hasPathPattern reports whether a route matches some paths by a prefix or a regular expression.
-func hasPathPattern(r *networking.HTTPRoute) bool {
-	return slices.ContainsFunc(r.Match, func(m *networking.HTTPMatchRequest) bool { return len(m.Uri.GetPrefix()) > 1 || m.Uri.GetRegex() != "" })
+func hasPathPattern(r plan.HTTPRoute) bool {
+	return slices.ContainsFunc(r.Matches, func(m plan.RouteMatch) bool { return len(m.Path.Prefix) > 1 || m.Path.Regex != "" })
 }
 
 var routePathRE = regexp.MustCompile(`^/(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-fA-F]{2})*$`)
@@ -82,12 +83,12 @@ var (
 )
 
 // valueMatches translates the matches of headers or query parameters.
-func (t *Translation) valueMatches(of map[string]*networking.StringMatch, maxValue int) []valueMatch {
+func (t *Translation) valueMatches(of map[string]routing.StringMatch, maxValue int) []valueMatch {
 	var out []valueMatch
 	seen := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(of)) {
-		c := valueMatch{gatewayv1.HTTPHeaderName(name), "Exact", of[name].GetExact()}
-		if regex := of[name].GetRegex(); regex != "" {
+		c := valueMatch{gatewayv1.HTTPHeaderName(name), "Exact", of[name].Exact}
+		if regex := of[name].Regex; regex != "" {
 			c.match, c.value = "RegularExpression", regex
 		}
 		same := strings.ToLower(name) // the API ignores case
@@ -101,14 +102,13 @@ func (t *Translation) valueMatches(of map[string]*networking.StringMatch, maxVal
 
 var routeMethods = []string{"GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"}
 
-// methods returns the methods of a match; nil is any. Several methods are a regular
-// expression with an alternative for each.
-func (t *Translation) methods(m *networking.StringMatch) []*gatewayv1.HTTPMethod {
-	if m == nil {
+// methods translates the methods of a match; nil is any.
+func (t *Translation) methods(methods []string) []*gatewayv1.HTTPMethod {
+	if len(methods) == 0 {
 		return []*gatewayv1.HTTPMethod{nil}
 	}
 	var out []*gatewayv1.HTTPMethod
-	for _, method := range strings.Split(cmp.Or(m.GetExact(), m.GetRegex()), "|") {
+	for _, method := range methods {
 		t.require(slices.Contains(routeMethods, method))
 		out = append(out, new(gatewayv1.HTTPMethod(method)))
 	}
@@ -141,7 +141,7 @@ func matchesOrAny(matches []gatewayv1.HTTPRouteMatch) []gatewayv1.HTTPRouteMatch
 	return matches
 }
 
-// precedence returns what the API compares to find the most specific match, in that
+// precedence returns the values that the API compares to find the most specific match, in that
 // order. Paths are exact or any here. Two different exact paths need no order,
 // because no call has both.
 func precedence(m gatewayv1.HTTPRouteMatch) []int {

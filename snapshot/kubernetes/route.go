@@ -11,21 +11,20 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
-	networking "istio.io/api/networking/v1alpha3"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Translation translates the routes of an ingress gateway or a waypoint from Istio's API to the
+// Translation translates the routes of an ingress gateway or a waypoint from a plan to the
 // standard channel of the Gateway API, as Istio reads it. If something can't be
 // translated, or would mean something else in some case, the translation is lossy and
 // must not be used: calls would be routed differently than inside the mesh.
 type Translation struct {
-	Istio   *intent.IstioInstall    // the Istio that reads the routes
-	Service *networking.Destination // the destination of the routes
+	Istio   *intent.IstioInstall // the Istio that reads the routes
+	Service plan.Destination     // the destination of the routes
 
 	Namespace string // of the service
 	Domain    string // suffix of the host names of services there: ".shop.svc.cluster.local"
@@ -39,14 +38,6 @@ type Translation struct {
 
 	Lossy    bool
 	Mirrored []string // the services that get copies of calls
-}
-
-// allowFields makes the translation lossy if a message has other fields than the given ones.
-func (t *Translation) allowFields(m proto.Message, fields ...protoreflect.Name) {
-	m.ProtoReflect().Range(func(f protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
-		t.require(slices.Contains(fields, f.Name()))
-		return true
-	})
 }
 
 // require makes the translation lossy if a condition is false.
@@ -67,19 +58,19 @@ const (
 )
 
 // HTTPRules translates routes into the rules of an HTTPRoute.
-func (t *Translation) HTTPRules(routes []*networking.HTTPRoute) []gatewayv1.HTTPRouteRule {
+func (t *Translation) HTTPRules(routes []plan.HTTPRoute) []gatewayv1.HTTPRouteRule {
 	var rules []gatewayv1.HTTPRouteRule
 	var matches [][]gatewayv1.HTTPRouteMatch
 	t.usesRegex = t.IsForWaypoint && slices.ContainsFunc(routes, hasPathPattern)
 	for _, r := range routes {
-		t.allowFields(r, "name", "match", "route", "redirect", "rewrite", "timeout", "headers", "mirror", "mirror_percentage")
-		rule := gatewayv1.HTTPRouteRule{Matches: t.matches(r.Match), Filters: t.httpFilters(r)}
-		if r.Redirect == nil {
-			rule.BackendRefs = t.httpBackends(r.Route)
+		t.require(hasStandardActions(r.Spec))
+		rule := gatewayv1.HTTPRouteRule{Matches: t.matches(r.Matches), Filters: t.httpFilters(r)}
+		if r.Spec.Redirect == nil {
+			rule.BackendRefs = t.httpBackends(r.Destinations)
 		}
-		if r.Timeout != nil {
+		if timeout, err := time.ParseDuration(r.Spec.Timeout); err == nil {
 			t.requireIstio(24)
-			rule.Timeouts = &gatewayv1.HTTPRouteTimeouts{Request: new(kubernetesDuration(r.Timeout.AsDuration()))}
+			rule.Timeouts = &gatewayv1.HTTPRouteTimeouts{Request: new(kubernetesDuration(timeout))}
 		}
 		rules, matches = append(rules, rule), append(matches, rule.Matches)
 	}
@@ -87,19 +78,24 @@ func (t *Translation) HTTPRules(routes []*networking.HTTPRoute) []gatewayv1.HTTP
 	return rules
 }
 
+// hasStandardActions reports whether the API has a filter or field for each action of a rule.
+func hasStandardActions(r *intent.RoutingRuleSpec) bool {
+	return r.Retries == nil && r.Fault == nil && r.CORS == nil
+}
+
 // GRPCRules translates routes into the rules of a GRPCRoute. Mirrors are not
 // translated: Istio drops the whole route if the service for the copies does not exist.
-func (t *Translation) GRPCRules(routes []*networking.HTTPRoute) []gatewayv1.GRPCRouteRule {
+func (t *Translation) GRPCRules(routes []plan.HTTPRoute) []gatewayv1.GRPCRouteRule {
 	var rules []gatewayv1.GRPCRouteRule
 	var matches [][]gatewayv1.HTTPRouteMatch
 	for _, r := range routes {
-		t.allowFields(r, "name", "match", "route", "headers")
-		rule := gatewayv1.GRPCRouteRule{BackendRefs: []gatewayv1.GRPCBackendRef{{BackendRef: t.backend(r.Route)}}}
-		matches = append(matches, t.matches(r.Match))
+		t.require(hasStandardActions(r.Spec) && r.Spec.Redirect == nil && r.Spec.Rewrite == nil && r.Spec.Timeout == "" && r.Mirror == nil)
+		rule := gatewayv1.GRPCRouteRule{BackendRefs: []gatewayv1.GRPCBackendRef{{BackendRef: t.backend(r.Destinations)}}}
+		matches = append(matches, t.matches(r.Matches))
 		for _, m := range matches[len(matches)-1] {
 			rule.Matches = append(rule.Matches, t.grpcMatch(m))
 		}
-		request, response := t.headerFilters(r.Headers)
+		request, response := t.headerFilters(r.Spec.Headers)
 		if request != nil {
 			rule.Filters = append(rule.Filters, gatewayv1.GRPCRouteFilter{Type: gatewayv1.GRPCRouteFilterRequestHeaderModifier, RequestHeaderModifier: request})
 		}
@@ -133,41 +129,35 @@ func (t *Translation) grpcMatch(m gatewayv1.HTTPRouteMatch) gatewayv1.GRPCRouteM
 }
 
 // httpBackends translates the destinations of a route. Only a waypoint can have several.
-func (t *Translation) httpBackends(to []*networking.HTTPRouteDestination) (out []gatewayv1.HTTPBackendRef) {
+func (t *Translation) httpBackends(to []plan.Destination) (out []gatewayv1.HTTPBackendRef) {
 	if !t.IsForWaypoint {
 		return []gatewayv1.HTTPBackendRef{{BackendRef: t.backend(to)}}
 	}
 	t.require(len(to) <= maxConditions)
 	for _, d := range to {
-		out = append(out, gatewayv1.HTTPBackendRef{BackendRef: gatewayv1.BackendRef{BackendObjectReference: t.reference(d.Destination), Weight: new(cmp.Or(d.Weight, 100))}})
+		out = append(out, gatewayv1.HTTPBackendRef{BackendRef: gatewayv1.BackendRef{BackendObjectReference: t.reference(d), Weight: new(int32(d.Weight))}})
 	}
 	return out
 }
 
 // backend translates the destination of a route, which must be the whole service: the
 // API has no subsets.
-func (t *Translation) backend(to []*networking.HTTPRouteDestination) gatewayv1.BackendRef {
-	if len(to) != 1 || !proto.Equal(to[0].Destination, t.Service) {
+func (t *Translation) backend(to []plan.Destination) gatewayv1.BackendRef {
+	if len(to) != 1 || to[0] != t.Service {
 		t.Lossy = true
 		return gatewayv1.BackendRef{}
 	}
-	t.allowFields(to[0], "destination")
-	return gatewayv1.BackendRef{BackendObjectReference: t.reference(to[0].Destination)}
+	return gatewayv1.BackendRef{BackendObjectReference: t.reference(to[0])}
 }
 
 // Backends is like backend for the connections of a port.
-func (t *Translation) Backends(to []*networking.RouteDestination) []gatewayv1.BackendRef {
-	if len(to) != 1 || !proto.Equal(to[0].Destination, t.Service) {
-		t.Lossy = true
-		return nil
-	}
-	t.allowFields(to[0], "destination")
-	return []gatewayv1.BackendRef{{BackendObjectReference: t.reference(to[0].Destination)}}
+func (t *Translation) Backends(to []plan.Destination) []gatewayv1.BackendRef {
+	return []gatewayv1.BackendRef{t.backend(to)}
 }
 
 // reference translates a destination to a Kubernetes service, which must be in the
 // inbound's namespace.
-func (t *Translation) reference(to *networking.Destination) gatewayv1.BackendObjectReference {
+func (t *Translation) reference(to plan.Destination) gatewayv1.BackendObjectReference {
 	name, ok := strings.CutSuffix(to.Host, t.Domain)
 	if to.Subset != "" {
 		name, ok = t.Versions[to.Subset]
@@ -175,28 +165,28 @@ func (t *Translation) reference(to *networking.Destination) gatewayv1.BackendObj
 	t.require(ok)
 	return gatewayv1.BackendObjectReference{
 		Name: gatewayv1.ObjectName(name), Namespace: new(gatewayv1.Namespace(t.Namespace)),
-		Port: new(gatewayv1.PortNumber(to.Port.GetNumber())),
+		Port: new(gatewayv1.PortNumber(to.Port)),
 	}
 }
 
-// httpFilters translates what a route does to its calls.
-func (t *Translation) httpFilters(r *networking.HTTPRoute) []gatewayv1.HTTPRouteFilter {
+// httpFilters translates the actions of a route.
+func (t *Translation) httpFilters(r plan.HTTPRoute) []gatewayv1.HTTPRouteFilter {
 	var out []gatewayv1.HTTPRouteFilter
-	request, response := t.headerFilters(r.Headers)
+	request, response := t.headerFilters(r.Spec.Headers)
 	if request != nil {
 		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestHeaderModifier, RequestHeaderModifier: request})
 	}
 	if response != nil {
 		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterResponseHeaderModifier, ResponseHeaderModifier: response})
 	}
-	if r.Redirect != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: t.redirect(r.Redirect)})
+	if r.Spec.Redirect != nil {
+		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: t.redirect(r.Spec.Redirect)})
 	}
-	if r.Rewrite != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterURLRewrite, URLRewrite: t.rewrite(r.Rewrite, r.Match)})
+	if r.Spec.Rewrite != nil {
+		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterURLRewrite, URLRewrite: t.rewrite(r.Spec.Rewrite, r.Matches)})
 	}
 	if r.Mirror != nil {
-		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestMirror, RequestMirror: t.mirror(r.Mirror, r.MirrorPercentage)})
+		out = append(out, gatewayv1.HTTPRouteFilter{Type: gatewayv1.HTTPRouteFilterRequestMirror, RequestMirror: t.mirror(*r.Mirror, r.Spec.Mirror.Percent)})
 	}
 	return out
 }
@@ -204,9 +194,8 @@ func (t *Translation) httpFilters(r *networking.HTTPRoute) []gatewayv1.HTTPRoute
 // redirect translates a redirection. Without a scheme, the API uses the gateway's port
 // and Istio the port of the call. They are certainly the same only if it is the
 // scheme's default port, which the location leaves out.
-func (t *Translation) redirect(d *networking.HTTPRedirect) *gatewayv1.HTTPRequestRedirectFilter {
-	t.allowFields(d, "uri", "authority", "scheme", "redirect_code")
-	out := &gatewayv1.HTTPRequestRedirectFilter{StatusCode: new(cmp.Or(int(d.RedirectCode), 301)), Hostname: t.hostname(d.Authority), Path: t.fullPath(d.Uri)}
+func (t *Translation) redirect(d *routing.Redirect) *gatewayv1.HTTPRequestRedirectFilter {
+	out := &gatewayv1.HTTPRequestRedirectFilter{StatusCode: new(cmp.Or(d.Status, 301)), Hostname: t.hostname(d.Authority), Path: t.fullPath(d.URI)}
 	if *out.StatusCode > 302 {
 		t.requireIstio(30)
 	}
@@ -220,11 +209,10 @@ func (t *Translation) redirect(d *networking.HTTPRedirect) *gatewayv1.HTTPReques
 
 // rewrite translates a rewrite. Istio replaces only the matched part of the path, which
 // is the whole path if the match is exact.
-func (t *Translation) rewrite(r *networking.HTTPRewrite, blocks []*networking.HTTPMatchRequest) *gatewayv1.HTTPURLRewriteFilter {
-	t.allowFields(r, "uri", "authority")
-	isPart := func(m *networking.HTTPMatchRequest) bool { return m.Uri.GetExact() == "" }
-	t.require(r.Uri == "" || len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart))
-	return &gatewayv1.HTTPURLRewriteFilter{Hostname: t.hostname(r.Authority), Path: t.fullPath(r.Uri)}
+func (t *Translation) rewrite(r *routing.Rewrite, blocks []plan.RouteMatch) *gatewayv1.HTTPURLRewriteFilter {
+	isPart := func(m plan.RouteMatch) bool { return m.Path.Exact == "" }
+	t.require(r.URI == "" || len(blocks) > 0 && !slices.ContainsFunc(blocks, isPart))
+	return &gatewayv1.HTTPURLRewriteFilter{Hostname: t.hostname(r.Authority), Path: t.fullPath(r.URI)}
 }
 
 func (t *Translation) fullPath(path string) *gatewayv1.HTTPPathModifier {
@@ -250,33 +238,31 @@ func (t *Translation) hostname(authority string) *gatewayv1.PreciseHostname {
 
 // mirror translates where copies of calls go. If the service does not exist, Istio
 // drops only the copies from 1.26 on, and the whole route before that.
-func (t *Translation) mirror(to *networking.Destination, percentage *networking.Percent) *gatewayv1.HTTPRequestMirrorFilter {
+func (t *Translation) mirror(to plan.Destination, percent float64) *gatewayv1.HTTPRequestMirrorFilter {
 	t.requireIstio(26)
 	out := &gatewayv1.HTTPRequestMirrorFilter{BackendRef: t.reference(to)}
-	if percentage != nil {
-		whole := math.Trunc(percentage.Value)
-		t.require(whole == percentage.Value)
+	if percent > 0 {
+		whole := math.Trunc(percent)
+		t.require(whole == percent)
 		out.Percent = new(int32(whole))
 	}
 	t.Mirrored = append(t.Mirrored, string(out.BackendRef.Name))
 	return out
 }
 
-func (t *Translation) headerFilters(h *networking.Headers) (request, response *gatewayv1.HTTPHeaderFilter) {
+func (t *Translation) headerFilters(h *routing.Headers) (request, response *gatewayv1.HTTPHeaderFilter) {
 	if h == nil {
 		return nil, nil
 	}
-	t.allowFields(h, "request", "response")
 	return t.headerFilter(h.Request), t.headerFilter(h.Response)
 }
 
 // headerFilter translates changes of headers. The API allows one change for each
 // header, and does not define Envoy's % variables.
-func (t *Translation) headerFilter(h *networking.Headers_HeaderOperations) *gatewayv1.HTTPHeaderFilter {
-	if len(h.GetSet())+len(h.GetAdd())+len(h.GetRemove()) == 0 {
+func (t *Translation) headerFilter(h *routing.HeaderChange) *gatewayv1.HTTPHeaderFilter {
+	if h == nil || len(h.Set)+len(h.Add)+len(h.Remove) == 0 {
 		return nil
 	}
-	t.allowFields(h, "set", "add", "remove")
 	seen := map[string]bool{"host": true} // the host selects the route, and can't be changed here
 	name := func(name string) gatewayv1.HTTPHeaderName {
 		t.require(headerNameRE.MatchString(name) && !seen[strings.ToLower(name)])

@@ -25,7 +25,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -76,7 +77,7 @@ func decodePEM(text string) []byte {
 // newRequest returns the question about a cluster.
 func (w *worker) newRequest(set *state.Set, cluster intent.Path) *generatorpb.GenerateRequest {
 	intents := map[intent.Path]*intent.Object{}
-	for _, path := range generate.ClusterUnits(set, cluster) {
+	for _, path := range plan.ClusterUnits(set, cluster) {
 		if path.Kind() == intent.KindGeneratorResult {
 			continue
 		}
@@ -112,7 +113,7 @@ func (w *worker) ask(ctx context.Context, set *state.Set, cluster intent.Path, q
 	}
 	result, err := readResponse(intent.GeneratorResultPath(w.path, cluster), question, response)
 	if err == nil {
-		err = generate.ValidateGeneratorResult(result, set.Get(cluster))
+		err = admission.ValidateGeneratorResult(result, set.Get(cluster))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("its answer is invalid: %s", shorten(err.Error()))

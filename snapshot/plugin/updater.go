@@ -12,7 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/affected"
 )
 
 // Store is the replicated store.
@@ -141,10 +141,10 @@ func (u *Updater) concernedClusters(old, set *state.Set) []intent.Path {
 	if !known || set.Revision() < old.Revision() {
 		return allClusters(set)
 	}
-	changes := slices.DeleteFunc(generate.ChangesOf(transactions), func(c state.Change) bool {
+	changes := slices.DeleteFunc(affected.ChangesOf(transactions), func(c state.Change) bool {
 		return c.Path.Kind() == intent.KindGenerator || c.Path.Kind() == intent.KindGeneratorResult
 	})
-	return generate.ClustersAffectedBy(old, set, changes)
+	return affected.Clusters(old, set, changes)
 }
 
 func allClusters(set *state.Set) []intent.Path {

@@ -3,7 +3,7 @@ package resource
 import (
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 const (

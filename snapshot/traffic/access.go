@@ -9,9 +9,10 @@ import (
 
 	security "istio.io/api/security/v1beta1"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -46,7 +47,7 @@ type accessKey struct {
 }
 
 // accessAt returns what a caller may do at a port of the service on a cluster.
-func (c *serviceCalls) accessAt(r *generate.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) response.Access {
+func (c *serviceCalls) accessAt(r *plan.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) response.Access {
 	if !r.Service.HasSidecar() {
 		isAllowed := slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port })
 		return response.Access{Allow: make([]response.Permission, map[bool]int{true: 1}[isAllowed])}
@@ -80,14 +81,14 @@ func (c *serviceCalls) policiesAt(cluster intent.Path) []policy {
 	key, value := intent.SplitLabel(c.inbound.Spec.(*intent.InboundSpec).AppLabel)
 	out := []policy{}
 	for _, unit := range units {
-		if !slices.Contains(generate.UnitClusters(c.set, unit), cluster) {
+		if !slices.Contains(plan.UnitClusters(c.set, unit), cluster) {
 			continue
 		}
 		var configs []resource.Config
 		if unit.Kind() == intent.KindInbound {
-			configs = generate.SidecarPolicies(c.set, unit, c.set.Get(cluster))
+			configs = generate.SidecarPolicies(plan.SidecarAccess(c.set, unit, c.set.Get(cluster)))
 		} else {
-			configs, _ = generate.Configs(c.set, unit, c.set.Get(cluster))
+			configs, _ = generate.Configs(plan.Build(c.set, unit, c.set.Get(cluster)))
 		}
 		for _, config := range configs {
 			p, ok := config.Spec.(*security.AuthorizationPolicy)

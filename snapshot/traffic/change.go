@@ -7,16 +7,18 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Compare returns how calls change between two Sets: those that become possible or impossible, or that are
 // routed or secured differently. Its work depends on what the changes affect.
-func Compare(old, next *intent.Set, changes []intent.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
-	units, _ := generate.UnitsAffectedBy(old, next, changes)
+func Compare(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
+	units, _ := affected.Units(old, next, changes)
 	for _, c := range changes {
 		units = append(units, protectedInbounds(old, c.Old)...)
 		units = append(units, protectedInbounds(next, c.New)...)
@@ -35,7 +37,7 @@ func Compare(old, next *intent.Set, changes []intent.Change, canSee func(cluster
 }
 
 // protectedInbounds lists the inbounds to which an AuthorizationPolicy may apply that somebody wrote.
-func protectedInbounds(set *intent.Set, o *intent.Object) []intent.Path {
+func protectedInbounds(set *state.Set, o *intent.Object) []intent.Path {
 	if o == nil || o.Kind() != intent.KindIstioResource {
 		return nil
 	}
@@ -43,7 +45,7 @@ func protectedInbounds(set *intent.Set, o *intent.Object) []intent.Path {
 		return nil
 	}
 	var out []intent.Path
-	for _, cluster := range generate.UnitClusters(set, o) {
+	for _, cluster := range plan.UnitClusters(set, o) {
 		for _, group := range set.GroupsInNamespace(set.ResourceNamespace(o), cluster) {
 			for inbound := range set.List(intent.KindInbound, group.Path) {
 				out = append(out, inbound.Path)

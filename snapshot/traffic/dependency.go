@@ -5,7 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // A Dependency says that calls between two clusters fail unless these get a change in some order.
@@ -42,7 +43,7 @@ func (all entrances) add(e entrance, client intent.Path, isFirstChoice bool) {
 
 // Dependencies returns in which order clusters must get the changes between two Sets, sorted by
 // client and server. units are those that the changes affect. The error is [ErrTooLarge].
-func Dependencies(old, next *intent.Set, units []intent.Path) ([]Dependency, error) {
+func Dependencies(old, next *state.Set, units []intent.Path) ([]Dependency, error) {
 	before, err := findEntrances(old, units)
 	if err != nil {
 		return nil, err
@@ -77,7 +78,7 @@ func (all entrances) missingIn(others entrances, isAdded bool) []Dependency {
 }
 
 // findEntrances finds what the clients of some units use on other clusters.
-func findEntrances(set *intent.Set, units []intent.Path) (entrances, error) {
+func findEntrances(set *state.Set, units []intent.Path) (entrances, error) {
 	s, out := newSurvey(set, nil), entrances{}
 	for _, path := range units {
 		inbound := set.Get(path)

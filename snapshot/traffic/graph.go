@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // maxListed bounds the clusters in a Share. With thousands of clusters, each caller has a list of them.

@@ -4,18 +4,19 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // NewOutage returns what the loss of a cluster would mean. The objects of the other clusters stay as they
 // are: their proxies notice that the instances fail, and use others.
-func NewOutage(set *intent.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
+func NewOutage(set *state.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
 	s := newSurvey(set, canSee)
 	out := &response.Outage{Cluster: cluster.ClusterName(), Services: []response.ServiceLoss{}, Calls: []response.CallLoss{}}
 	var units []intent.Path
-	for _, path := range generate.ClusterUnits(set, cluster) {
+	for _, path := range plan.ClusterUnits(set, cluster) {
 		unit := set.Get(path)
 		if unit.Kind() != intent.KindInbound || !slices.Contains(set.ServerClusters(unit), cluster) || !s.canSee(cluster, path) {
 			continue
@@ -32,7 +33,7 @@ func NewOutage(set *intent.Set, cluster intent.Path, canSee func(cluster intent.
 	return out, nil
 }
 
-func newServiceLoss(set *intent.Set, inbound *intent.Object, cluster intent.Path) response.ServiceLoss {
+func newServiceLoss(set *state.Set, inbound *intent.Object, cluster intent.Path) response.ServiceLoss {
 	loss := response.ServiceLoss{Intent: inbound.Path, Host: set.Host(inbound), Clusters: []string{}}
 	for _, server := range set.ServerClusters(inbound) {
 		if server != cluster {

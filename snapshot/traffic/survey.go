@@ -5,9 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
-	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // Query says which calls are requested.
@@ -28,7 +29,7 @@ const maxWork = 1_000_000
 
 // survey collects calls.
 type survey struct {
-	set    *intent.Set
+	set    *state.Set
 	canSee func(cluster intent.Path, intents ...intent.Path) bool
 	nodes  map[string]response.TrafficNode
 	calls  map[callKey]*callWays
@@ -38,7 +39,7 @@ type survey struct {
 	accesses map[accessKey]response.Access
 }
 
-func newSurvey(set *intent.Set, canSee func(intent.Path, ...intent.Path) bool) *survey {
+func newSurvey(set *state.Set, canSee func(intent.Path, ...intent.Path) bool) *survey {
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
@@ -49,11 +50,11 @@ func newSurvey(set *intent.Set, canSee func(intent.Path, ...intent.Path) bool) *
 }
 
 // NewGraph returns who may call whom.
-func NewGraph(set *intent.Set, q Query) (*response.Traffic, error) {
+func NewGraph(set *state.Set, q Query) (*response.Traffic, error) {
 	s := newSurvey(set, q.CanSee)
 	var units []intent.Path
 	if q.Cluster != "" {
-		units = generate.ClusterUnits(set, q.Cluster)
+		units = plan.ClusterUnits(set, q.Cluster)
 	} else {
 		units = unitsWithin(set, q.Path)
 	}
@@ -73,14 +74,14 @@ func isNodeWithin(n response.TrafficNode, p intent.Path) bool {
 }
 
 // unitsWithin lists the services at or below a path, and those of other groups that its apps call.
-func unitsWithin(set *intent.Set, p intent.Path) []intent.Path {
+func unitsWithin(set *state.Set, p intent.Path) []intent.Path {
 	var out []intent.Path
 	for _, kind := range []intent.Kind{intent.KindInbound, intent.KindOutbound} {
 		for o := range set.List(kind, p) {
 			out = append(out, o.Path)
 		}
 	}
-	if unit := generate.UnitOf(p); unit != p || set.Get(p) != nil && (p.Kind() == intent.KindInbound || p.Kind() == intent.KindOutbound) {
+	if unit := plan.UnitOf(p); unit != p || set.Get(p) != nil && (p.Kind() == intent.KindInbound || p.Kind() == intent.KindOutbound) {
 		return append(out, unit)
 	}
 	groups := slices.Collect(set.List(intent.KindGroup, p))
@@ -151,11 +152,11 @@ type serviceCalls struct {
 	inbound *intent.Object
 	to      string // the node of the serving app
 	servers []intent.Path
-	routes  map[intent.Path]*generate.CallerRoutes // by the caller's cluster
+	routes  map[intent.Path]*plan.CallerRoutes // by the caller's cluster
 }
 
 func (s *survey) newServiceCalls(inbound *intent.Object) *serviceCalls {
-	return &serviceCalls{survey: s, inbound: inbound, servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*generate.CallerRoutes{}}
+	return &serviceCalls{survey: s, inbound: inbound, servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*plan.CallerRoutes{}}
 }
 
 func (s *survey) addInbound(inbound *intent.Object) {
@@ -174,10 +175,10 @@ func (s *survey) addInbound(inbound *intent.Object) {
 }
 
 // from returns the routes from a cluster.
-func (c *serviceCalls) from(cluster intent.Path) *generate.CallerRoutes {
+func (c *serviceCalls) from(cluster intent.Path) *plan.CallerRoutes {
 	if c.routes[cluster] == nil {
 		c.work += 1 + len(c.servers)
-		c.routes[cluster] = generate.RoutesFrom(c.set, c.inbound, c.set.Get(cluster))
+		c.routes[cluster] = plan.RoutesFrom(c.set, c.inbound, c.set.Get(cluster))
 	}
 	return c.routes[cluster]
 }
@@ -250,7 +251,7 @@ func (c *serviceCalls) addIngress() {
 }
 
 // newWay returns the way of calls from a cluster to a port.
-func (c *serviceCalls) newWay(r *generate.CallerRoutes, routes []generate.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, client intent.Path) response.Way {
+func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, port intent.ServicePort, cluster intent.Path, id identity, client intent.Path) response.Way {
 	if len(routes) == 0 {
 		if len(r.Problems) == 0 {
 			return response.Way{Problems: []string{"the service can't be reached from this cluster"}}
@@ -298,7 +299,7 @@ func (c *serviceCalls) newWay(r *generate.CallerRoutes, routes []generate.CallRo
 	return way
 }
 
-func trustDomain(set *intent.Set, cluster intent.Path) string {
+func trustDomain(set *state.Set, cluster intent.Path) string {
 	return set.Get(cluster).Spec.(*intent.ClusterSpec).TrustDomain
 }
 
@@ -311,7 +312,7 @@ func (s *survey) addOutbound(unit *intent.Object) {
 			continue
 		}
 		s.work++
-		gateway, canLeave := generate.EgressGateway(s.set, unit, s.set.Get(cluster))
+		gateway, canLeave := plan.EgressGateway(s.set, unit, s.set.Get(cluster))
 		way := response.Way{Possible: canLeave}
 		if gateway != nil {
 			way.Gateways = []string{string(intent.Egress)}

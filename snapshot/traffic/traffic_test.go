@@ -10,9 +10,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/calls.txt")
@@ -163,7 +164,7 @@ func TestCompare(t *testing.T) {
 	} {
 		before := store.Set()
 		store.MustApply(t, step.ops...)
-		var changes []intent.Change
+		var changes []state.Change
 		transactions, _ := store.Since(before.Revision())
 		for _, tx := range transactions {
 			changes = append(changes, tx.Changes...)

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // describeMatch says which calls a routing rule matches, such as "GET /beta* with header x-beta yes".

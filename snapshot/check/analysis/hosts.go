@@ -9,7 +9,7 @@ import (
 	"istio.io/istio/pkg/config/analysis/analyzers/util"
 	istioresource "istio.io/istio/pkg/config/resource"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

@@ -25,12 +25,6 @@ const (
 	NoWaypoint = "none"
 )
 
-// The releases 1.x from which on Istio has what the generated objects rely on.
-const (
-	FirstRelease             = 24
-	FirstMultiClusterRelease = 30
-)
-
 const hbonePort = 15008
 
 // Waypoint returns the spec of a Gateway for which istiod deploys a waypoint. Its service account has

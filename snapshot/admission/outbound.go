@@ -1,0 +1,49 @@
+package admission
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+func outboundPlacementWarnings(set *state.Set, outbound *intent.Object) []resource.Problem {
+	if len(plan.UnitClusters(set, outbound)) > 0 {
+		return nil
+	}
+	app := outbound.Spec.(*intent.OutboundSpec).App
+	return []resource.Problem{resource.NewProblem(outbound.Path, "its app %s is placed on no registered cluster, so nothing is generated: place it in its deployment intent group", app)}
+}
+
+// egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
+func egressWaypointWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
+		return nil
+	}
+	var concerned []string
+	for _, cluster := range set.OutboundClusters(unit) {
+		if plan.WaypointOf(set, unit, set.Get(cluster)) != "" {
+			concerned = append(concerned, cluster.ClusterName())
+		}
+	}
+	if len(concerned) == 0 {
+		return nil
+	}
+	return []resource.Problem{resource.NewProblem(unit.Path, "on %s, calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", clusterList(concerned))}
+}
+
+// ambientNeighborWarnings warns of an outbound that changes the calls of other apps, too.
+func ambientNeighborWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+	spec := unit.Spec.(*intent.OutboundSpec)
+	if !set.MayUseAmbient() || !spec.OriginatesTLS() && !spec.EgressGateway && len(spec.Endpoints) == 0 {
+		return nil
+	}
+	return warnByCluster(set, unit, func(cluster *intent.Object) []string {
+		for group := range set.SelectingCluster(cluster.Path) {
+			if plan.UsesAmbient(set, group, cluster) && (group.Path != unit.Path.Group() || !set.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
+				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: give each app that calls this host an outbound intent"}
+			}
+		}
+		return nil
+	})
+}

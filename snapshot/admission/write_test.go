@@ -1,0 +1,219 @@
+package admission
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestLargeObjectsAreRefused checks that a small intent is refused if it would generate a
+// very large object, before Istio's validation spends time on that.
+func TestLargeObjectsAreRefused(t *testing.T) {
+	long := strings.Repeat("x", 900)
+	inbound := fleettest.InboundSpec(0)
+	inbound.JWT = []intent.JWTRule{{Issuer: "a", JWKSURI: "https://a.example/keys"}}
+	for i := range 31 {
+		inbound.Ports = append(inbound.Ports, intent.ServicePort{Port: 2000 + i, Protocol: "HTTP"})
+	}
+	ap, rule := &intent.AccessPointSpec{Action: intent.Allow, Access: []string{"GET"}}, &intent.RoutingRuleSpec{}
+	for i := range 250 {
+		ap.URL = append(ap.URL, fmt.Sprint("/", i, long))
+	}
+	for i := range 60 {
+		ap.Users = append(ap.Users, intent.User{Issuer: "a", Claims: map[string][]string{fmt.Sprint("c", i): {"x"}}})
+	}
+	for i := range 32 {
+		rule.Match = append(rule.Match, routing.Match{Path: &routing.StringMatch{Exact: fmt.Sprint("/", i)}})
+	}
+	named := fleettest.InboundSpec(0)
+	named.GlobalName = strings.Repeat(strings.Repeat("x", 59)+".", 4) + "com"
+	raw := fleettest.IstioResourceSpec("much", 0)
+	raw.Resource.Spec = fmt.Appendf(nil, `{"hosts":["h.example.com"],"http":[{"route":[{"destination":{"host":"h.example.com"}}],"match":[%s{}]}]}`,
+		strings.Repeat(`{"uri":{"exact":"/"}},`, 1000))
+	for path, c := range map[intent.Path]struct {
+		spec intent.Spec
+		want string
+	}{
+		fleettest.InboundPath(0, 0) + "/clients/c/access-points/much": {ap, "would generate an object of "},
+		fleettest.InboundPath(0, 0) + "/routing-rules/much":           {rule, "would generate a VirtualService with 1056 matches, the limit is 1000"},
+		fleettest.InboundPath(0, 0):                                   {named, "would have proxies ask for a server name of 262 bytes, 255 at most"},
+		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, the limit is 1000"},
+	} {
+		m := fleettest.NewMemoryStore()
+		for i := range 2 {
+			m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i)))
+		}
+		m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 1)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+		m.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
+		m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))
+		before := m.Set()
+		m.MustApply(t, fleettest.PutOp(t, path, c.spec))
+		transactions, _ := m.Since(before.Revision())
+		_, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+		var refusal *intent.Error
+		if !errors.As(err, &refusal) || refusal.Kind != intent.Invalid || !strings.HasPrefix(refusal.Violations[0].Message, c.want) {
+			t.Errorf("%s: %v, want it refused because it %s", path, err, c.want)
+		}
+	}
+}
+
+// TestLiftedRestrictionWarnings checks the warning about a change that opens a service to
+// everybody without authorization "open".
+func TestLiftedRestrictionWarnings(t *testing.T) {
+	change := func(authorization string) intent.Op {
+		spec := fleettest.InboundSpec(0)
+		spec.Authorization = authorization
+		return fleettest.PutOp(t, fleettest.InboundPath(0, 0), spec)
+	}
+	for name, test := range map[string]struct {
+		op   intent.Op
+		want bool
+	}{
+		"clients":       {change(intent.AuthorizeClients), false},
+		"access-points": {change(intent.AuthorizeAccessPoints), true},
+		"open":          {change(intent.AuthorizeOpen), false},
+		"deleted":       {fleettest.RemoveOp(fleettest.InboundPath(0, 0)), true},
+	} {
+		m := fleettest.NewMemoryStore()
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0)))
+		m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+		m.MustApply(t, fleettest.ServiceOps(t, 0, 0)[:2]...)
+		before := m.Set()
+		m.MustApply(t, test.op)
+		transactions, _ := m.Since(before.Revision())
+		warnings, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Contains(strings.Join(warnings, "\n"), "from now on everybody"); got != test.want {
+			t.Errorf("%s: warned: %t, want %t: %q", name, got, test.want, warnings)
+		}
+	}
+}
+
+// TestFieldsUnknownToRelease checks that an Istio resource is refused if the Istio release
+// of a cluster does not know one of its fields. The error names the field, the first
+// release with it, and the cluster's release.
+func TestFieldsUnknownToRelease(t *testing.T) {
+	for _, test := range []struct {
+		kind, spec, field string
+		since             int
+	}{
+		{"RequestAuthentication", `{"jwtRules":[{"issuer":"a","jwksUri":"https://a.example/keys","presence":"REQUIRED"}]}`, ".jwtRules[0].presence", 32},
+		{"DestinationRule", `{"host":"a.example.com","trafficPolicy":{"loadBalancer":{"backendUtilization":{}}}}`, ".trafficPolicy.loadBalancer.backendUtilization", 32},
+		{"DestinationRule", `{"host":"a.example.com","trafficPolicy":{"tls":{"mode":"SIMPLE","caCertCredentialName":"ca"}}}`, ".trafficPolicy.tls.caCertCredentialName", 32},
+		{"Gateway", `{"servers":[{"hosts":["*"],"port":{"number":443,"name":"https","protocol":"HTTPS"},"tls":{"mode":"SIMPLE","credentialName":"c","alpnProtocols":["h2"]}}]}`, ".servers[0].tls.alpnProtocols", 32},
+		{"Gateway", `{"servers":[{"hosts":["*"],"port":{"number":443,"name":"https","protocol":"HTTPS"},"tls":{"mode":"SIMPLE","credentialName":"c","ecdhCurves":["X25519"]}}]}`, ".servers[0].tls.ecdhCurves", 32},
+		{"EnvoyFilter", `{"configPatches":[{"applyTo":"CLUSTER","match":{"context":"GATEWAY"},"patch":{"operation":"MERGE_AND_REPLACE_LIST","value":{"name":"a"}}}]}`, ".configPatches[0].patch.operation=MERGE_AND_REPLACE_LIST", 31},
+		{"AuthorizationPolicy", `{"rules":[{"from":[{"source":{"trustDomains":["td"]}}]}]}`, ".rules[0].from[0].source.trustDomains", 30},
+		{"TrafficExtension", `{"lua":{"inlineCode":"x"}}`, "", 30},
+		{"ServiceEntry", `{"hosts":["a.example.com"],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`, "", 0},
+	} {
+		t.Run(test.kind+" "+test.field, func(t *testing.T) {
+			for _, release := range []string{"", "1.29", "1.30.4", "1.31.0", "1.32.1", "1.33.0-alpha.0", "2.0.0"} {
+				m := fleettest.NewMemoryStore()
+				cluster := fleettest.ClusterSpec(0)
+				cluster.Istio = &intent.IstioInstall{Version: release}
+				m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
+				m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+				raw := fleettest.IstioResourceSpec("r", 0)
+				typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Kind == test.kind && strings.Contains(t.Group, "istio.io") })]
+				raw.Resource.APIVersion, raw.Resource.Kind, raw.Resource.Spec = typ.APIVersion(), typ.Kind, json.RawMessage(test.spec)
+				before := m.Set()
+				m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
+				transactions, _ := m.Since(before.Revision())
+				_, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+
+				var major, minor int
+				_, _ = fmt.Sscanf(release, "%d.%d", &major, &minor)
+				if release == "" || major > 1 || minor >= test.since {
+					if err != nil {
+						t.Errorf("release %q: %v", release, err)
+					}
+					continue
+				}
+				want := fmt.Sprintf("%s%s needs Istio 1.%d or later, and the cluster runs %s", test.kind, test.field, test.since, release)
+				var refusal *intent.Error
+				if !errors.As(err, &refusal) || refusal.Violations[0].Field != "/spec/resource/spec" || !strings.HasPrefix(refusal.Violations[0].Message, want) {
+					t.Errorf("release %q: %v, want %s", release, err, want)
+				}
+			}
+		})
+	}
+}
+
+// TestOlderReleaseWarnings checks that a cluster's record may state a release that does
+// not know what the cluster already has. The response to the write and the cluster's
+// problems name the fields that have no effect.
+func TestOlderReleaseWarnings(t *testing.T) {
+	m := fleettest.NewMemoryStore()
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0)), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	raw := fleettest.IstioResourceSpec("r", 0, 1)
+	raw.Resource.Kind, raw.Resource.Spec = "DestinationRule", json.RawMessage(`{"host":"a.example.com","trafficPolicy":{"loadBalancer":{"backendUtilization":{}}}}`)
+	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
+	before := m.Set()
+	cluster := fleettest.ClusterSpec(0)
+	cluster.Istio = &intent.IstioInstall{Version: "1.30.4"}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
+	transactions, _ := m.Since(before.Revision())
+	warnings, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "DestinationRule.trafficPolicy.loadBalancer.backendUtilization needs Istio 1.32 or later, and the cluster runs 1.30.4"
+	if !strings.Contains(strings.Join(warnings, "\n"), want) {
+		t.Errorf("warnings are %q, want one with %s", warnings, want)
+	}
+	for i, wanted := range []bool{true, false} {
+		resources, problems := generate.Configs(plan.Build(m.Set(), m.Set().Get(fleettest.IstioResourcePath(0, 0)), m.Set().Get(fleettest.ClusterPath(i))))
+		if len(resources) != 1 || wanted != (len(problems) == 1 && strings.Contains(problems[0].Message, want)) {
+			t.Errorf("cluster %d gets %d objects with the problems %v", i, len(resources), problems)
+		}
+	}
+}
+
+// TestWriteWarnings checks the warnings in the response to a write: each is there once,
+// with its clusters, and none names an intent that the writer may not read.
+func TestWriteWarnings(t *testing.T) {
+	reviews, metrics := intent.Path("/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews"), intent.Path("/v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics")
+	problems := []resource.Problem{
+		resource.NewProblem(reviews, "this cluster has no region"),
+		resource.NewProblem(reviews, "%s has the same pods", metrics),
+		resource.NewProblem(metrics, "%s has the same pods", reviews),
+	}
+	for name, test := range map[string]struct {
+		canRead func(intent.Path) bool
+		want    []string
+	}{
+		"an admin": {nil, []string{
+			"inbound intent ops/watch/v1/prod/main/metrics on edge/a, edge/b: inbound intent shop/store/v1/prod/main/reviews has the same pods",
+			"inbound intent reviews on edge/a, edge/b: inbound intent ops/watch/v1/prod/main/metrics has the same pods",
+			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
+		}},
+		"a tenant": {func(p intent.Path) bool { return strings.HasPrefix(string(p), "/v2/projects/shop/") }, []string{
+			"inbound intent reviews on edge/a, edge/b: an intent that you may not read has the same pods",
+			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
+		}},
+	} {
+		w := newWriteWarnings([]intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
+		w.add(problems, "edge/b")
+		w.add(problems, "edge/a")
+		if diff := cmp.Diff(test.want, w.lines()); diff != "" {
+			t.Errorf("warnings for %s (-want +got):\n%s", name, diff)
+		}
+	}
+}

@@ -1,0 +1,208 @@
+package affected
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// Units lists the units that changes between two Sets affect, in path order, and
+// the clusters that were added, removed or changed.
+func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool) {
+	f := newFinder(old, next, changes)
+	for cluster := range f.clusters {
+		f.add(plan.ClusterUnits(old, cluster)...)
+		f.add(plan.ClusterUnits(next, cluster)...)
+	}
+	f.addMirroringInbounds(old, next)
+	f.addWaypointGroups(old, next)
+	f.addClaimingResults(old, next)
+	return slices.Sorted(maps.Keys(f.units)), f.touched
+}
+
+// ChangesOf returns the changes of all transactions. Some may be newer than the Set
+// that is built, which only means that their units are generated twice.
+func ChangesOf(transactions []state.Transaction) []state.Change {
+	var out []state.Change
+	for _, t := range transactions {
+		out = append(out, t.Changes...)
+	}
+	return out
+}
+
+// A finder collects the units that have to be generated again after some changes.
+type finder struct {
+	units    map[intent.Path]bool
+	clusters map[intent.Path]bool // whose records changed, so that all their units are affected
+	touched  map[intent.Path]bool // clusters that were added, removed or changed
+}
+
+// newFinder finds the units that changes between two Sets affect directly. Placements can change without
+// their group: by the labels of a cluster, or by another group's apps.
+func newFinder(old, next *state.Set, changes []state.Change) finder {
+	f := finder{units: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
+	for _, c := range changes {
+		switch c.Path.Kind() {
+		case intent.KindCluster:
+			f.addCluster(old, next, c)
+		case intent.KindGroup:
+			if c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
+				f.addGroup(old, next, c.Path)
+			}
+		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult:
+			f.units[c.Path] = true
+		case intent.KindGenerator:
+			f.addGenerator(next, c)
+		default:
+			if in := c.Path.Inbound(); in != "" {
+				f.units[in] = true
+			}
+		}
+	}
+	f.addRelatedUnits(old, next)
+	f.addSidecarGroups(old, next)
+	return f
+}
+
+func (f *finder) add(units ...intent.Path) {
+	for _, unit := range units {
+		if unit != "" {
+			f.units[unit] = true
+		}
+	}
+}
+
+func (f *finder) addCluster(old, next *state.Set, c state.Change) {
+	f.touched[c.Path] = true
+	var labels []map[string]string
+	for _, o := range []*intent.Object{c.Old, c.New} {
+		if o != nil {
+			labels = append(labels, o.Metadata.Labels)
+		}
+	}
+	if c.Old != nil && c.New != nil {
+		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) || !reflect.DeepEqual(c.Old.LastGateways, c.New.LastGateways) {
+			f.clusters[c.Path] = true
+		}
+		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
+			return
+		}
+	}
+	for _, set := range []*state.Set{old, next} {
+		for o := range set.SelectingByLabel(labels...) {
+			if o.Kind() == intent.KindIstioResource {
+				f.units[o.Path] = true
+			} else {
+				f.addGroup(old, next, o.Path)
+			}
+		}
+	}
+}
+
+// addGroup adds every unit that depends on a group's namespace or placements: the group
+// itself, its intents, and the inbounds of other groups that its apps call.
+func (f *finder) addGroup(old, next *state.Set, group intent.Path) {
+	f.units[group] = true
+	f.addGroupsInSameNamespace(old, next, group)
+	for _, set := range []*state.Set{old, next} {
+		for _, kind := range plan.UnitKinds {
+			for o := range set.List(kind, group) {
+				f.units[o.Path] = true
+			}
+		}
+		for client := range set.CrossGroupClients(group) {
+			f.units[client.Inbound()] = true
+		}
+	}
+}
+
+// addRelatedUnits adds the units that depend on each other: inbounds whose services have
+// the same Kubernetes name, inbounds that select the same pods, and outbounds with the
+// same host.
+func (f *finder) addRelatedUnits(sets ...*state.Set) {
+	for _, unit := range slices.Collect(maps.Keys(f.units)) {
+		for _, set := range sets {
+			o := set.Get(unit)
+			if o == nil {
+				continue
+			}
+			switch o.Kind() {
+			case intent.KindInbound:
+				for other := range set.InboundsWithSameService(o) {
+					f.units[other.Path] = true
+				}
+				for other := range set.InboundsWithSamePods(o) {
+					f.units[other.Path] = true
+				}
+			case intent.KindOutbound:
+				for other := range set.OutboundsWithSameHost(o) {
+					f.units[other.Path] = true
+				}
+			}
+		}
+	}
+}
+
+// addMirroringInbounds adds the inbounds that mirror calls to an affected one: their
+// routes depend on whether their callers can reach it.
+func (f *finder) addMirroringInbounds(sets ...*state.Set) {
+	for _, unit := range slices.Collect(maps.Keys(f.units)) {
+		for _, set := range sets {
+			for rule := range set.MirroredBy(unit) {
+				f.units[rule.Inbound()] = true
+			}
+		}
+	}
+}
+
+// addWaypointGroups adds the groups of affected units that start or cease to need a waypoint somewhere.
+func (f *finder) addWaypointGroups(old, next *state.Set) {
+	if !old.MayUseAmbient() && !next.MayUseAmbient() {
+		return
+	}
+	waypoints := func(set *state.Set, path intent.Path) map[intent.Path]string {
+		out := map[intent.Path]string{}
+		if unit := set.Get(path); unit != nil {
+			for _, cluster := range plan.UnitClusters(set, unit) {
+				if name := plan.WaypointOf(set, unit, set.Get(cluster)); name != "" {
+					out[cluster] = name
+				}
+			}
+		}
+		return out
+	}
+	for _, unit := range slices.Collect(maps.Keys(f.units)) {
+		if !f.units[unit.Group()] && !maps.Equal(waypoints(old, unit), waypoints(next, unit)) {
+			f.add(unit.Group())
+		}
+	}
+}
+
+// addGenerator adds all that a generator gave if its priority changes.
+func (f *finder) addGenerator(next *state.Set, c state.Change) {
+	if c.Old == nil || c.New == nil || c.Old.Spec.(*intent.GeneratorSpec).Priority == c.New.Spec.(*intent.GeneratorSpec).Priority {
+		return // its results have changes of their own
+	}
+	for o := range next.List(intent.KindGeneratorResult, c.Path) {
+		f.units[o.Path] = true
+	}
+}
+
+// addClaimingResults adds the results of external generators with objects that may belong
+// to an affected unit.
+func (f *finder) addClaimingResults(sets ...*state.Set) {
+	if !slices.ContainsFunc(sets, func(set *state.Set) bool { return set.Len(intent.KindGeneratorResult) > 0 }) {
+		return
+	}
+	for _, unit := range slices.Collect(maps.Keys(f.units)) {
+		for _, set := range sets {
+			if o := set.Get(unit); o != nil {
+				f.add(slices.Collect(set.ResultsClaiming(o))...)
+			}
+		}
+	}
+}

@@ -1,0 +1,198 @@
+package generate
+
+import (
+	"google.golang.org/protobuf/proto"
+	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/kubernetes"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A gatewayRoute is the route of the Kubernetes Gateway API for one listener of a gateway.
+type gatewayRoute struct {
+	gateway  *intent.Gateway
+	listener *plan.Listener
+	spec     proto.Message
+	mirrored []string // the services that get copies of its calls
+}
+
+// gatewayAPIRoutes returns the routes of all listeners. It is false, and the inbound gets Istio's
+// objects for all of its ports, in these cases:
+//
+//   - The plan does not allow the API.
+//   - The cluster's Istio does not support one of the routes, or its release is unknown.
+//   - The API can't express the routing rules.
+//
+// Calls inside the mesh always use Istio's objects, because the Gateway API has no
+// east-west gateways and no localities.
+func gatewayAPIRoutes(x *plan.Ingress, out output) (routes []gatewayRoute, ok bool) {
+	if !x.AllowsGatewayAPI {
+		return nil, false
+	}
+	for _, g := range x.Gateways {
+		for _, l := range x.Listeners {
+			t := &kubernetes.Translation{
+				Istio: out.cluster.Istio, Service: plan.Destination{Host: x.KubernetesHost, Port: l.Port.Port, Weight: 100},
+				Namespace: x.Namespace, Domain: out.cluster.ServiceDomain(x.Namespace),
+				GatewayPort: l.GatewayPorts(g)[0], TerminatesTLS: l.IsTerminated(),
+			}
+			spec := gatewayAPIRoute(x, g, &l, t)
+			if id, _ := routeType(&l); t.Lossy || !supportsRoute(out.cluster.Istio, id) {
+				return nil, false
+			}
+			routes = append(routes, gatewayRoute{g, &l, spec, t.Mirrored})
+		}
+	}
+	return routes, true
+}
+
+// supportsRoute reports whether an Istio release reads a kind of route by default, in the
+// version that is generated: TLSRoute from 1.30 on, TCPRoute from 1.31 on, and the HTTP
+// routes in every release that knows the API.
+func supportsRoute(install *intent.IstioInstall, id resource.TypeID) bool {
+	since := map[resource.TypeID]int{resource.TLSRoute: 30, resource.TCPRoute: 31}[id]
+	release, isStated := install.MinorRelease()
+	return since == 0 || isStated && release >= since
+}
+
+// addGatewayAPIIngress adds a Gateway and routes of the Kubernetes Gateway API for each ingress
+// gateway, and the ReferenceGrants that let the routes refer to services in other
+// namespaces.
+//
+// The Gateway's address is the Service of the ingress gateway, whose name is in the
+// cluster's record. Without an address, Istio would deploy another gateway.
+func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
+	for _, g := range x.Gateways {
+		spec := gatewayv1.GatewaySpec{
+			GatewayClassName: "istio",
+			Addresses:        []gatewayv1.GatewaySpecAddress{{Type: new(gatewayv1.HostnameAddressType), Value: g.Name + out.cluster.ServiceDomain(g.Namespace)}},
+		}
+		for _, l := range x.Listeners {
+			spec.Listeners = append(spec.Listeners, gatewayListener(x, g, &l))
+		}
+		out.add(resource.KubernetesGateway, g.Namespace, externalRole(g), kubernetes.NewSpec(&gatewayv1.Gateway{Spec: spec}))
+	}
+	var mirrored []string
+	for _, r := range routes {
+		id, _ := routeType(r.listener)
+		out.add(id, r.gateway.Namespace, externalRole(r.gateway)+naming.Role("-"+listenerName(r.listener)), r.spec, x.RoutingRules...)
+		mirrored = append(mirrored, r.mirrored...)
+	}
+	addReferenceGrant(x, out)
+	addMirrorGrant(x, mirrored, out)
+}
+
+// gatewayListener returns the listener of a gateway for an exposure. Only routes of the
+// gateway's namespace may use it.
+func gatewayListener(x *plan.Ingress, g *intent.Gateway, e *plan.Listener) gatewayv1.Listener {
+	id, protocol := routeType(e)
+	at := e.GatewayPorts(g)
+	l := gatewayv1.Listener{
+		Name:     gatewayv1.SectionName(listenerName(e)),
+		Port:     gatewayv1.PortNumber(at[len(at)-1]), // the port of the gateway's Service, which is all that the API supports
+		Protocol: protocol,
+		AllowedRoutes: &gatewayv1.AllowedRoutes{
+			Namespaces: &gatewayv1.RouteNamespaces{From: new(gatewayv1.NamespacesFromSame)},
+			Kinds:      []gatewayv1.RouteGroupKind{{Group: new(gatewayv1.Group(resource.GatewayAPI)), Kind: gatewayv1.Kind(resource.Types[id].Kind)}},
+		},
+	}
+	if e.IngressPort != intent.IngressServicePort { // the API allows no host name there
+		l.Hostname = new(gatewayv1.Hostname(x.Host))
+	}
+	switch {
+	case e.IsPassthrough():
+		l.TLS = &gatewayv1.ListenerTLSConfig{Mode: new(gatewayv1.TLSModePassthrough)}
+	case e.IsTerminated():
+		l.TLS = &gatewayv1.ListenerTLSConfig{
+			Mode:            new(gatewayv1.TLSModeTerminate),
+			CertificateRefs: []gatewayv1.SecretObjectReference{{Name: gatewayv1.ObjectName(x.Credential)}},
+		}
+	}
+	return l
+}
+
+// routeType returns the kind of route for an exposure, and the protocol of its
+// listener.
+func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
+	http := gatewayv1.HTTPProtocolType
+	if e.IsTerminated() {
+		http = gatewayv1.HTTPSProtocolType
+	}
+	switch {
+	case e.Port.Protocol == "GRPC":
+		return resource.GRPCRoute, http
+	case e.Port.Protocol.IsHTTP():
+		return resource.HTTPRoute, http
+	case e.IngressPort == intent.IngressHTTPS: // TLS is passed through, or terminated and forwarded as TCP
+		return resource.TLSRoute, gatewayv1.TLSProtocolType
+	}
+	return resource.TCPRoute, gatewayv1.TCPProtocolType
+}
+
+// gatewayAPIRoute returns the route from a listener to the service. Routing rules can
+// be translated only for HTTP.
+func gatewayAPIRoute(x *plan.Ingress, g *intent.Gateway, e *plan.Listener, t *kubernetes.Translation) proto.Message {
+	parents := gatewayv1.CommonRouteSpec{ParentRefs: []gatewayv1.ParentReference{{
+		Name:        gatewayv1.ObjectName(naming.Object(x.Path, externalRole(g))),
+		SectionName: new(gatewayv1.SectionName(listenerName(e))),
+	}}}
+	hosts := []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
+	switch id, _ := routeType(e); id {
+	case resource.GRPCRoute:
+		rules := t.GRPCRules(e.HTTP)
+		return kubernetes.NewSpec(&gatewayv1.GRPCRoute{Spec: gatewayv1.GRPCRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules}})
+	case resource.HTTPRoute:
+		rules := t.HTTPRules(e.HTTP)
+		return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: gatewayv1.HTTPRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules}})
+	case resource.TLSRoute:
+		rules := []gatewayv1.TLSRouteRule{{BackendRefs: t.Backends(e.Destinations)}}
+		return kubernetes.NewSpec(&gatewayv1.TLSRoute{Spec: gatewayv1.TLSRouteSpec{CommonRouteSpec: parents, Hostnames: hosts, Rules: rules}})
+	}
+	rules := []gatewayv1.TCPRouteRule{{BackendRefs: t.Backends(e.Destinations)}}
+	return kubernetes.NewSpec(&gatewayv1.TCPRoute{Spec: gatewayv1.TCPRouteSpec{CommonRouteSpec: parents, Rules: rules}})
+}
+
+// addReferenceGrant lets the routes of the gateways refer to the service in its
+// namespace.
+func addReferenceGrant(x *plan.Ingress, out output) {
+	var from []gatewayv1.ReferenceGrantFrom
+	seen := map[gatewayv1.ReferenceGrantFrom]bool{}
+	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {
+		for _, e := range x.Listeners {
+			id, _ := routeType(&e)
+			f := gatewayv1.ReferenceGrantFrom{Group: resource.GatewayAPI, Kind: gatewayv1.Kind(resource.Types[id].Kind), Namespace: gatewayv1.Namespace(namespace)}
+			if namespace != x.Namespace && !seen[f] {
+				seen[f] = true
+				from = append(from, f)
+			}
+		}
+	}
+	if len(from) == 0 {
+		return
+	}
+	to := []gatewayv1.ReferenceGrantTo{{Kind: "Service", Name: new(gatewayv1.ObjectName(x.ServiceName))}}
+	spec := kubernetes.NewSpec(&gatewayv1.ReferenceGrant{Spec: gatewayv1.ReferenceGrantSpec{From: from, To: to}})
+	out.add(resource.ReferenceGrant, x.Namespace, roleExternal, spec)
+}
+
+// addMirrorGrant lets the HTTP routes of the gateways mirror calls to other services of
+// the namespace. Other routes can't mirror.
+func addMirrorGrant(x *plan.Ingress, mirrored []string, out output) {
+	var spec gatewayv1.ReferenceGrantSpec
+	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {
+		if namespace != x.Namespace {
+			spec.From = append(spec.From, gatewayv1.ReferenceGrantFrom{Group: resource.GatewayAPI, Kind: "HTTPRoute", Namespace: gatewayv1.Namespace(namespace)})
+		}
+	}
+	for _, service := range sorted.Unique(mirrored) {
+		spec.To = append(spec.To, gatewayv1.ReferenceGrantTo{Kind: "Service", Name: new(gatewayv1.ObjectName(service))})
+	}
+	if len(spec.From) > 0 && len(spec.To) > 0 {
+		grant := kubernetes.NewSpec(&gatewayv1.ReferenceGrant{Spec: spec})
+		out.add(resource.ReferenceGrant, x.Namespace, roleMirror, grant, x.RoutingRules...)
+	}
+}

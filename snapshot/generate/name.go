@@ -1,0 +1,45 @@
+package generate
+
+import (
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// The roles.
+const (
+	roleMain            naming.Role = naming.Main // the one object of its kind
+	roleService         naming.Role = "service"   // for the Kubernetes name of the service, where it runs
+	roleKubernetesAlias naming.Role = "alias"     // for the Kubernetes name, where it does not run
+	roleGateway         naming.Role = "gateway"   // for the east-west gateway
+	roleAllow           naming.Role = "allow"
+	roleDeny            naming.Role = "deny"
+	roleIPv4            naming.Role = "ipv4"
+	roleIPv6            naming.Role = "ipv6"
+	roleEgress          naming.Role = "egress"   // for the egress gateway
+	roleSidecars        naming.Role = "sidecars" // for all pods with sidecars
+	roleSelected        naming.Role = "selected" // for the pods that a label selects
+	roleWaypoint        naming.Role = naming.Waypoint
+	roleZtunnel         naming.Role = "ztunnel"
+
+	roleExternal naming.Role = naming.External // for clients outside the mesh
+	roleMirror   naming.Role = "mirror"        // for copies of their calls
+)
+
+// externalRole returns the role of objects for one ingress gateway.
+func externalRole(g *intent.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
+
+// RetainedPrefix begins the names of copies that keep removed objects, see
+// [RetainedName].
+const RetainedPrefix = naming.Prefix + "retained-"
+
+// RetainedName returns the name for a copy of an earlier version of an object. It depends
+// on the content, so that copies of several versions can exist at the same time.
+func RetainedName(o *resource.Resource) string {
+	if strings.HasPrefix(o.Name, RetainedPrefix) {
+		return o.Name
+	}
+	return RetainedPrefix + naming.Hash(o.FullName()+"\x00"+o.Version)
+}

@@ -1,0 +1,121 @@
+package generate
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+const (
+	managedByLabel    = "app.kubernetes.io/managed-by"
+	managedBy         = "meshwright"
+	intentsAnnotation = "meshwright.io/intents"
+	// maxIntentsAnnotation is half of the bytes that Kubernetes allows for all
+	// annotations of an object.
+	maxIntentsAnnotation = 128 << 10
+)
+
+// An output collects the objects and problems of one unit, and gives the objects the metadata of
+// an intent.
+type output struct {
+	*result
+	cluster *plan.Cluster
+	source  plan.Source
+}
+
+type result struct {
+	configs  []resource.Config
+	problems []resource.Problem
+}
+
+func newOutput(u *plan.Unit) output {
+	return output{&result{problems: slices.Clone(u.Problems)}, &u.Cluster, u.Source}
+}
+
+// of returns an output that adds the objects of another intent to the same result.
+func (o output) of(source plan.Source) output {
+	o.source = source
+	return o
+}
+
+// name returns the name of the source's object with a role.
+func (o output) name(role naming.Role) string { return naming.Object(o.source.Path, role) }
+
+// add adds the source's object with a role. Its origins are those of the source and the given
+// ones. The caller may complete the object until it adds the next.
+func (o output) add(id resource.TypeID, namespace string, role naming.Role, spec proto.Message, origins ...intent.Path) *resource.Config {
+	return o.addNamed(id, namespace, o.name(role), spec, origins...)
+}
+
+// addNamed is like add for an object with another name.
+func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.Message, origins ...intent.Path) *resource.Config {
+	origins = slices.Concat([]intent.Path{o.source.Path}, o.source.Others, origins)
+	slices.Sort(origins)
+	origins = slices.Compact(origins)
+	o.configs = append(o.configs, resource.Config{
+		Type: resource.Types[id], Namespace: namespace, Name: name,
+		Labels:      labelsFor(nil),
+		Revision:    o.revision(),
+		Annotations: annotationsFor(origins, nil),
+		CreatedAt:   o.source.CreatedAt,
+		Spec:        spec,
+		Origins:     origins,
+	})
+	return &o.configs[len(o.configs)-1]
+}
+
+func (o output) problem(p intent.Path, format string, args ...any) {
+	o.problems = append(o.problems, resource.NewProblem(p, format, args...))
+}
+
+// revision returns the revision of the istiod that reads the objects in the cluster's
+// API server, or "" for any.
+func (o output) revision() string {
+	if install := o.cluster.Istio; install != nil {
+		return install.Revision
+	}
+	return ""
+}
+
+// labelsFor returns an object's labels together with ours.
+func labelsFor(labels map[string]string) map[string]string {
+	out := map[string]string{}
+	maps.Copy(out, labels)
+	out[managedByLabel] = managedBy
+	return out
+}
+
+// annotationsFor returns an object's annotations together with ours: the paths of the
+// intents from which it was generated, and how many more there are if the list gets
+// too long.
+func annotationsFor(origins []intent.Path, annotations map[string]string) map[string]string {
+	var paths []string
+	size := 0
+	for i, s := range origins {
+		if size += len(s) + len(","); size > maxIntentsAnnotation {
+			paths = append(paths, fmt.Sprintf("and %d more", len(origins)-i))
+			break
+		}
+		paths = append(paths, string(s))
+	}
+	out := map[string]string{}
+	maps.Copy(out, annotations)
+	out[intentsAnnotation] = strings.Join(paths, ",")
+	return out
+}
+
+// keepAnnotations tell Helm, Argo CD and Flux not to delete a namespace that is no
+// longer in the bundle. Everything in it would be deleted, too.
+var keepAnnotations = map[string]string{
+	"helm.sh/resource-policy":           "keep",
+	"argocd.argoproj.io/sync-options":   "Delete=false,Prune=false",
+	"kustomize.toolkit.fluxcd.io/prune": "disabled",
+}

@@ -1,0 +1,112 @@
+package generate
+
+import (
+	"maps"
+
+	"google.golang.org/protobuf/types/known/structpb"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
+	"github.com/meshwright/meshwright/snapshot/kubernetes"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// addKubernetesService adds the Kubernetes Service of a service without a mesh. Where the service
+// runs, it selects the pods, and equals the app's own Service as far as possible, so
+// that applying it over that one changes nothing. On other clusters it leads to the
+// ingress gateways: to IP addresses by [addEndpointSlices], or to a host name by
+// ExternalName.
+func addKubernetesService(s *plan.Service, out output) {
+	var spec corev1.ServiceSpec
+	switch {
+	case s.IsLocal:
+		spec.Selector = s.Pods.Labels
+		spec.Ports = kubernetesPorts(s.Ports)
+		if s.IsHeadless {
+			spec.ClusterIP = corev1.ClusterIPNone
+		}
+		if s.IPFamilies.IsStated && s.IPFamilies.V4 && s.IPFamilies.V6 {
+			spec.IPFamilyPolicy = new(corev1.IPFamilyPolicyPreferDualStack)
+		}
+	case len(s.Endpoints) == 0:
+		return
+	case s.Endpoints[0].HasHostName():
+		spec.Type = corev1.ServiceTypeExternalName
+		spec.ExternalName = s.Endpoints[0].Addresses[0]
+		spec.Ports = kubernetesPorts(s.Ports)
+	default:
+		spec.Ports = kubernetesPorts(s.Ports)
+		for i := range spec.Ports { // EndpointSlices have the ports of the endpoints
+			spec.Ports[i].TargetPort = intstr.FromInt32(spec.Ports[i].Port)
+		}
+		setIPFamilies(s, &spec)
+	}
+	out.addNamed(resource.Service, s.Namespace, s.Name, kubernetes.NewSpec(&corev1.Service{Spec: spec}), callingClients(s)...)
+}
+
+// setIPFamilies sets the IP families of a Service on a dual-stack cluster to those
+// of its endpoints. Other clusters have only one family.
+func setIPFamilies(s *plan.Service, spec *corev1.ServiceSpec) {
+	if !s.IPFamilies.V4 || !s.IPFamilies.V6 {
+		return
+	}
+	spec.IPFamilyPolicy = new(corev1.IPFamilyPolicySingleStack)
+	if addresses := serverAddresses(s, true); len(addresses) > 0 {
+		spec.IPFamilies = append(spec.IPFamilies, corev1.IPv4Protocol)
+	}
+	if addresses := serverAddresses(s, false); len(addresses) > 0 {
+		spec.IPFamilies = append(spec.IPFamilies, corev1.IPv6Protocol)
+	}
+	if len(spec.IPFamilies) > 1 {
+		spec.IPFamilyPolicy = new(corev1.IPFamilyPolicyPreferDualStack)
+	}
+}
+
+// callingClients returns the clients on this cluster that need a Service there,
+// because the service does not run on it.
+func callingClients(s *plan.Service) []intent.Path {
+	var out []intent.Path
+	for _, c := range s.Callers {
+		if !s.IsLocal {
+			out = append(out, c.Clients...)
+		}
+	}
+	return out
+}
+
+func kubernetesPorts(ports []intent.ServicePort) []corev1.ServicePort {
+	var out []corev1.ServicePort
+	for _, port := range ports {
+		out = append(out, corev1.ServicePort{
+			Name: port.Name, Protocol: corev1.Protocol(plan.TransportProtocol(port)), Port: int32(port.Port),
+			TargetPort: intstr.FromInt32(int32(plan.TargetPort(port))),
+		})
+	}
+	return out
+}
+
+// addServiceLabels labels the app's own Service, which is the only way to give it a waypoint or to expose
+// it. The object has no spec, so that server-side apply adds the labels and never creates the Service.
+func addServiceLabels(s *plan.Service, out output) {
+	labels := map[string]string{}
+	if name := s.Ambient.Waypoint.Name; name != "" {
+		labels[ambient.UseWaypointLabel] = name
+	}
+	if s.Ambient.Waypoint.IsUsedByIngress {
+		labels[ambient.IngressUseWaypointLabel] = "true"
+	}
+	if s.Ambient.IsGlobal {
+		labels[ambient.GlobalLabel] = "true"
+	}
+	if len(labels) == 0 {
+		return
+	}
+	// kubectl refuses an object with this label for an ApplySet, which would own the Service and later prune it.
+	labels["applyset.kubernetes.io/part-of"] = ""
+	service := out.addNamed(resource.Service, s.Namespace, s.Name, &structpb.Struct{})
+	service.Revision, service.Labels = "", labels
+	maps.Copy(service.Annotations, keepAnnotations)
+}

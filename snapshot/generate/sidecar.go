@@ -1,0 +1,35 @@
+package generate
+
+import (
+	"slices"
+	"strings"
+
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// addSidecar adds a Sidecar that limits the configuration of the proxies in a group's
+// namespace to the services that declared clients there may call on this cluster. It
+// has no workloadSelector, and does not set outboundTrafficPolicy: it limits the hosts
+// that proxies know, not those that they may call.
+func addSidecar(g *plan.Group, out output) {
+	hosts := slices.Clone(g.SidecarScope.Hosts)
+	for _, raw := range g.SidecarScope.ServiceEntries {
+		entry, violation := Decode(raw)
+		if violation != nil {
+			continue
+		}
+		for _, host := range entry.Spec.(*networking.ServiceEntry).Hosts {
+			if !strings.Contains(host, ".") { // a Sidecar does not accept it
+				out.problem(raw.Author, "with sidecarScope, proxies in namespace %s don't know host %q: give it a full name such as %s.example", g.Namespace, host, host)
+				continue
+			}
+			hosts = append(hosts, "./"+strings.ToLower(host))
+		}
+	}
+	spec := &networking.Sidecar{Egress: []*networking.IstioEgressListener{{Hosts: sorted.Unique(hosts)}}}
+	out.add(resource.Sidecar, g.Namespace, roleMain, spec, g.SidecarScope.Origins...)
+}

@@ -1,0 +1,253 @@
+package plan
+
+import (
+	"cmp"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// Access says who may call, according to one inbound.
+type Access struct {
+	Inbound  intent.Path
+	JWT      []intent.JWTRule // the issuers whose tokens are accepted
+	Policies []Policy
+}
+
+// A Policy allows or denies the calls that match one of its rules. As soon as there is an ALLOW
+// policy, calls that none allows are refused.
+type Policy struct {
+	Kind    PolicyKind
+	Owner   intent.Path // the intent that it belongs to
+	Action  intent.Action
+	Rules   []AccessRule
+	Origins []intent.Path // further intents that it comes from
+	Ztunnel ZtunnelMode
+}
+
+// A PolicyKind says whose calls a policy is about.
+type PolicyKind int
+
+// The kinds of policies.
+const (
+	ClientPolicy   PolicyKind = iota // one declared client
+	DefaultPolicy                    // everybody: it opens the ports of a service, or closes them
+	IngressPolicy                    // the ingress gateways
+	WaypointPolicy                   // callers that must pass a waypoint
+)
+
+// An AccessRule matches the calls of some callers that are within one of its scopes.
+type AccessRule struct {
+	Callers Callers
+	Scopes  []Scope
+}
+
+// Callers are recognized by one of their identities or addresses. The zero value is nobody.
+type Callers struct {
+	IsEverybody bool
+	Identities  []Identity
+	Addresses   *Addresses
+	Except      []Identity // these never match
+}
+
+// Addresses recognize callers by the source address of their connection. Calls through a gateway
+// come from the gateway's address, and a CIDR that contains it must not accept all of them.
+type Addresses struct {
+	CIDRs []string
+	// ExceptNamespaces has those of the ingress gateways, whose identity their calls have. Calls
+	// without an identity have no namespace, and match.
+	ExceptNamespaces []string
+	// ExceptHosts has the global names in the SNI of calls through the east-west gateway.
+	ExceptHosts []string
+}
+
+// SidecarAccess returns a plan with only the access of an inbound, as sidecars would enforce it.
+// Other data planes enforce the same.
+func SidecarAccess(set *state.Set, inbound, cluster *intent.Object) *Unit {
+	u := &Unit{Source: sourceOf(inbound), Cluster: newCluster(cluster), Inbound: &Inbound{}}
+	if p := newService(set, inbound, cluster, nil).ofInbound(); p.IsInMesh && p.IsLocal {
+		u.Inbound.Pods, u.Inbound.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
+	}
+	return u
+}
+
+// planAccess returns the access to the pods of an inbound, as a sidecar enforces it. The ingress
+// may be nil. For pods without a sidecar see [planNetworkPolicy].
+func planAccess(p *service, x *Ingress, out *report) Access {
+	a := Access{Inbound: p.inbound.Path}
+	if p.inRootNamespace() {
+		return a
+	}
+	switch a.JWT = p.spec.JWT; {
+	case !p.spec.HasSidecar():
+	case !p.restrictsCallers():
+		a.Policies = openPolicies(p)
+	default:
+		a.Policies = append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
+	}
+	return a
+}
+
+// restrictsCallers reports whether calls are limited to declared clients at all.
+func (p *service) restrictsCallers() bool { return p.set.RestrictsCallers(p.inbound) }
+
+// clientPolicies returns the policies of the declared clients. The inbound's authorization decides
+// who may call:
+//
+//   - open: there are no policies, apart from those of [openPolicies].
+//   - clients: everybody may call until a client is declared. From then on, each
+//     declared client may make the calls of its ALLOW access points, or everything if it
+//     never had one.
+//   - access-points: everybody may call until an access point is declared. From then
+//     on it is like clients, but a client without access points may call nothing.
+//
+// A client may never make the calls of its DENY access points. A deletion never lets in
+// more callers than before (see [state.Set.RestrictsCallers]).
+//
+// Each client has its own ALLOW policy and, for its DENY access points, a DENY
+// policy. If no client may call, a policy without rules refuses every call: with no
+// ALLOW policy at all, Istio would accept everybody.
+func clientPolicies(p *service, out *report) (policies []Policy) {
+	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
+		out.problem(p.inbound.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
+	}
+
+	hasAllow := false
+	for _, c := range p.clients {
+		callers := clientCallers(p, &c, out)
+		if len(callers.Identities) == 0 && callers.Addresses == nil {
+			continue
+		}
+		add := func(action intent.Action, scopes []Scope, origins []AccessPoint) {
+			if scopes = restrictToOwnPorts(p, action, &c, scopes, out); len(scopes) > 0 {
+				hasAllow = hasAllow || action == intent.Allow
+				policies = append(policies, Policy{Kind: ClientPolicy, Owner: c.Path, Action: action, Rules: []AccessRule{{callers, scopes}}, Origins: accessPointPaths(origins)})
+			}
+		}
+		allow, deny := c.SplitByAction()
+		scopes, origins := []Scope{{}}, allow
+		if p.set.RestrictsClient(p.set.Get(c.Path)) {
+			scopes = mergedScopes(p.spec, allow, out)
+		}
+		if len(allow) == 0 {
+			origins = deny // because of these, the client may call everything else
+		}
+		add(intent.Allow, scopes, origins)
+		add(intent.Deny, mergedScopes(p.spec, deny, out), deny)
+	}
+	if !hasAllow {
+		policies = append(policies, Policy{Kind: DefaultPolicy, Owner: p.inbound.Path, Action: intent.Allow})
+	}
+	return policies
+}
+
+// clientCallers returns how to recognize a client: by its service account in each
+// namespace and trust domain from which it calls, or by any account of these
+// namespaces if it has none, and by its CIDRs. A call has to match one of them. A
+// client without an identity can't be recognized, so it may not call.
+//
+// A client without a service account whose app is placed on no cluster is taken to
+// be in this cluster's trust domain: a namespace of the same name in another mesh
+// must not be accepted. If such a client gives only CIDRs, it runs outside the mesh,
+// and the workloads in its group's namespace are not accepted.
+func clientCallers(p *service, c *Client, out *report) Callers {
+	domains := trustDomains(p.set, c.clusters(p.set))
+	switch {
+	case len(domains) > 0:
+	case c.ServiceAccount != "":
+		out.problem(c.Path, "its app is placed on no cluster, so its identity has no trust domain and its calls are refused: place app %s", c.Spec.App)
+	case len(c.Spec.CIDRs) > 0 && len(c.Spec.Namespaces) == 0:
+		if p.spec.TLSMode() == intent.TLSMutual {
+			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
+		}
+	case p.set.HasLostPlacement(p.set.Get(c.Path)):
+		out.problem(c.Path, "its app %s runs on no cluster any more, so it is allowed nothing by its identity: place the app, or delete the client", c.Spec.App)
+	default:
+		domains = []string{p.clusterSpec.TrustDomain}
+	}
+	callers := Callers{Identities: identities(domains, c.Namespaces, cmp.Or(c.ServiceAccount, AnyAccount))}
+	if len(c.Spec.CIDRs) > 0 {
+		if p.spec.TLSMode() != intent.TLSMutual && p.set.ExternalHost(p.inbound) != "" {
+			out.problem(c.Path, "calls from outside the mesh come from the address of the ingress gateway and, with management.tlsType %s, have no identity: if cidrs contain that address, all of them are accepted", p.spec.TLSMode())
+		}
+		callers.Addresses = clientAddresses(p, c, out)
+	}
+	return callers
+}
+
+func clientAddresses(p *service, c *Client, out *report) *Addresses {
+	a := &Addresses{CIDRs: sorted.Unique(c.Spec.CIDRs), ExceptNamespaces: GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress))}
+	if !HasEastWestGateway(p.cluster) {
+		return a
+	}
+	if p.Ambient.IsServed() { // ztunnel drops a rule that asks for the server name
+		if p.Ambient.Plane == intent.Ambient || !p.hasRemoteClients && len(p.overlapping) == 0 {
+			return a
+		}
+		out.problem(c.Path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
+	}
+	for _, in := range p.podInbounds() {
+		a.ExceptHosts = append(a.ExceptHosts, p.set.Host(in))
+	}
+	a.ExceptHosts = sorted.Unique(a.ExceptHosts)
+	return a
+}
+
+// openPolicies let everybody call an open service when another inbound limits the
+// callers of the same pods. Istio refuses every call that no policy allows as soon
+// as one ALLOW policy exists. The ports of the other inbound are left to it.
+func openPolicies(p *service) []Policy {
+	var limited []intent.Path
+	var theirs []string
+	for _, other := range p.overlapping {
+		if otherSpec := other.Spec.(*intent.InboundSpec); otherSpec.HasSidecar() && p.set.RestrictsCallers(other) {
+			limited = append(limited, other.Path)
+			theirs = append(theirs, TargetPorts(otherSpec.AllPorts())...)
+		}
+	}
+	ports := without(p.Pods.Ports, theirs)
+	if len(limited) == 0 || len(ports) == 0 {
+		return nil
+	}
+	return []Policy{{Kind: DefaultPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
+}
+
+// ingressPolicies let the ingress gateways call the exposed ports. The policy
+// recognizes gateways by their namespace, because a cluster's record does not have
+// their service accounts.
+func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
+	if x == nil {
+		return nil
+	}
+	if p.spec.TLSMode() != intent.TLSMutual {
+		out.problem(p.inbound.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused", p.spec.TLSMode())
+	}
+	users := ingressUsers(p.spec)
+	var ports []string
+	for _, e := range x.Listeners {
+		if len(users) > 0 && !e.Port.Protocol.IsHTTP() {
+			out.problem(p.inbound.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", e.Port.Port)
+			continue
+		}
+		ports = append(ports, strconv.Itoa(TargetPort(e.Port)))
+	}
+	if len(ports) == 0 {
+		return nil
+	}
+	gateways := Callers{Identities: identities([]string{p.clusterSpec.TrustDomain}, GatewayNamespaces(x.Gateways), AnyAccount)}
+	scope := Scope{Users: users, Operations: operations(nil, nil, ports, nil)}
+	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{gateways, []Scope{scope}}}}}
+}
+
+// ingressUsers returns the request principals that may call from outside the mesh:
+// every user of the issuers that the service accepts. It is empty when the service
+// does not accept tokens.
+func ingressUsers(spec *intent.InboundSpec) []string {
+	var out []string
+	for _, rule := range spec.JWT {
+		out = append(out, rule.Issuer+"/*")
+	}
+	return sorted.Unique(out)
+}

@@ -1,0 +1,245 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+)
+
+// The releases 1.x from which on Istio has the features that ambient mode needs.
+const (
+	firstAmbientRelease      = 24
+	firstMultiClusterRelease = 30
+)
+
+// Ambient is the part of a [Service] for pods in ambient mode. It is zero where there are none.
+// docs/ambient.md has pictures, and package ambient the facts about Istio that decide all this.
+type Ambient struct {
+	// These fields are for clusters where the service runs.
+	Plane    intent.DataPlane // see [ServedPlane]
+	Waypoint Waypoint
+	IsGlobal bool     // ambient clients on other clusters call it here
+	Subsets  []Subset // of the global name, which sidecars on other clusters ask for
+
+	// These are for other clusters. The fields of the same name in Service are for sidecars.
+	Callers    []CallerNamespace
+	Endpoints  []Endpoint
+	Identities []Identity // that may answer: the pods and their waypoint
+}
+
+// IsServed reports whether ztunnel handles calls to the service's pods on this cluster.
+func (a *Ambient) IsServed() bool { return a.Plane.HasZtunnel() }
+
+// UsesAmbient reports whether a unit is a group that has ambient pods on a cluster.
+func UsesAmbient(set *state.Set, unit, cluster *intent.Object) bool {
+	spec, isGroup := unit.Spec.(*intent.GroupSpec)
+	return isGroup && set.MayUseAmbient() && slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool {
+		return set.DataPlane(unit.Path, p.App, cluster).HasZtunnel() && p.Choice().Includes(cluster)
+	})
+}
+
+// ValidateAmbient refuses a group with ambient pods on a cluster that would not enforce its intents.
+func ValidateAmbient(set *state.Set, unit, cluster *intent.Object) error {
+	name := cluster.Path.ClusterName()
+	switch {
+	case !UsesAmbient(set, unit, cluster):
+	case cluster.Spec.(*intent.ClusterSpec).Delivery == intent.DeliverXDS:
+		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods and delivery xds, but istiod reads the policies for ztunnel from the API server only: set its delivery to both or bundle", name)
+	case ReleaseOf(cluster) < firstAmbientRelease:
+		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods, which need Istio 1.%d: upgrade it, and correct its istio.version", name, firstAmbientRelease)
+	}
+	return nil
+}
+
+// ClientPlane returns the data plane of a client's app on a cluster.
+func ClientPlane(set *state.Set, client, cluster *intent.Object) intent.DataPlane {
+	return set.DataPlane(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App, cluster)
+}
+
+// ServedPlane returns the data plane for which a service is configured on one of its clusters. Pods with
+// sidecars count as mixed if ambient clients run beside them: these need a waypoint for their routes.
+func ServedPlane(set *state.Set, inbound, cluster *intent.Object) intent.DataPlane {
+	spec := inbound.Spec.(*intent.InboundSpec)
+	if !set.MayUseAmbient() || !spec.HasSidecar() {
+		return intent.Sidecar
+	}
+	plane := set.DataPlane(inbound.Path.Group(), spec.App, cluster)
+	if !plane.HasZtunnel() && HasAmbientClient(set, inbound, cluster) {
+		return intent.Mixed
+	}
+	return plane
+}
+
+// HasAmbientClient reports whether a client of an inbound's service has ambient pods on a cluster.
+func HasAmbientClient(set *state.Set, inbound, cluster *intent.Object) bool {
+	for _, in := range set.InboundsOfService(inbound) {
+		for c := range set.List(intent.KindClient, in.Path) {
+			if ClientPlane(set, c, cluster).HasZtunnel() && set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hasRemoteClient reports whether a client with some data plane runs on another cluster.
+func (p *service) hasRemoteClient(has func(intent.DataPlane) bool) bool {
+	return slices.ContainsFunc(p.clients, func(c Client) bool {
+		return slices.ContainsFunc(c.clusters(p.set), func(on intent.Path) bool {
+			return on != p.cluster.Path && has(ClientPlane(p.set, p.set.Get(c.Path), p.set.Get(on)))
+		})
+	})
+}
+
+// planAmbient fills in p.Ambient, and takes from p.Callers those that it is for.
+func planAmbient(p *service, servers []intent.Path, out *report) {
+	if !p.set.MayUseAmbient() || !p.spec.HasSidecar() {
+		return
+	}
+	a := &p.Ambient
+	if p.IsLocal {
+		if a.Plane = ServedPlane(p.set, p.inbound, p.cluster); a.IsServed() {
+			a.Waypoint.Name = WaypointOf(p.set, p.inbound, p.cluster)
+			a.IsGlobal = p.hasRemoteClient(intent.DataPlane.HasZtunnel)
+			p.Callers = nil // all share one entry, which selects the pods
+			checkAmbient(p, out)
+		}
+		return
+	}
+	with := func(has func(intent.DataPlane) bool) []CallerNamespace {
+		return callerNamespaces(slices.DeleteFunc(slices.Clone(p.clients), func(c Client) bool { return !has(p.planeOf(&c)) }))
+	}
+	if p.Callers, a.Callers = with(intent.DataPlane.HasSidecars), with(intent.DataPlane.HasZtunnel); len(a.Callers) > 0 {
+		a.Identities = append(slices.Clone(p.Identities), waypointIdentity(p, p.inbound))
+		findAmbientEndpoints(p, servers, out)
+	}
+}
+
+// planeOf returns the data plane of a client on this cluster.
+func (p *service) planeOf(c *Client) intent.DataPlane {
+	return ClientPlane(p.set, p.set.Get(c.Path), p.cluster)
+}
+
+// findAmbientEndpoints finds the other clusters that ztunnel can call.
+func findAmbientEndpoints(p *service, servers []intent.Path, out *report) {
+	a := &p.Ambient
+	if findNameConflict(p, nil); p.NameConflict != "" {
+		out.problem(p.inbound.Path, "ambient clients can't reach it: they call other clusters by its Kubernetes name, which %s has on this cluster, too", p.NameConflict)
+		a.Callers = nil
+		return
+	}
+	for _, path := range servers {
+		if obstacle := ambientObstacle(p, p.set.Get(path)); obstacle != "" {
+			out.problem(p.inbound.Path, "ambient clients can't reach its instances on cluster %s: %s", path.ClusterName(), obstacle)
+		} else if s, ok := remoteEndpoint(p, path, intent.AmbientEastWest, out); ok {
+			s.Network = naming.Cluster(path.ClusterName()) // ztunnel has one gateway for a network, and clusters may share theirs
+			a.Endpoints = append(a.Endpoints, s)
+		}
+	}
+	if l := p.Locality; l.Mode == "weighted" {
+		a.Endpoints = applyWeights(p, a.Endpoints, l.Weights, out)
+	} else if len(l.Failover) > 0 {
+		out.problem(p.inbound.Path, "ambient clients prefer the nearest cluster, and ignore trafficPolicy.locality.failover: remove it, or use weights")
+	}
+	if len(a.Endpoints) > 0 {
+		checkAmbientRules(p, out)
+	}
+}
+
+// ambientObstacle says why ztunnel can't call the service on another cluster, or returns "".
+func ambientObstacle(p *service, server *intent.Object) string {
+	record := server.Spec.(*intent.ClusterSpec)
+	switch {
+	case !ServedPlane(p.set, p.inbound, server).HasZtunnel():
+		return "its gateway for sidecars does not take the tunnels of ztunnel. Set dataPlane mixed for app " + p.spec.App
+	case p.spec.Headless:
+		return "an ambient gateway can't lead to a headless service. Give the Service a cluster IP, or keep both apps on sidecars"
+	case record.TrustDomain != p.clusterSpec.TrustDomain || record.ClusterDomain != p.clusterSpec.ClusterDomain:
+		return "ztunnel needs the same trustDomain and clusterDomain on both. Keep both apps on sidecars"
+	case min(ReleaseOf(server), ReleaseOf(p.cluster)) < firstMultiClusterRelease:
+		return fmt.Sprintf("both clusters need Istio 1.%d for that", firstMultiClusterRelease)
+	case len(p.Identities) == 0 && WaypointOf(p.set, p.inbound, server) == "":
+		return "ztunnel must know the identity of the pods. Add app " + p.spec.App + " to the serviceAccounts of its group"
+	}
+	return ""
+}
+
+// checkAmbient reports the parts of the intents that ambient mode does not support where the service runs.
+func checkAmbient(p *service, out *report) {
+	if p.spec.Headless && p.Ambient.Waypoint.Name != "" {
+		out.problem(p.inbound.Path, "only calls to %s pass its waypoint, because a headless Service has no address: call that name, or keep the app on sidecars", p.Host)
+	}
+	checkAmbientRules(p, out)
+	dropRewrites(p, out)
+	for i, r := range p.rules {
+		if r.Spec.MirrorTarget(r.Path) != "" {
+			out.problem(r.Path, "calls are not mirrored: the copies would have the identity of the waypoint, and get past the policies of the other service. Mirror to a version")
+			spec := *r.Spec
+			spec.Mirror, p.rules[i].Spec = nil, &spec
+		}
+	}
+	for _, c := range p.clients {
+		if len(c.Spec.CIDRs) > 0 && p.Ambient.IsGlobal {
+			out.problem(c.Path, "ambient calls from other clusters come from the address of the east-west gateway: if cidrs contain it, all of them are accepted. Identify the client by its service account")
+		}
+		for _, ap := range c.AccessPoints {
+			checkAmbientAccessPoint(p, ap, out)
+		}
+	}
+}
+
+func checkAmbientRules(p *service, out *report) {
+	for _, r := range p.rules {
+		if slices.ContainsFunc(r.Spec.Match, func(m routing.Match) bool { return len(m.Clients) > 0 }) {
+			out.problem(r.Path, "a waypoint routes the calls of all clients alike, so match.clients matches no ambient client: match a header")
+		}
+		if slices.ContainsFunc(r.Spec.Split, func(s routing.Split) bool { return s.Cluster != "" }) {
+			out.problem(r.Path, "a waypoint routes within its own cluster, so split can't choose one for ambient clients: use trafficPolicy.locality.weights")
+		}
+	}
+}
+
+func checkAmbientAccessPoint(p *service, ap AccessPoint, out *report) {
+	for _, c := range ap.Spec.When {
+		if c.Key == "connection.sni" || c.Key == "destination.ip" && p.Ambient.Waypoint.Name != "" {
+			out.problem(ap.Path, "the condition on %s does not hold as at a sidecar: a waypoint sees no server name, and the address of the service. Remove it", c.Key)
+		}
+	}
+	ports := WorkloadPorts(p.spec, ap.Spec)
+	for _, port := range slices.Concat(ports.HTTP, ports.TCP) {
+		if p.Ambient.Waypoint.Name != "" && ap.Spec.Action == intent.Allow && !slices.Contains(p.Pods.Ports, port) {
+			out.problem(ap.Path, "port %s can't be called, because the waypoint has only the ports of the service: add it to these", port)
+		}
+	}
+}
+
+// dropRewrites leaves out changes to the parts of a request that access points judge. A sidecar makes them before the service's
+// policies see the call, and a waypoint afterwards: a rewrite could lead to a denied path.
+func dropRewrites(p *service, out *report) {
+	judgesPaths := p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool { _, paths := HTTPLimits(ap); return len(paths) > 0 })
+	judgesHeader := func(name string) bool {
+		return p.hasAccessPoint(func(ap *intent.AccessPointSpec) bool {
+			return slices.ContainsFunc(ap.When, func(c intent.Condition) bool { return strings.EqualFold(c.Key, "request.headers["+name+"]") })
+		})
+	}
+	for i, r := range p.rules {
+		spec := *r.Spec
+		if w := spec.Rewrite; w != nil && (w.URI != "" && judgesPaths || w.Authority != "" && (judgesHeader("host") || judgesHeader(":authority"))) {
+			spec.Rewrite = nil
+		}
+		if h := spec.Headers; h != nil && h.Request != nil &&
+			slices.ContainsFunc(slices.Concat(slices.Collect(maps.Keys(h.Request.Set)), slices.Collect(maps.Keys(h.Request.Add)), h.Request.Remove), judgesHeader) {
+			spec.Headers = &routing.Headers{Response: h.Response}
+		}
+		if spec.Rewrite != r.Spec.Rewrite || spec.Headers != r.Spec.Headers {
+			out.problem(r.Path, "requests are not rewritten: a waypoint checks access points first, so the rewritten request would get past them. Use a redirect, or keep the service and its clients on sidecars")
+			p.rules[i].Spec = &spec
+		}
+	}
+}

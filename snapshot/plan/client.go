@@ -1,0 +1,96 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// Client is a declared client of an inbound.
+type Client struct {
+	Path           intent.Path
+	Spec           *intent.ClientSpec
+	Namespaces     []string      // from which it calls
+	ServiceAccount string        // if known
+	AccessPoints   []AccessPoint // in path order
+
+	runsHere bool // its app runs on the cluster that is being planned
+}
+
+// AccessPoint is an access point of a client.
+type AccessPoint struct {
+	Path intent.Path
+	Spec *intent.AccessPointSpec
+}
+
+// NewClient reads a client and its access points.
+func NewClient(set *state.Set, o *intent.Object) Client {
+	c := Client{Path: o.Path, Spec: o.Spec.(*intent.ClientSpec)}
+	c.Namespaces = set.ClientNamespaces(o)
+	c.ServiceAccount = c.Spec.ServiceAccount
+	if c.ServiceAccount == "" {
+		c.ServiceAccount = serviceAccountOf(set, intent.ClientGroup(o), c.Spec.App)
+	}
+	for ap := range set.List(intent.KindAccessPoint, o.Path) {
+		c.AccessPoints = append(c.AccessPoints, AccessPoint{ap.Path, ap.Spec.(*intent.AccessPointSpec)})
+	}
+	return c
+}
+
+// SplitByAction returns the client's ALLOW and DENY access points.
+func (c *Client) SplitByAction() (allow, deny []AccessPoint) {
+	for _, ap := range c.AccessPoints {
+		if ap.Spec.Action == intent.Deny {
+			deny = append(deny, ap)
+		} else {
+			allow = append(allow, ap)
+		}
+	}
+	return allow, deny
+}
+
+func accessPointPaths(points []AccessPoint) []intent.Path {
+	var out []intent.Path
+	for _, ap := range points {
+		out = append(out, ap.Path)
+	}
+	return out
+}
+
+// serviceAccountOf returns the service account of a group's app, or "".
+func serviceAccountOf(set *state.Set, group intent.Path, app string) string {
+	if g := set.Get(group); g != nil {
+		return g.Spec.(*intent.GroupSpec).ServiceAccounts[app]
+	}
+	return ""
+}
+
+// clusters lists where the client's app runs. There may be thousands, and few plans need them.
+func (c *Client) clusters(set *state.Set) []intent.Path { return set.ClientClusters(set.Get(c.Path)) }
+
+// CallerNamespace is a namespace of this cluster from which clients call.
+type CallerNamespace struct {
+	Namespace string
+	Clients   []intent.Path
+}
+
+// callerNamespaces lists the namespaces of the plan's cluster from which clients call.
+// Clients in the same namespace share its objects.
+func callerNamespaces(clients []Client) []CallerNamespace {
+	byNamespace := map[string][]intent.Path{}
+	for _, c := range clients {
+		if !c.runsHere {
+			continue
+		}
+		for _, ns := range c.Namespaces {
+			byNamespace[ns] = append(byNamespace[ns], c.Path)
+		}
+	}
+	var out []CallerNamespace
+	for _, ns := range slices.Sorted(maps.Keys(byNamespace)) {
+		out = append(out, CallerNamespace{ns, byNamespace[ns]})
+	}
+	return out
+}

@@ -1,0 +1,79 @@
+package plan
+
+import (
+	"math"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Cluster is the cluster that a plan is for.
+type Cluster struct {
+	*intent.ClusterSpec
+	Record *intent.Object
+}
+
+func newCluster(record *intent.Object) Cluster {
+	return Cluster{record.Spec.(*intent.ClusterSpec), record}
+}
+
+// ServiceDomain returns the suffix of the host names of a namespace's services, such as
+// ".shop.svc.cluster.local".
+func (c *Cluster) ServiceDomain(namespace string) string {
+	return "." + namespace + ".svc." + c.ClusterDomain
+}
+
+// ReleaseOf returns the minor Istio release, 1.x, that a cluster runs. A cluster
+// whose record names no release is taken to run the newest.
+func ReleaseOf(cluster *intent.Object) int {
+	if minor, isStated := cluster.Spec.(*intent.ClusterSpec).Istio.MinorRelease(); isStated {
+		return minor
+	}
+	return math.MaxInt
+}
+
+// RootNamespace returns the root namespace of Istio on a cluster.
+func RootNamespace(record *intent.ClusterSpec) string {
+	if record.Istio != nil && record.Istio.RootNamespace != "" {
+		return record.Istio.RootNamespace
+	}
+	return "istio-system"
+}
+
+// localityName returns a cluster's locality as Istio writes it:
+// region/zone/sub-zone.
+func localityName(record *intent.ClusterSpec, subzone string) string {
+	switch {
+	case record.Region == "":
+		return ""
+	case record.Zone == "":
+		return record.Region
+	case subzone == "":
+		return record.Region + "/" + record.Zone
+	}
+	return record.Region + "/" + record.Zone + "/" + subzone
+}
+
+// HasEastWestGateway reports whether a cluster has an east-west gateway, or has had one.
+func HasEastWestGateway(cluster *intent.Object) bool {
+	return cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) != nil || findGateway(cluster.LastGateways, intent.EastWest) != nil
+}
+
+func findGateway(gateways []intent.Gateway, r intent.GatewayRole) *intent.Gateway {
+	for i := range gateways {
+		if gateways[i].Role == r {
+			return &gateways[i]
+		}
+	}
+	return nil
+}
+
+// DefaultTLSPort is the port on which east-west gateways listen by default.
+const DefaultTLSPort = 15443
+
+// TLSPort returns the port at which an east-west gateway takes calls.
+func TLSPort(g *intent.Gateway) int {
+	if g.Ports == nil || g.Ports.TLS == 0 {
+		return DefaultTLSPort
+	}
+	return g.Ports.TLS
+}

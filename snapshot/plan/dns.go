@@ -1,0 +1,141 @@
+package plan
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// A DNSRecord publishes an external name.
+type DNSRecord struct {
+	DNSName    string
+	RecordType string // A, AAAA or CNAME
+	Targets    []string
+}
+
+// DNSRecords returns the records of an external name that the server itself publishes,
+// because the DNS provider of the clusters is rfc2136. They lead to the ingress gateways
+// of all such clusters on which services with this name run. omitted has the host
+// names of gateways that the records can't lead to, because a DNS name has either
+// addresses or one other name.
+func DNSRecords(set *state.Set, host string) (records []DNSRecord, omitted []string) {
+	var addresses []string
+	for inbound := range set.InboundsWithExternalHost(host) {
+		spec := inbound.Spec.(*intent.InboundSpec)
+		if !spec.IsInMesh() {
+			continue // no ingress gateway leads to it
+		}
+		for _, path := range set.ServerClusters(inbound) {
+			cluster := set.Get(path)
+			p := &service{Service: Service{IsLocal: true}, set: set, inbound: inbound, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec)}
+			zone := p.clusterSpec.DNS
+			if zone == nil || !zone.IsRFC2136() || !zone.Contains(host) {
+				continue
+			}
+			if x := newIngress(p, nil); x != nil { // the plan of the cluster reports the problems
+				addresses = append(addresses, publishedAddresses(p, x, nil)...)
+			}
+		}
+	}
+	return newDNSRecords(host, addresses)
+}
+
+// planDNSRecords returns the records with which the cluster's external-dns publishes the
+// external name: A and AAAA records for the addresses of the ingress gateways, or a
+// CNAME record if they have a host name. If the cluster's DNS provider is rfc2136, the
+// server itself publishes the name, see [DNSRecords].
+func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
+	zone := p.clusterSpec.DNS
+	if zone == nil {
+		return nil
+	}
+	if !zone.Contains(x.Host) {
+		out.problem(p.inbound.Path, "%s is not published: it is not in zone %s of this cluster: choose an externalName in it", x.Host, zone.Zone)
+		return nil
+	}
+	if zone.IsRFC2136() {
+		dnsRecords(p, x, out) // reports the gateways that can't be published
+		return nil
+	}
+	if p.clusterSpec.Delivery == intent.DeliverXDS {
+		out.problem(p.inbound.Path, "%s is not published: a DNSEndpoint can't be delivered over xDS, which is all that this cluster takes: set its delivery to both", x.Host)
+		return nil
+	}
+	return dnsRecords(p, x, out)
+}
+
+// dnsRecords returns the records of the external name.
+func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
+	records, omitted := newDNSRecords(x.Host, publishedAddresses(p, x, out))
+	switch {
+	case len(records) == 0:
+		out.problem(p.inbound.Path, "%s is not published: the ingress gateways of this cluster have no address: add one", x.Host)
+	case len(omitted) > 0:
+		out.problem(p.inbound.Path, "%s is not published for gateways at %s: a DNS name has either addresses or one other name", x.Host, strings.Join(omitted, ", "))
+	}
+	return records
+}
+
+func publishedAddresses(p *service, x *Ingress, out *report) []string {
+	var addresses []string
+	for _, g := range publishedGateways(p, x, out) {
+		addresses = append(addresses, g.Addresses...)
+	}
+	return addresses
+}
+
+// publishedGateways returns the gateways whose addresses are published. If no gateway has an
+// address, it returns the last known ones: resolvers cache for long that a name does
+// not exist.
+func publishedGateways(p *service, x *Ingress, out *report) []*intent.Gateway {
+	if slices.ContainsFunc(x.Gateways, func(g *intent.Gateway) bool { return len(g.Addresses) > 0 }) {
+		return x.Gateways
+	}
+	last := intent.ClusterSpec{Gateways: p.cluster.LastGateways}
+	gateways := last.GatewaysOf(intent.Ingress)
+	if len(gateways) > 0 {
+		out.problem(p.inbound.Path, "the ingress gateways of this cluster no longer have an address: %s is published with the last known ones", x.Host)
+	}
+	return gateways
+}
+
+// newDNSRecords returns the records of a name that leads to some addresses and host
+// names, and the host names that it can't lead to.
+func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitted []string) {
+	var v4, v6, hosts []string
+	for _, a := range addresses {
+		switch addr, err := netip.ParseAddr(a); {
+		case err != nil:
+			hosts = append(hosts, a)
+		case addr.Unmap().Is4():
+			v4 = append(v4, addr.Unmap().String())
+		default:
+			v6 = append(v6, addr.String())
+		}
+	}
+	v4, v6, hosts = sorted.Unique(v4), sorted.Unique(v6), sorted.Unique(hosts)
+	if len(v4) > 0 {
+		records = append(records, DNSRecord{DNSName: name, RecordType: "A", Targets: v4})
+	}
+	if len(v6) > 0 {
+		records = append(records, DNSRecord{DNSName: name, RecordType: "AAAA", Targets: v6})
+	}
+	if len(records) == 0 && len(hosts) > 0 {
+		return []DNSRecord{{DNSName: name, RecordType: "CNAME", Targets: hosts[:1]}}, hosts[1:]
+	}
+	return records, hosts
+}
+
+// sharesZone reports whether another cluster publishes the same name in this
+// cluster's zone.
+func sharesZone(p *service) bool {
+	return slices.ContainsFunc(p.set.ServerClusters(p.inbound), func(path intent.Path) bool {
+		other := p.set.Get(path).Spec.(*intent.ClusterSpec)
+		return path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS &&
+			len(other.GatewaysOf(intent.Ingress)) > 0
+	})
+}

@@ -1,0 +1,21 @@
+// Package plan turns intents and one cluster into plain data: services, endpoints, routes and
+// access rules. Package generate renders that data as Istio and Kubernetes objects.
+//
+// A unit is an intent for which objects are generated: an inbound with everything below it,
+// an outbound, an Istio resource, a group, or the result of an external generator. [Build]
+// returns the plan of one unit on one cluster. A plan has no Istio type and no reference to
+// the store, and all decisions are made in it: it also lists the problems, which are the
+// parts of the intents that the cluster can't get.
+//
+// The package is pure: the same intents and cluster give the same plan on every node.
+//
+// The files for an inbound follow the way of a call:
+//
+//	service.go     the service as the cluster sees it; client.go has its clients
+//	entry.go       the meaning of its global name in each namespace
+//	route.go       routes; destination.go divides their calls, and subset.go selects versions
+//	endpoint.go    this cluster's pods, and the gateways of other clusters
+//	ingress.go     calls from outside the mesh; dns.go publishes their host name
+//	waypoint.go    the policies and routes of a waypoint; ambient.go has the rest of ambient mode
+//	access.go      who may call; scope.go says which calls, and pods.go at which ports
+package plan

@@ -1,0 +1,227 @@
+package plan
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// An Endpoint is a place where calls to a service can go: its pods on this cluster, or the
+// gateway of another cluster on which it runs.
+type Endpoint struct {
+	Cluster   intent.Path
+	Addresses []string // of the gateway, or the Kubernetes name that leads to the pods
+	Locality  string   // region/zone/sub-zone
+	Weight    int      // of the calls, relative to the other endpoints
+
+	Pods *Pods // nil on another cluster
+	// TargetPorts has, by name, the ports at which the addresses of pods take calls, where they
+	// differ from those of the service. They do only if the service is headless.
+	TargetPorts map[string]uint32
+
+	Gateway *intent.Gateway // nil on this cluster
+	Port    int             // of an east-west gateway
+	Network string
+}
+
+// IsLocal reports whether the endpoint is on this cluster.
+func (e *Endpoint) IsLocal() bool { return e.Pods != nil }
+
+// HasHostName reports whether the endpoint has a host name instead of IP addresses.
+func (e *Endpoint) HasHostName() bool {
+	_, err := netip.ParseAddr(e.Addresses[0])
+	return err != nil
+}
+
+func hasRemoteEndpoint(endpoints []Endpoint) bool {
+	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return !e.IsLocal() })
+}
+
+// findEndpoints finds the clusters to which calls from this cluster can go.
+func findEndpoints(p *service, servers []intent.Path, out *report) {
+	for _, path := range servers {
+		if path == p.cluster.Path {
+			p.Endpoints = append([]Endpoint{p.localEndpoint()}, p.Endpoints...)
+		} else if !p.spec.HasSidecar() {
+			out.problem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
+		} else if !p.set.DataPlane(p.inbound.Path.Group(), p.spec.App, p.set.Get(path)).HasSidecars() {
+			out.problem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: move the clients to ambient first, and keep app %s on sidecars until then", path.ClusterName(), p.spec.App)
+		} else if s, ok := remoteEndpoint(p, path, intent.EastWest, out); ok {
+			p.Endpoints = append(p.Endpoints, s)
+		}
+	}
+	locality := p.Locality
+	switch locality.Mode {
+	case "weighted":
+		p.Endpoints = applyWeights(p, p.Endpoints, locality.Weights, out)
+	case "local-first":
+		checkLocalityOrder(p, out)
+	}
+	sharesGatewayNamespace := func(c CallerNamespace) bool {
+		return p.EastWestGateway != nil && c.Namespace == p.EastWestGateway.Namespace
+	}
+	if len(p.Endpoints) > 1 && slices.ContainsFunc(p.Callers, sharesGatewayNamespace) {
+		out.problem(p.inbound.Path, "clients in namespace %s, which is that of the east-west gateway, reach only local instances: move them to another namespace", p.EastWestGateway.Namespace)
+	}
+}
+
+func (p *service) localEndpoint() Endpoint {
+	e := Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec, "")}
+	for _, port := range p.Ports {
+		if p.IsHeadless && TargetPort(port) != port.Port {
+			if e.TargetPorts == nil {
+				e.TargetPorts = map[string]uint32{}
+			}
+			e.TargetPorts[port.Name] = uint32(TargetPort(port))
+		}
+	}
+	return e
+}
+
+// remoteEndpoint returns another cluster, which is reached through its east-west
+// gateway. It is false when there is no address to reach it at.
+func remoteEndpoint(p *service, path intent.Path, role intent.GatewayRole, out *report) (Endpoint, bool) {
+	g := remoteGateway(p, path, role, out)
+	if g == nil {
+		return Endpoint{}, false
+	}
+	record := p.set.Get(path).Spec.(*intent.ClusterSpec)
+	s := Endpoint{Cluster: path, Gateway: g, Port: TLSPort(g), Network: record.Network, Weight: 1}
+	if p.clusterSpec.DataPlane.HasZtunnel() || p.clusterSpec.Gateway(intent.AmbientEastWest) != nil {
+		s.Network = "" // with AMBIENT_ENABLE_MULTI_NETWORK, istiod drops endpoints of networks whose gateways it does not know
+	}
+	if s.Addresses = dialableAddresses(p, path, g, out); len(s.Addresses) == 0 {
+		return Endpoint{}, false
+	}
+	// A cluster in the same zone as this one gets a sub-zone of its own, so that
+	// local instances still come first.
+	subzone := ""
+	if p.IsLocal && record.Region == p.clusterSpec.Region && record.Zone == p.clusterSpec.Zone {
+		subzone = path.Segment(2) + "." + path.Segment(4)
+	}
+	s.Locality = localityName(record, subzone)
+	return s, true
+}
+
+// remoteGateway returns a gateway of another cluster that has addresses, or nil. If
+// the gateway has lost its addresses, it has the last known ones.
+func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *report) *intent.Gateway {
+	cluster, noun := p.set.Get(path), roleNouns[r]
+	for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(r) {
+		if len(g.Addresses) > 0 {
+			return g
+		}
+	}
+	g := cluster.Spec.(*intent.ClusterSpec).Gateway(r)
+	last := findGateway(cluster.LastGateways, r)
+	if last == nil || len(last.Addresses) == 0 {
+		out.problem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
+		return nil
+	}
+	out.problem(p.inbound.Path, "cluster %s no longer has an address of its %s gateway: the last known one is kept", path.ClusterName(), noun)
+	if g == nil {
+		return last
+	}
+	known := *g // the cluster's record still says on which ports it listens
+	known.Addresses = last.Addresses
+	return &known
+}
+
+// roleNouns names the gateway roles in messages.
+var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.AmbientEastWest: "eastwest-ambient", intent.Ingress: "ingress", intent.Egress: "egress"}
+
+// checkLocalityOrder reports why local instances don't come first: Istio orders
+// endpoints only by region and zone.
+func checkLocalityOrder(p *service, out *report) {
+	if !p.IsLocal {
+		return
+	}
+	for _, s := range p.Endpoints {
+		other := p.set.Get(s.Cluster).Spec.(*intent.ClusterSpec)
+		switch {
+		case s.IsLocal():
+		case p.clusterSpec.Region == "":
+			out.problem(p.inbound.Path, "this cluster has no region, so local instances can't come first: add region and zone to its record")
+			return
+		case p.clusterSpec.Zone == "" && other.Region == p.clusterSpec.Region:
+			out.problem(p.inbound.Path, "this cluster and %s are both in region %s, so local instances can't come first: add zones to their records", s.Cluster.ClusterName(), other.Region)
+		}
+	}
+}
+
+// applyWeights gives each endpoint its share from the intent, and drops endpoints without one.
+func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *report) []Endpoint {
+	var shared []Endpoint
+	for _, s := range servers {
+		if s.Weight = weights[s.Cluster.ClusterName()]; s.Weight > 0 {
+			shared = append(shared, s)
+		}
+	}
+	if len(shared) == 0 && len(servers) > 0 {
+		out.problem(p.inbound.Path, "trafficPolicy.locality.weights gives no share to any cluster that can be reached: all get the same")
+		for i := range servers {
+			servers[i].Weight = 1
+		}
+		return servers
+	}
+	return shared
+}
+
+// findIngressGateways finds how callers on this cluster reach a service without a mesh.
+// Where the service runs, they call it directly. On other clusters, they call the
+// ingress gateways of the clusters where it runs, on the service's own ports. We
+// don't generate the route from there to the service, so a problem asks the
+// operator to add it.
+func findIngressGateways(p *service, servers []intent.Path, out *report) {
+	if p.IsLocal || len(p.Callers) == 0 {
+		return
+	}
+	if findNameConflict(p, out); p.NameConflict != "" {
+		return
+	}
+	for _, path := range servers {
+		g := remoteGateway(p, path, intent.Ingress, out)
+		if g == nil {
+			continue
+		}
+		s := Endpoint{Cluster: path, Gateway: g, Addresses: dialableAddresses(p, path, g, out)}
+		s.Addresses = slices.DeleteFunc(s.Addresses, func(a string) bool {
+			addr, err := netip.ParseAddr(a)
+			refused := err == nil && (addr.IsLoopback() || addr.IsLinkLocalUnicast())
+			if refused {
+				out.problem(p.inbound.Path, "address %s of cluster %s's ingress gateway is left out: Kubernetes takes no loopback or link-local address into an EndpointSlice", a, path.ClusterName())
+			}
+			return refused
+		})
+		if len(s.Addresses) > 0 {
+			p.Endpoints = append(p.Endpoints, s)
+		}
+	}
+	keepOneAddressKind(p, out)
+	for _, s := range p.Endpoints {
+		out.problem(p.inbound.Path, "without a mesh, the route into cluster %s is not generated: forward what arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
+	}
+	if len(p.Endpoints) > 0 && p.spec.Headless {
+		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: the service's name leads to any of them")
+	}
+}
+
+// keepOneAddressKind drops the endpoints that don't fit into one Kubernetes Service, which can
+// have either IP addresses or one host name.
+func keepOneAddressKind(p *service, out *report) {
+	keep := slices.IndexFunc(p.Endpoints, func(s Endpoint) bool { return !s.HasHostName() })
+	if keep < 0 {
+		keep = 0
+	}
+	var kept []Endpoint
+	for i, s := range p.Endpoints {
+		if i == keep || !s.HasHostName() {
+			kept = append(kept, s)
+			continue
+		}
+		out.problem(p.inbound.Path, "cluster %s is left out: one Kubernetes Service can't stand for the host name of its ingress gateway and the addresses of others too: give that gateway IP addresses", s.Cluster.ClusterName())
+	}
+	p.Endpoints = kept
+}

@@ -1,0 +1,38 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+)
+
+// A Group has the objects that a group's namespace needs once. Several groups may have the same
+// namespace, and each object belongs to one of them: the Namespace to the first group with an app
+// on the cluster, the Sidecar to the first group that asks for it. When that group is deleted,
+// the object passes to the next one.
+type Group struct {
+	Namespace     string
+	OwnsNamespace bool
+	SidecarScope  *SidecarScope // or nil
+	Waypoint      string        // the name of the group's waypoint, if it needs one
+}
+
+func planGroup(set *state.Set, group, cluster *intent.Object, out *report) *Group {
+	g := &Group{Namespace: group.Spec.(*intent.GroupSpec).Namespace}
+	g.OwnsNamespace = set.GroupsInNamespace(g.Namespace, cluster.Path)[0].Path == group.Path
+	if first := set.SidecarScopeGroup(g.Namespace, cluster.Path); first != nil && first.Path == group.Path {
+		g.SidecarScope = planSidecarScope(set, group, cluster, out)
+	}
+	if set.MayUseAmbient() {
+		name := naming.Object(group.Path, naming.Waypoint)
+		if slices.ContainsFunc(UnitsAt(set, group.Path), func(unit *intent.Object) bool { return WaypointOf(set, unit, cluster) == name }) {
+			g.Waypoint = name
+		}
+	}
+	if err := ValidateAmbient(set, group, cluster); err != nil { // two writes were validated at the same time
+		out.problem(group.Path, "%s", err)
+	}
+	return g
+}

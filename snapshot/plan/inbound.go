@@ -1,0 +1,33 @@
+package plan
+
+// An Inbound has the policies and exposures of one inbound on a cluster where its service runs.
+// Each of the inbounds that describe a service has its own.
+type Inbound struct {
+	Pods          Pods
+	MutualTLS     *MutualTLS // nil if the pods get no policies from the mesh
+	Access        Access     // that the pods enforce
+	Ingress       *Ingress
+	NetworkPolicy *NetworkPolicy
+}
+
+// planInbound returns nil on clusters where the service does not run.
+func planInbound(p *service, out *report) *Inbound {
+	if !p.IsLocal {
+		return nil
+	}
+	in := &Inbound{Pods: p.Pods, NetworkPolicy: planNetworkPolicy(p, out)}
+	if !p.IsInMesh {
+		return in
+	}
+	in.MutualTLS, in.Ingress = planMutualTLS(p, out), planIngress(p, out)
+	in.Access = planAccess(p, in.Ingress, out)
+	for i, policy := range in.Access.Policies {
+		if policy.Kind == IngressPolicy {
+			in.Access.Policies[i].Origins = in.Ingress.Others
+		}
+	}
+	if p.Ambient.Waypoint.Name != "" && !p.inRootNamespace() {
+		in.Access = accessBehindWaypoint(p, in.Access, out)
+	}
+	return in
+}

@@ -1,0 +1,54 @@
+package plan
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// MutualTLS says whether the pods of a service require mutual TLS or also accept plain text.
+// All inbounds that select the pods have the same, so it does not matter whose policy Istio uses.
+type MutualTLS struct {
+	IsRequired bool
+	PlainPorts []int         // the exceptions, if it is required
+	Origins    []intent.Path // the inbounds of the pods that have a sidecar
+}
+
+// planMutualTLS requires mutual TLS at a port if one of its inbounds does, or if no inbound has
+// the port and some inbound requires it.
+func planMutualTLS(p *service, out *report) *MutualTLS {
+	if !p.spec.HasSidecar() {
+		return nil
+	}
+	if p.inRootNamespace() {
+		out.problem(p.inbound.Path, "namespace %s is the root namespace of Istio on this cluster, where policies would match workloads of every namespace: it gets no PeerAuthentication, no RequestAuthentication and no AuthorizationPolicy", p.Namespace)
+		return nil
+	}
+	m := &MutualTLS{}
+	var closed, open []string
+	for _, o := range p.podInbounds() {
+		spec := o.Spec.(*intent.InboundSpec)
+		if !spec.HasSidecar() {
+			continue
+		}
+		m.Origins = append(m.Origins, o.Path)
+		if ports := TargetPorts(spec.AllPorts()); spec.TLSMode() == intent.TLSMutual {
+			closed = append(closed, ports...)
+		} else {
+			open = append(open, ports...)
+		}
+	}
+	if m.IsRequired = len(closed) > 0; !m.IsRequired {
+		return m
+	}
+	for _, port := range open {
+		if !slices.Contains(closed, port) {
+			number, _ := strconv.Atoi(port) // written by TargetPorts
+			m.PlainPorts = append(m.PlainPorts, number)
+		} else if p.TLSMode != intent.TLSMutual && slices.Contains(p.Pods.Ports, port) {
+			out.problem(p.inbound.Path, "port %s of its pods requires mutual TLS, because another inbound intent with the same pods and port does", port)
+		}
+	}
+	return m
+}

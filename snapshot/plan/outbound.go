@@ -1,0 +1,149 @@
+package plan
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+)
+
+// An ExternalService is a host outside the mesh that the apps of one namespace on one
+// cluster call. It has one outbound for each port, in path order.
+//
+// All outbounds of the host share a ServiceEntry and a DestinationRule, which are
+// generated for the first of them. istiod merges ServiceEntries of one host only
+// when they are alike, and uses the traffic policy of only one DestinationRule: the
+// other ports would lose their TLS, and their calls would leave in plain text.
+type ExternalService struct {
+	Namespace string // of the apps
+	Host      string
+	Outbounds []Outbound
+	Own       *Outbound       // the one of the unit that is planned
+	Gateway   *intent.Gateway // the egress gateway through which all calls leave, or nil
+
+	Waypoint       string  // through which the calls of ambient pods leave, or ""
+	WaypointPolicy *Policy // it limits who may call, because ztunnel shows the service to all namespaces
+
+	strandsAmbient bool // sidecars need the egress gateway, which ambient pods can't call
+}
+
+// An Outbound is one port of an external service.
+type Outbound struct {
+	Source
+	Spec *intent.OutboundSpec
+}
+
+// OwnsSharedObjects reports whether the planned outbound is the first.
+func (e *ExternalService) OwnsSharedObjects() bool { return e.Own == &e.Outbounds[0] }
+
+// LacksGateway reports whether calls must leave through an egress gateway, and there is none.
+func (e *ExternalService) LacksGateway() bool { return e.Own.Spec.EgressGateway && e.Gateway == nil }
+
+// HasCredentials reports whether any outbound has certificates.
+func (e *ExternalService) HasCredentials() bool {
+	return slices.ContainsFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.HasCredentials() })
+}
+
+func newExternalService(set *state.Set, unit, cluster *intent.Object) *ExternalService {
+	e := &ExternalService{Namespace: set.Namespace(unit.Path), Host: unit.Spec.(*intent.OutboundSpec).ExternalServiceName}
+	for other := range set.OutboundsWithSameHost(unit) {
+		if Concerns(set, other, cluster) {
+			e.Outbounds = append(e.Outbounds, Outbound{sourceOf(other), other.Spec.(*intent.OutboundSpec)})
+		}
+	}
+	e.chooseWaypoint(set, cluster)
+	return e
+}
+
+// planExternalService plans how apps call a service outside the mesh: directly from their
+// sidecars, through the cluster's egress gateway, or through a waypoint.
+func planExternalService(set *state.Set, unit, cluster *intent.Object, out *report) *ExternalService {
+	e, record := newExternalService(set, unit, cluster), cluster.Spec.(*intent.ClusterSpec)
+	e.Own = &e.Outbounds[slices.IndexFunc(e.Outbounds, func(o Outbound) bool { return o.Path == unit.Path })]
+	if e.strandsAmbient {
+		out.problem(unit.Path, "calls of ambient pods fail while sidecars of the namespace use the egress gateway: turn off egressGateway until all apps that call the host are ambient")
+	}
+	spec := e.Own.Spec
+	if spec.EgressGateway {
+		e.Gateway = findEgressGateway(unit, cluster, out)
+	}
+	if !e.LacksGateway() && spec.HasCredentials() && spec.TLS.CredentialName == "" && record.Delivery == intent.DeliverXDS {
+		out.problem(unit.Path, "this cluster takes no bundles (delivery xds), and certificates reach it in no other way: calls fail until the Secret of its bundle is applied. Set delivery to both, or name a Secret that is there in tls.credentialName")
+	}
+	if e.Waypoint != "" && e.OwnsSharedObjects() {
+		e.WaypointPolicy = e.waypointPolicy(set, record.TrustDomain, out)
+	}
+	return e
+}
+
+// EgressGateway returns the egress gateway through which calls of an outbound leave a cluster, or nil if
+// they leave it directly. canLeave is false if the gateway is missing, so that the calls fail.
+func EgressGateway(set *state.Set, unit, cluster *intent.Object) (gateway *intent.Gateway, canLeave bool) {
+	if !unit.Spec.(*intent.OutboundSpec).EgressGateway || newExternalService(set, unit, cluster).Waypoint != "" {
+		return nil, true
+	}
+	gateway = findEgressGateway(unit, cluster, nil)
+	return gateway, gateway != nil
+}
+
+// findEgressGateway returns the cluster's egress gateway, or reports why there is none. If
+// the cluster's record no longer has one, it uses the last known one: without a
+// gateway, apps might call the service directly, in plain text where the gateway
+// opened TLS.
+func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
+	g := cluster.Spec.(*intent.ClusterSpec).Gateway(intent.Egress)
+	if g == nil {
+		if g = findGateway(cluster.LastGateways, intent.Egress); g != nil {
+			out.problem(o.Path, "this cluster no longer has an egress gateway: the last known one is kept")
+		}
+	}
+	switch {
+	case g == nil:
+		out.problem(o.Path, "this cluster has no egress gateway, so calls can't leave it: add one to its gateways")
+	case naming.DNSLabel(g.Name) != g.Name:
+		out.problem(o.Path, "this cluster has an egress gateway %q, which can't be the name of a Kubernetes service, so calls can't leave it: rename the gateway to its Kubernetes service", g.Name)
+	default:
+		return g
+	}
+	return nil
+}
+
+// chooseWaypoint decides how the calls of ambient pods leave the cluster. ztunnel can neither open TLS nor
+// call an egress gateway: the waypoint does the first, and stands for the second.
+func (e *ExternalService) chooseWaypoint(set *state.Set, cluster *intent.Object) {
+	hasSidecars, hasZtunnel := false, false
+	for _, o := range e.Outbounds {
+		plane := set.DataPlane(o.Path.Group(), o.Spec.App, cluster)
+		hasSidecars, hasZtunnel = hasSidecars || plane.HasSidecars(), hasZtunnel || plane.HasZtunnel()
+	}
+	if !hasZtunnel || !slices.ContainsFunc(e.Outbounds, func(o Outbound) bool { return o.Spec.EgressGateway || o.Spec.OriginatesTLS() }) {
+		return
+	}
+	if e.strandsAmbient = hasSidecars && e.Outbounds[0].Spec.EgressGateway; e.strandsAmbient {
+		return
+	}
+	e.Waypoint = naming.Object(e.Outbounds[0].Path.Group(), naming.Waypoint)
+	for i, o := range e.Outbounds {
+		direct := *o.Spec
+		direct.EgressGateway, e.Outbounds[i].Spec = false, &direct
+	}
+}
+
+// waypointPolicy lets the apps of the outbounds call their ports.
+func (e *ExternalService) waypointPolicy(set *state.Set, trustDomain string, out *report) *Policy {
+	policy := &Policy{Kind: WaypointPolicy, Owner: e.Own.Path, Action: intent.Allow}
+	for _, o := range e.Outbounds {
+		account := AnyAccount
+		if o.Spec.HasCredentials() {
+			if account = serviceAccountOf(set, o.Path.Group(), o.Spec.App); account == "" {
+				out.problem(o.Path, "calls of ambient pods are refused, because the waypoint can't tell by a label who may use the credentials: add app %s to the serviceAccounts of its group", o.Spec.App)
+				continue
+			}
+		}
+		callers := Callers{Identities: []Identity{{trustDomain, e.Namespace, account}}}
+		policy.Rules = append(policy.Rules, AccessRule{callers, portScopes([]string{strconv.Itoa(o.Spec.Port)})})
+	}
+	return policy
+}

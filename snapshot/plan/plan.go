@@ -1,0 +1,68 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A Unit is the plan of one unit on one cluster. Only the fields for the unit's kind are set.
+// It shares memory with the intents, so nobody may change it.
+type Unit struct {
+	Source
+	Cluster  Cluster
+	Problems []resource.Problem // in no order, and possibly repeated
+
+	Group      *Group
+	Service    *Service // of the inbounds that describe one service, only the first has it
+	Inbound    *Inbound
+	External   *ExternalService
+	RawObjects []RawObject
+}
+
+// A Source is the intent that gives objects their names and their creation time.
+type Source struct {
+	Path      intent.Path
+	CreatedAt time.Time
+	Others    []intent.Path // further intents that all these objects come from
+}
+
+func sourceOf(o *intent.Object) Source { return Source{Path: o.Path, CreatedAt: o.Metadata.CreatedAt} }
+
+// Build returns the plan of a unit for one of its [UnitClusters].
+func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
+	u, out := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster)}, &report{}
+	switch unit.Spec.(type) {
+	case *intent.GroupSpec:
+		u.Group = planGroup(set, unit, cluster, out)
+	case *intent.OutboundSpec:
+		u.External = planExternalService(set, unit, cluster, out)
+	case *intent.IstioResourceSpec:
+		u.RawObjects = []RawObject{IstioResource(set, unit)}
+	case *intent.GeneratorResultSpec:
+		u.RawObjects = GeneratedObjects(unit)
+		for i := range u.RawObjects {
+			u.RawObjects[i].Owner = set.OwnerOf(unit, u.RawObjects[i].Object)
+		}
+	default:
+		p := newService(set, unit, cluster, out)
+		u.Service, u.Inbound = planService(p, out), planInbound(p.ofInbound(), out)
+		if len(p.inbounds) > 1 { // the others report their own problems
+			out.problems = slices.DeleteFunc(out.problems, func(problem resource.Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
+		}
+	}
+	u.Problems = out.problems
+	return u
+}
+
+// A report collects problems. A nil report discards them.
+type report struct{ problems []resource.Problem }
+
+func (r *report) problem(p intent.Path, format string, args ...any) {
+	if r != nil {
+		r.problems = append(r.problems, resource.NewProblem(p, format, args...))
+	}
+}

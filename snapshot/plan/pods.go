@@ -1,0 +1,124 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// Several inbounds of one namespace may select the same pods. Istio applies policies
+// to pods, not to services: it adds up the AuthorizationPolicies of all these
+// inbounds, and uses the oldest of their PeerAuthentications. So each inbound's
+// AuthorizationPolicies are limited to its own ports, and all these inbounds have
+// the same PeerAuthentication.
+
+// Pods are the pods of a service on this cluster, with all their known ports.
+type Pods struct {
+	Namespace    string
+	Labels       map[string]string
+	Ports        []string // to which the service leads
+	ForeignPorts []string // to which only other inbounds lead
+}
+
+func newPods(p *service) Pods {
+	pods := Pods{Namespace: p.Namespace, Labels: Labels(p.spec.AppLabel), Ports: TargetPorts(p.Ports)}
+	for _, other := range p.overlapping {
+		pods.ForeignPorts = append(pods.ForeignPorts, TargetPorts(other.Spec.(*intent.InboundSpec).AllPorts())...)
+	}
+	pods.ForeignPorts = without(sorted.Unique(pods.ForeignPorts), pods.Ports)
+	return pods
+}
+
+// Labels returns the selector for an appLabel.
+func Labels(appLabel string) map[string]string {
+	key, value := intent.SplitLabel(appLabel)
+	return map[string]string{key: value}
+}
+
+// without returns the ports that are not among others.
+func without(ports, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(ports), func(port string) bool { return slices.Contains(others, port) })
+}
+
+// overlappingInbounds lists the other inbounds that select the same pods on a cluster.
+func overlappingInbounds(set *state.Set, inbound *intent.Object, cluster intent.Path) []*intent.Object {
+	var out []*intent.Object
+	for other := range set.InboundsWithSamePods(inbound) {
+		if slices.Contains(set.ServerClusters(other), cluster) {
+			out = append(out, other)
+		}
+	}
+	return out
+}
+
+// podInbounds returns all inbounds that select the service's pods on this cluster.
+func (p *service) podInbounds() []*intent.Object {
+	return append([]*intent.Object{p.inbound}, p.overlapping...)
+}
+
+// inRootNamespace reports whether the service runs in the root namespace of Istio on
+// this cluster. Policies there apply to matching pods in all namespaces, so none is
+// generated: it would affect other workloads.
+func (p *service) inRootNamespace() bool { return p.Namespace == RootNamespace(p.clusterSpec) }
+
+// hasAccessPoint reports whether any inbound of the pods has such an access point.
+func (p *service) hasAccessPoint(is func(*intent.AccessPointSpec) bool) bool {
+	for _, in := range p.podInbounds() {
+		for o := range p.set.List(intent.KindAccessPoint, in.Path) {
+			if is(o.Spec.(*intent.AccessPointSpec)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// restrictToOwnPorts takes the ports of other inbounds out of the scopes of a client. ALLOW
+// applies to the service's own ports, and to ports that the access point names and
+// no other inbound has. DENY applies to all ports except those of other inbounds.
+// Without other inbounds on the same pods, the scopes stay as they are.
+func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Scope, out *report) []Scope {
+	if len(p.overlapping) == 0 || action == intent.Deny && len(p.Pods.ForeignPorts) == 0 {
+		return scopes
+	}
+	var kept []Scope
+	for _, s := range scopes {
+		operations := s.Operations
+		if len(operations) == 0 {
+			operations = []Operation{{}}
+		}
+		s.Operations = nil
+		for _, op := range operations {
+			if own, ok := p.Pods.restrict(action, op); ok {
+				s.Operations = append(s.Operations, own)
+				continue
+			}
+			for _, other := range p.overlapping {
+				if theirs := CommonPorts(op.Ports, other); len(theirs) > 0 {
+					out.problem(c.Path, "its access points have no effect on ports %s of the pods, which belong to %s", strings.Join(theirs, ", "), other.Path)
+				}
+			}
+		}
+		if len(s.Operations) > 0 {
+			kept = append(kept, s)
+		}
+	}
+	return kept
+}
+
+// restrict returns an operation without the foreign ports. It is false if it names only these.
+func (pods *Pods) restrict(action intent.Action, op Operation) (Operation, bool) {
+	switch {
+	case len(op.Ports) > 0:
+		op.Ports = without(op.Ports, pods.ForeignPorts)
+		return op, len(op.Ports) > 0
+	case action == intent.Allow:
+		op.Ports = pods.Ports
+	default:
+		op.NotPorts = sorted.Unique(slices.Concat(op.NotPorts, pods.ForeignPorts))
+	}
+	return op, true
+}

@@ -1,0 +1,39 @@
+package plan
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// A RawObject is an object that a user or an external generator wrote. It is not decoded.
+type RawObject struct {
+	Object    *intent.KubernetesObject
+	Namespace string
+	CreatedAt time.Time
+	Author    intent.Path // the Istio resource or the generator
+	Origins   []intent.Path
+	Owner     intent.Path // an intent or a preceding generator that has the same object, which is then left out
+}
+
+// IstioResource returns the object of an Istio resource.
+func IstioResource(set *state.Set, unit *intent.Object) RawObject {
+	return RawObject{
+		Object: &unit.Spec.(*intent.IstioResourceSpec).Resource, Namespace: set.ResourceNamespace(unit),
+		CreatedAt: unit.Metadata.CreatedAt, Author: unit.Path, Origins: []intent.Path{unit.Path},
+	}
+}
+
+// GeneratedObjects returns the objects in the result of an external generator.
+func GeneratedObjects(result *intent.Object) (out []RawObject) {
+	generator := result.Path.Parent()
+	for _, o := range result.Spec.(*intent.GeneratorResultSpec).Objects {
+		out = append(out, RawObject{
+			Object: &o.Resource, Namespace: o.Resource.Metadata.Namespace,
+			CreatedAt: result.Metadata.CreatedAt, Author: generator, Origins: sorted.Unique(append([]intent.Path{generator}, o.Intents...)),
+		})
+	}
+	return out
+}

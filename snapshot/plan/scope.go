@@ -1,0 +1,318 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A Scope describes the calls that an access rule applies to, apart from who calls. A call
+// has to match every field. The zero scope matches every call.
+type Scope struct {
+	Users      []string           // one of these request principals; if empty, no token is needed
+	Conditions []intent.Condition // all of these
+	Operations []Operation        // one of these; if empty, any
+
+	isHTTP bool // it has conditions on HTTP requests
+}
+
+// An Operation limits calls by method, path and port. An empty list is no limit.
+type Operation struct {
+	Methods, Paths  []string
+	Ports, NotPorts []string
+}
+
+func (op Operation) isUnlimited() bool {
+	return len(op.Methods)+len(op.Paths)+len(op.Ports)+len(op.NotPorts) == 0
+}
+
+// operations returns one operation with these limits, or none if there are no limits.
+func operations(methods, paths, ports, notPorts []string) []Operation {
+	if op := (Operation{methods, paths, sorted.Unique(ports), notPorts}); !op.isUnlimited() {
+		return []Operation{op}
+	}
+	return nil
+}
+
+// portScopes match all calls to some ports.
+func portScopes(ports []string) []Scope {
+	return []Scope{{Operations: operations(nil, nil, ports, nil)}}
+}
+
+// AccessPointProblems lists the parts of an access point that the ports of a service can't enforce.
+func AccessPointProblems(service *intent.InboundSpec, ap AccessPoint) []resource.Problem {
+	var out report
+	mergedScopes(service, []AccessPoint{ap}, &out)
+	return out.problems
+}
+
+// mergedScopes returns the scopes of access points that have the same action.
+func mergedScopes(service *intent.InboundSpec, points []AccessPoint, out *report) []Scope {
+	var scopes []Scope
+	for _, ap := range points {
+		if ap.Spec.Action == intent.Deny {
+			scopes = append(scopes, denyScopes(service, &ap, out)...)
+		} else {
+			scopes = append(scopes, allowScopes(service, &ap, out)...)
+		}
+	}
+	return mergeScopes(scopes)
+}
+
+// mergeScopes merges the scopes that have only operations into two: one with conditions
+// on HTTP requests and one without. They stay apart because istiod drops a whole
+// ALLOW rule from a TCP port when any part of it needs HTTP. If one of the scopes
+// matches every call, it is the only result.
+func mergeScopes(scopes []Scope) []Scope {
+	var plain [2]Scope // of HTTP, of any protocol
+	plain[0].isHTTP = true
+	var limited []Scope
+	for _, s := range scopes {
+		switch {
+		case len(s.Users)+len(s.Conditions) > 0:
+			limited = append(limited, s)
+		case len(s.Operations) == 0:
+			return []Scope{{}}
+		case s.isHTTP:
+			plain[0].Operations = append(plain[0].Operations, s.Operations...)
+		default:
+			plain[1].Operations = append(plain[1].Operations, s.Operations...)
+		}
+	}
+	out := slices.DeleteFunc(plain[:], func(s Scope) bool { return len(s.Operations) == 0 })
+	return append(out, limited...)
+}
+
+// allowScopes returns the scopes of an ALLOW access point. A rule for a TCP port can't
+// have conditions on HTTP requests. If the intent names a TCP port, methods and
+// paths are left out there. End users and request conditions are never left out, so
+// an access point that has them allows nothing on TCP ports.
+func allowScopes(service *intent.InboundSpec, ap *AccessPoint, out *report) []Scope {
+	ports := WorkloadPorts(service, ap.Spec)
+	methods, paths := HTTPLimits(ap.Spec)
+	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
+	everyPort := len(ap.Spec.Ports) == 0
+	switch {
+	case limited && !needsHTTP && len(ports.TCP) > 0:
+		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports: every call is allowed on ports %s", strings.Join(ports.TCP, ", "))
+	case limited && !needsHTTP && !service.IsHTTP():
+		out.problem(ap.Path, "methods and paths don't exist in a TCP or TLS service, so this access point allows nothing: set the service's protocol to HTTP if it speaks that, or give ports, or only * for url and access")
+	case needsHTTP && !service.IsHTTP():
+		out.problem(ap.Path, "conditions on HTTP requests can't be checked in a TCP or TLS service, so this access point allows nothing: take them out of when")
+	case needsHTTP && len(ports.TCP) > 0:
+		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports %s", strings.Join(ports.TCP, ", "))
+	case needsHTTP && everyPort && len(tcpPorts(service)) > 0:
+		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: this access point allows nothing on ports %s", strings.Join(tcpPorts(service), ", "))
+	}
+	if !limited && !needsHTTP {
+		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}
+	}
+	var scopes []Scope
+	if service.IsHTTP() && (len(ports.HTTP) > 0 || everyPort) {
+		scopes = requestScopes(ap.Spec, operations(methods, paths, ports.HTTP, nil))
+	}
+	if len(ports.TCP) > 0 && !needsHTTP {
+		scopes = append(scopes, Scope{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, ports.TCP, nil)})
+	}
+	return scopes
+}
+
+// denyScopes returns the scopes of a DENY access point. On a TCP port, Istio ignores the
+// HTTP conditions of a DENY rule, and so denies every call. This access point
+// does so on TCP ports that the intent names, and on a service with only TCP
+// ports. On other TCP ports it has no effect.
+func denyScopes(service *intent.InboundSpec, ap *AccessPoint, out *report) []Scope {
+	ports := WorkloadPorts(service, ap.Spec)
+	methods, paths := HTTPLimits(ap.Spec)
+	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
+	everyPort := len(ap.Spec.Ports) == 0
+	if !limited && !needsHTTP {
+		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}
+	}
+	switch onTCP := len(ports.TCP) > 0 || !service.IsHTTP(); {
+	case onTCP && needsHTTP:
+		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: every call of the client is denied there")
+	case onTCP:
+		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports: every call is denied there")
+	case needsHTTP && everyPort && len(tcpPorts(service)) > 0:
+		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: nothing is denied on ports %s. List them in ports to deny every call of the client there", strings.Join(tcpPorts(service), ", "))
+	}
+	if everyPort && !service.IsHTTP() {
+		return []Scope{{Conditions: conditions(ap.Spec, false)}}
+	}
+	var scopes []Scope
+	if everyPort {
+		scopes = requestScopes(ap.Spec, operations(methods, paths, nil, tcpPorts(service)))
+	} else if len(ports.HTTP) > 0 {
+		scopes = requestScopes(ap.Spec, operations(methods, paths, ports.HTTP, nil))
+	}
+	if len(ports.TCP) > 0 {
+		scopes = append(scopes, Scope{Conditions: conditions(ap.Spec, false), Operations: operations(nil, nil, ports.TCP, nil)})
+	}
+	return scopes
+}
+
+// requestScopes returns the scopes of an access point on HTTP ports: one for all users
+// that a request principal identifies, and one for each other user, who has
+// separate conditions.
+func requestScopes(ap *intent.AccessPointSpec, to []Operation) []Scope {
+	base := Scope{Conditions: conditions(ap, true), Operations: to, isHTTP: true}
+	if len(ap.Users) == 0 {
+		return []Scope{base}
+	}
+	var named []string
+	var others []Scope
+	for _, u := range ap.Users {
+		principals, when := userIdentity(&u, ap.Action)
+		if len(when) == 0 {
+			named = append(named, principals...)
+			continue
+		}
+		one := base
+		one.Users, one.Conditions = principals, slices.Concat(base.Conditions, when)
+		others = append(others, one)
+	}
+	if len(named) == 0 {
+		return others
+	}
+	base.Users = sorted.Unique(named)
+	return append([]Scope{base}, others...)
+}
+
+// userIdentity returns how to recognize a user's token: request principals, which are
+// issuer/subject, and conditions on claims. Principals don't cover two cases. Istio
+// splits a principal at its last slash, so a subject with a slash needs a condition.
+// And issuer/* does not match a token without a subject. That is right for ALLOW,
+// but would let such a token past a DENY.
+func userIdentity(u *intent.User, action intent.Action) (principals []string, when []intent.Condition) {
+	demand := func(claim string, values []string) {
+		when = append(when, intent.Condition{Key: intent.ClaimKey(claim), Values: sorted.Unique(values)})
+	}
+	slash := slices.ContainsFunc(u.Subjects, func(s string) bool { return strings.Contains(s, "/") })
+	switch {
+	case len(u.Subjects) > 0 && !slash:
+		for _, s := range sorted.Unique(u.Subjects) {
+			principals = append(principals, u.Issuer+"/"+s)
+		}
+	case action == intent.Deny:
+		demand("iss", []string{u.Issuer})
+	default:
+		principals = []string{u.Issuer + "/*"}
+	}
+	if slash {
+		demand("sub", u.Subjects)
+	}
+	for _, name := range slices.Sorted(maps.Keys(u.Claims)) {
+		demand(name, u.Claims[name])
+	}
+	return principals, when
+}
+
+// conditions returns the conditions of an access point: all of them, or only those
+// that don't need HTTP.
+func conditions(ap *intent.AccessPointSpec, http bool) []intent.Condition {
+	var out []intent.Condition
+	for _, c := range ap.When {
+		if http || !c.NeedsHTTP() {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// HTTPLimits returns the methods and paths that an access point is limited to. Each list
+// is empty if there is no limit. ALLOW applies to them exactly as they are written. DENY
+// also applies to requests that servers usually treat as the same: HEAD with GET, and the other
+// spellings of a path (see [deniedPatterns]).
+func HTTPLimits(ap *intent.AccessPointSpec) (methods, paths []string) {
+	if !slices.Contains(ap.Access, "*") {
+		methods = ap.Access
+		if ap.Action == intent.Deny && slices.Contains(methods, "GET") {
+			methods = append(slices.Clone(methods), "HEAD")
+		}
+	}
+	if !slices.Contains(ap.URL, "*") {
+		for _, path := range ap.URL {
+			if ap.Action == intent.Deny {
+				paths = append(paths, deniedPatterns(path)...)
+			} else {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return sorted.Unique(methods), sorted.Unique(paths)
+}
+
+// deniedPatterns returns Istio's patterns for a path that a DENY access point names. They
+// include the path with a slash at its end, with parameters as in /admin;x=1, and
+// everything below it, because servers often treat these as the same page. Package admission
+// warns of spellings that no pattern can express.
+func deniedPatterns(path string) []string {
+	base := strings.TrimRight(path, "/")
+	switch {
+	case base == "":
+		return []string{"/*"}
+	case base == "*":
+		return []string{path}
+	case strings.HasPrefix(path, "*"):
+		return []string{base, base + "/"}
+	case strings.HasSuffix(path, "/*"):
+		if below := strings.TrimSuffix(path, "/*"); below != "" {
+			return []string{path, below + ";*"}
+		}
+		return []string{path}
+	case strings.HasSuffix(path, "*"):
+		return []string{path}
+	case strings.Contains(path, "{**}"): // Istio takes no wildcard after it
+		return []string{base}
+	case strings.Contains(path, "{"):
+		return []string{base, base + "/{**}"}
+	}
+	return []string{base, base + "/*", base + ";*"}
+}
+
+// AccessPointPorts are the workload's ports that an access point names, by whether the proxy
+// parses HTTP on them.
+type AccessPointPorts struct{ HTTP, TCP []string }
+
+// WorkloadPorts returns the workload's ports for the ports of an access point. A port of
+// the service stands for its target port, any other for itself. A port that the
+// service does not have counts as HTTP if the service has an HTTP port.
+func WorkloadPorts(service *intent.InboundSpec, ap *intent.AccessPointSpec) AccessPointPorts {
+	var out AccessPointPorts
+	for _, number := range ap.Ports {
+		target, http := number, service.IsHTTP()
+		for _, port := range service.AllPorts() {
+			if port.TargetPort == number {
+				http = port.Protocol.IsHTTP()
+			}
+		}
+		for _, port := range service.AllPorts() {
+			if port.Port == number {
+				target, http = TargetPort(port), port.Protocol.IsHTTP()
+			}
+		}
+		if http {
+			out.HTTP = append(out.HTTP, strconv.Itoa(target))
+		} else {
+			out.TCP = append(out.TCP, strconv.Itoa(target))
+		}
+	}
+	return out
+}
+
+// tcpPorts returns the workload's ports on which the proxy does not parse HTTP.
+func tcpPorts(service *intent.InboundSpec) []string {
+	var out []string
+	for _, port := range service.AllPorts() {
+		if !port.Protocol.IsHTTP() {
+			out = append(out, strconv.Itoa(TargetPort(port)))
+		}
+	}
+	return sorted.Unique(out)
+}

@@ -1,0 +1,257 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A Service is a service as one cluster sees it. Several inbounds may describe one service,
+// see [state.Set.InboundsOfService]: it has the ports, clients and routing rules of them all.
+type Service struct {
+	Source
+	Name, Namespace string
+	Host            string   // the global name, by which clients on every cluster call the service
+	KubernetesHost  string   // its Kubernetes name on this cluster
+	Addresses       []string // the virtual addresses of the global name
+	Ports           []intent.ServicePort
+	Pods            Pods
+	Identities      []Identity  // of its pods on all clusters, if known
+	IPFamilies      IPFamilies  // of this cluster
+	NameConflict    intent.Path // another inbound on this cluster whose service has the same Kubernetes name
+
+	IsLocal    bool // it runs on this cluster
+	IsInMesh   bool
+	IsHeadless bool
+	IsHTTP     bool // it has an HTTP port
+
+	TLSMode         string // of calls inside a cluster, as in [intent.Management]
+	LoadBalancing   *routing.LoadBalancing
+	CircuitBreaking *routing.CircuitBreaking
+	Locality        routing.Locality // how callers choose between clusters; its mode is always set
+
+	Callers         []CallerNamespace // on this cluster, in namespace order
+	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
+	Entries         []Entry           // for the global name
+	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
+
+	RoutingRules []intent.Path
+	Subsets      []Subset    // of the Kubernetes name
+	Routes       *RouteTable // of the Kubernetes name, for sidecars where the service runs; it may be nil
+
+	Ambient Ambient
+}
+
+// HasKubernetesHost reports whether the global name is the Kubernetes host name. Then
+// callers reach the service by it without an [Entry] wherever it runs.
+func (s *Service) HasKubernetesHost() bool { return s.Host == s.KubernetesHost }
+
+// Alias returns the service's Kubernetes name on a cluster where the service does not run.
+// Clients may still call it by that name, as they did when the service ran there. It is ""
+// where the name needs no object of ours.
+func (s *Service) Alias() string {
+	if s.IsLocal || s.HasKubernetesHost() || s.NameConflict != "" {
+		return ""
+	}
+	return s.KubernetesHost
+}
+
+// HasOnlyTLSPorts reports whether the apps themselves use TLS on every port.
+func (s *Service) HasOnlyTLSPorts() bool {
+	return !slices.ContainsFunc(s.Ports, func(port intent.ServicePort) bool { return !IsTLS(port) })
+}
+
+// service is a Service that is being planned, with the intents that it is made from.
+type service struct {
+	Service
+
+	set         *state.Set
+	inbound     *intent.Object
+	inbounds    []*intent.Object    // that describe the service, in path order
+	overlapping []*intent.Object    // other inbounds on this cluster that select the same pods, in path order
+	spec        *intent.InboundSpec // the merged spec of the inbounds
+	cluster     *intent.Object
+	clusterSpec *intent.ClusterSpec
+
+	clients          []Client      // in the order of their inbounds, then in path order
+	rules            []RoutingRule // in the order in which proxies try them
+	hasRemoteClients bool          // sidecars on other clusters reach the service on this one
+}
+
+// newService finds the clients and the endpoints of an inbound's service. It leaves out
+// missing parts, such as the address of another cluster's gateway, and reports them.
+func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
+	inbounds := set.InboundsOfService(inbound)
+	spec, servers := intent.ServiceSpec(inbounds), set.ServerClusters(inbound)
+	p := &service{set: set, inbound: inbound, inbounds: inbounds, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec)}
+	p.Service = Service{
+		Source: sourceOf(inbound), Name: spec.ServiceName, Namespace: set.Namespace(inbound.Path), Host: set.Host(inbound),
+		Ports: spec.AllPorts(), IPFamilies: clusterIPFamilies(cluster), TLSMode: spec.TLSMode(),
+		IsLocal: slices.Contains(servers, cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
+	}
+	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain
+	if t := spec.TrafficPolicy; t != nil {
+		p.LoadBalancing, p.CircuitBreaking = t.LoadBalancing, t.CircuitBreaking
+		if t.Locality != nil {
+			p.Locality = *t.Locality
+		}
+	}
+	p.Locality.Mode = cmp.Or(p.Locality.Mode, "local-first")
+	for _, in := range inbounds {
+		for o := range set.List(intent.KindClient, in.Path) {
+			c := NewClient(set, o)
+			c.runsHere = set.IsAppOnCluster(intent.ClientGroup(o), c.Spec.App, cluster)
+			p.clients = append(p.clients, c)
+		}
+	}
+	p.Callers = callerNamespaces(p.clients)
+	p.rules = RoutingRules(set, inbounds)
+	if account := serviceAccountOf(set, inbound.Path.Group(), spec.App); account != "" {
+		p.Identities = identities(trustDomains(set, servers), []string{p.Namespace}, account)
+	}
+	if p.IsLocal {
+		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
+		p.Pods = newPods(p)
+	}
+	switch {
+	case len(servers) == 0:
+		out.problem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", spec.App)
+	case !p.IsInMesh:
+		findIngressGateways(p, servers, out)
+	default:
+		if planAmbient(p, servers, out); p.IsLocal {
+			findEastWestGateway(p, out)
+		}
+		if len(p.Callers) > 0 {
+			findEndpoints(p, servers, out)
+			findNameConflict(p, out)
+		}
+		if p.IsHeadless {
+			checkHeadless(p, out)
+		}
+	}
+	return p
+}
+
+// planService completes a service with its entries and routes. It returns nil unless the
+// service's inbound is the first that describes it; the problems concern all of them.
+func planService(p *service, out *report) *Service {
+	if p.IsInMesh {
+		p.Addresses, p.RoutingRules = virtualAddresses(p.set.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
+		p.Entries = findEntries(p)
+		for i := range p.Entries {
+			planEntry(p, &p.Entries[i], out)
+		}
+		if p.IsLocal {
+			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
+		}
+	}
+	if p.inbounds[0].Path != p.inbound.Path {
+		return nil
+	}
+	if p.Ambient.IsServed() && p.hasRemoteClients {
+		p.Ambient.Subsets = gatewaySubsets(p)
+	}
+	if p.Ambient.Waypoint.Name != "" {
+		planWaypoint(p)
+	}
+	s := p.Service
+	for _, in := range p.inbounds[1:] {
+		s.Others = append(s.Others, in.Path)
+	}
+	return &s
+}
+
+// ofInbound returns the service with the ports, clients and exposure of its inbound alone. The
+// others that describe the service count as inbounds with the same pods.
+func (p *service) ofInbound() *service {
+	if len(p.inbounds) == 1 {
+		return p
+	}
+	own, spec := *p, *p.inbound.Spec.(*intent.InboundSpec)
+	spec.Management = p.spec.Management // callers use the same TLS mode for all ports
+	own.inbounds, own.spec, own.Ports = []*intent.Object{p.inbound}, &spec, spec.AllPorts()
+	if own.IsLocal {
+		own.Pods = newPods(&own)
+	}
+	own.clients = slices.DeleteFunc(slices.Clone(p.clients), func(c Client) bool { return c.Path.Inbound() != p.inbound.Path })
+	return &own
+}
+
+// findEastWestGateway finds the gateway through which clients on other clusters call, if there
+// are such clients.
+func findEastWestGateway(p *service, out *report) {
+	p.hasRemoteClients = p.Ambient.Plane.HasSidecars() && p.hasRemoteClient(intent.DataPlane.HasSidecars)
+	if !p.hasRemoteClients {
+		return
+	}
+	if !p.spec.HasSidecar() {
+		p.hasRemoteClients = false
+		out.problem(p.inbound.Path, "clients on other clusters can't reach it: they call with mutual TLS, and with management.sidecarProxy no nothing terminates it")
+		return
+	}
+	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway != nil {
+		return
+	}
+	if p.EastWestGateway = findGateway(p.cluster.LastGateways, intent.EastWest); p.EastWestGateway == nil {
+		out.problem(p.inbound.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
+	} else {
+		out.problem(p.inbound.Path, "this cluster no longer has an east-west gateway: the last known one is kept")
+	}
+}
+
+// findNameConflict looks for another inbound that Concerns this cluster and whose
+// service has the same Kubernetes name. Calls to that name can't be routed then,
+// because they may be meant for the other service.
+func findNameConflict(p *service, out *report) {
+	if p.Alias() == "" {
+		return
+	}
+	for other := range p.set.InboundsWithSameService(p.inbound) {
+		if !p.set.IsSameService(p.inbound, other) && Concerns(p.set, other, p.cluster) {
+			p.NameConflict = other.Path
+			if !p.spec.IsInMesh() {
+				out.problem(p.inbound.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", other.Path, p.Namespace, p.spec.ServiceName)
+				return
+			}
+			out.problem(p.inbound.Path, "clients on this cluster reach it as %s only: %s has a service %s/%s on this cluster, too", p.Host, other.Path, p.Namespace, p.spec.ServiceName)
+			return
+		}
+	}
+}
+
+// A headless service has no address of its own: Kubernetes answers its name, and
+// {instance}.{name}, with the addresses of pods. Inside a cluster where the service runs,
+// clients call each instance that way. This needs no object of ours: istiod routes such a
+// call to that pod, with the TLS mode of the DestinationRule for the Kubernetes name.
+//
+// The global name leads to any instance. On a cluster where the service runs, the
+// endpoint of the global name is the Kubernetes name, which resolves to all pods, so
+// proxies and gateways balance by instance. No ClusterIP maps the service's port to the
+// pods' port, so the endpoint has the pods' ports (see [Endpoint.TargetPorts]).
+//
+// Clients can't call a particular instance on another cluster. The SNI of *.{global name}
+// would be outbound_.{port}_._.*.{global name}. Envoy refuses a filter chain with a
+// wildcard in the middle, and with it the whole listener and every other service on it.
+// An entry for each instance would need to know how many there are.
+
+// checkHeadless reports the limits of a headless service for callers on this cluster.
+func checkHeadless(p *service, out *report) {
+	remote, local := 0, false
+	for _, s := range p.Endpoints {
+		if s.IsLocal() {
+			local = true
+		} else {
+			remote++
+		}
+	}
+	if remote > 0 {
+		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: %s leads to any of them", p.Host)
+	}
+	if local && remote > 0 && p.Locality.Mode == "weighted" {
+		out.problem(p.inbound.Path, "each local instance of a headless service gets the whole share of its cluster in trafficPolicy.locality.weights: give this cluster a smaller weight")
+	}
+}

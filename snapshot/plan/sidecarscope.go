@@ -1,0 +1,129 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A SidecarScope lists the hosts that the proxies of a namespace know. It applies to all workloads
+// there, so it has the services of the clients of all groups in the namespace.
+type SidecarScope struct {
+	Hosts          []string      // as namespace/host
+	ServiceEntries []RawObject   // that users have written for the namespace; their hosts are known, too
+	Origins        []intent.Path // the groups that ask for it
+}
+
+func planSidecarScope(set *state.Set, group, cluster *intent.Object, out *report) *SidecarScope {
+	namespace, root := group.Spec.(*intent.GroupSpec).Namespace, RootNamespace(cluster.Spec.(*intent.ClusterSpec))
+	if namespace == root {
+		out.problem(group.Path, "sidecarScope has no effect here: %s is the root namespace of this cluster, where a Sidecar would hold for the whole mesh: give the group a namespace of its own", root)
+		return nil
+	}
+	var origins []intent.Path
+	for _, g := range set.GroupsInNamespace(namespace, cluster.Path) {
+		if g.Spec.(*intent.GroupSpec).SidecarScope {
+			origins = append(origins, g.Path)
+		}
+	}
+	s := sidecarHosts{set: set, namespace: namespace, cluster: cluster, hosts: []string{root + "/*"}} // the control plane
+	s.addServices()
+	s.addOutbounds()
+	scope := &SidecarScope{Hosts: s.hosts, Origins: origins}
+	for o := range set.ResourcesIn("networking.istio.io", "ServiceEntry", namespace) {
+		if Concerns(set, o, cluster) {
+			scope.ServiceEntries = append(scope.ServiceEntries, IstioResource(set, o))
+		}
+	}
+	return scope
+}
+
+// sidecarHosts collects the hosts that one namespace of a cluster may call, in the form of
+// Sidecar.egress.hosts: namespace/host, with the namespace of the host's
+// configuration.
+type sidecarHosts struct {
+	set       *state.Set
+	namespace string
+	cluster   *intent.Object
+	hosts     []string
+}
+
+// add adds a host whose configuration is in a namespace.
+func (s *sidecarHosts) add(namespace, host string) {
+	if namespace == s.namespace {
+		namespace = "."
+	}
+	s.hosts = append(s.hosts, namespace+"/"+host)
+}
+
+// addServices adds the services of which clients in the namespace are declared. Every
+// host name that an inbound generates must be added here.
+func (s *sidecarHosts) addServices() {
+	seen := map[intent.Path]bool{}
+	for _, client := range s.set.ClientsInNamespace(s.namespace, s.cluster.Path) {
+		if in := client.Path.Inbound(); !seen[in] {
+			seen[in] = true
+			s.addService(s.set.Get(in))
+		}
+	}
+}
+
+// addService adds the names by which callers on this cluster reach one service: its
+// global name and its Kubernetes name. Where the service does not run, the latter is
+// the [Service.Alias].
+func (s *sidecarHosts) addService(inbound *intent.Object) {
+	servers := s.set.ServerClusters(inbound)
+	if len(servers) == 0 {
+		return
+	}
+	spec, namespace := intent.ServiceSpec(s.set.InboundsOfService(inbound)), s.set.Namespace(inbound.Path)
+	host := s.set.Host(inbound)
+	kubernetesHost := spec.ServiceName + "." + namespace + ".svc." + s.cluster.Spec.(*intent.ClusterSpec).ClusterDomain
+	if !spec.IsInMesh() { // a Kubernetes Service leads to it on every cluster
+		s.add(namespace, kubernetesHost)
+		return
+	}
+	if slices.Contains(servers, s.cluster.Path) {
+		s.add(namespace, kubernetesHost)
+		if ServedPlane(s.set, inbound, s.cluster) == intent.Ambient {
+			s.add(namespace, "*") // for the Services of its versions
+		}
+		if host != kubernetesHost {
+			s.add("*", host) // its entry may be in another namespace, see [Entry]
+		}
+		return
+	}
+	s.add(s.namespace, host)
+	if host == kubernetesHost || s.hasNameConflict(inbound) {
+		return
+	}
+	s.add(s.namespace, kubernetesHost)
+	if !spec.IsHTTP() { // the cluster may have a Service of that name
+		s.add(namespace, kubernetesHost)
+	}
+}
+
+// hasNameConflict reports whether the Kubernetes name of a service that does not run here
+// may belong to another service (see [findNameConflict]).
+func (s *sidecarHosts) hasNameConflict(inbound *intent.Object) bool {
+	for other := range s.set.InboundsWithSameService(inbound) {
+		if !s.set.IsSameService(inbound, other) && Concerns(s.set, other, s.cluster) {
+			return true
+		}
+	}
+	return false
+}
+
+// addOutbounds adds the services outside the mesh that apps in the namespace may call.
+// An egress gateway needs no host of its own: the service's entry leads there.
+func (s *sidecarHosts) addOutbounds() {
+	for _, group := range s.set.GroupsInNamespace(s.namespace, s.cluster.Path) {
+		for o := range s.set.List(intent.KindOutbound, group.Path) {
+			if !Concerns(s.set, o, s.cluster) {
+				continue
+			}
+			s.add(s.namespace, o.Spec.(*intent.OutboundSpec).ExternalServiceName)
+		}
+	}
+}

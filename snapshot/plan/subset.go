@@ -1,0 +1,126 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+)
+
+// A Subset selects some endpoints of a host. One without selectors has them all.
+type Subset struct {
+	Name     string
+	Version  map[string]string // selects the pods with these labels
+	Cluster  string            // selects the gateway of provider/cluster
+	IsRemote bool              // selects the gateways of all other clusters
+}
+
+// A subsetSelector selects the instances for a share of a routing rule: those of a version,
+// of a cluster, or of a version on a cluster.
+type subsetSelector struct {
+	version *routing.Version
+	cluster string // provider/cluster
+}
+
+// name returns the subset's name, or "" when every instance is selected.
+func (s subsetSelector) name() string { return naming.Subset(s.version, s.cluster) }
+
+// subsetSelectors lists the selectors of the routing rules, each once, in the order of the subset
+// names.
+func subsetSelectors(p *service) []subsetSelector {
+	byName := map[string]subsetSelector{}
+	add := func(selector subsetSelector) {
+		if name := selector.name(); name != "" {
+			byName[name] = selector
+		}
+	}
+	for _, r := range p.rules {
+		for _, s := range r.Spec.Split {
+			add(subsetSelector{s.Version, s.Cluster})
+		}
+		if m := r.Spec.Mirror; m != nil {
+			add(subsetSelector{version: m.Version})
+		}
+	}
+	var out []subsetSelector
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		out = append(out, byName[name])
+	}
+	return out
+}
+
+// selectsVersions reports whether any routing rule selects instances by version.
+func selectsVersions(p *service) bool {
+	return slices.ContainsFunc(subsetSelectors(p), func(selector subsetSelector) bool { return selector.version != nil })
+}
+
+// serviceSubsets returns the subsets of the Kubernetes name, which select the pods of
+// each version. If the global name is the Kubernetes name, gateways also make their
+// filter chains from them.
+func serviceSubsets(p *service) []Subset {
+	selectors := map[string]subsetSelector{}
+	for _, selector := range subsetSelectors(p) {
+		if selector.version != nil {
+			selectors[naming.Subset(selector.version, "")] = subsetSelector{version: selector.version}
+		}
+		if p.HasKubernetesHost() {
+			selectors[selector.name()] = selector
+		}
+	}
+	return instanceSubsets(selectors)
+}
+
+// gatewaySubsets returns the subsets of the global name for an east-west gateway: every
+// subset that a client on any cluster may ask for.
+func gatewaySubsets(p *service) []Subset {
+	selectors := map[string]subsetSelector{}
+	for _, selector := range subsetSelectors(p) {
+		selectors[selector.name()] = selector
+	}
+	return instanceSubsets(selectors)
+}
+
+// instanceSubsets returns subsets for a cluster on which the instances run. They
+// have only the version's labels: a call that names a cluster has already arrived
+// there.
+func instanceSubsets(selectors map[string]subsetSelector) []Subset {
+	var out []Subset
+	for _, name := range slices.Sorted(maps.Keys(selectors)) {
+		s := Subset{Name: name}
+		if version := selectors[name].version; version != nil {
+			s.Version = version.Labels
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// callerSubsets returns the subsets of the global name that the routes of a caller
+// namespace name. They select gateways. A subset without labels selects every endpoint.
+func callerSubsets(p *service, e *Entry) []Subset {
+	caller, hasLocal := entryLocation(p, e), slices.ContainsFunc(e.Endpoints, func(s Endpoint) bool { return s.IsLocal() })
+	var out []Subset
+	for _, selector := range subsetSelectors(p) {
+		for _, to := range reachableDestinations(p, caller, selector.version, selector.cluster) {
+			if to.Host != p.Host || to.Subset == "" {
+				continue
+			}
+			out = append(out, Subset{Name: to.Subset, Cluster: selector.cluster, IsRemote: selector.cluster == "" && hasLocal})
+		}
+	}
+	return out
+}
+
+// selectorOf returns the selector of a subset. The subsets of the Kubernetes name select only a version.
+func selectorOf(p *service, subset string) subsetSelector {
+	selectors := subsetSelectors(p)
+	i := slices.IndexFunc(selectors, func(s subsetSelector) bool { return s.name() == subset })
+	if i < 0 {
+		i = slices.IndexFunc(selectors, func(s subsetSelector) bool { return naming.Subset(s.version, "") == subset })
+	}
+	if i < 0 || subset == "" {
+		return subsetSelector{}
+	}
+	return selectors[i]
+}
