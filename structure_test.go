@@ -53,7 +53,7 @@ var (
 // forbiddenImports keeps the plan between the intents and the objects: a plan has no type of
 // Istio or Kubernetes, and a renderer does not see the store.
 var forbiddenImports = map[string][]string{
-	"snapshot/plan":             {"istio.io", "k8s.io", "sigs.k8s.io", "google.golang.org/protobuf"},
+	"snapshot/plan":             {"istio.io", "k8s.io", "sigs.k8s.io", "google.golang.org/protobuf", module + "/snapshot/resource"},
 	"snapshot/generate":         {module + "/internal/state"},
 	"snapshot/kubernetes":       {module + "/internal/state"},
 	"snapshot/internal/ambient": {module + "/internal/state"},

@@ -107,7 +107,7 @@ func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *
 	defer func() {
 		if r := recover(); r != nil {
 			b.log.Error("generator panicked", "intent", string(unit.Path), "cluster", cluster.Path.ClusterName(), "panic", fmt.Sprint(r))
-			made = &generated{problems: []resource.Problem{{Intent: unit.Path, Message: "an internal error kept this intent from being generated: see the server's log"}}}
+			made = &generated{problems: []plan.Problem{{Intent: unit.Path, Message: "an internal error kept this intent from being generated: see the server's log"}}}
 			made.objects, made.isUnknown = last.orNothing().objects, last.orNothing().isUnknown
 			made, reliable = made.seal(unit.Path), false
 		}
@@ -135,7 +135,7 @@ func (b *builder) encode(set *intent.Set, unit, cluster *intent.Object, usePool 
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
 		if err != nil {
-			made.problems = append(made.problems, resource.Problem{Intent: unit.Path, Message: err.Error()})
+			made.problems = append(made.problems, plan.Problem{Intent: unit.Path, Message: err.Error()})
 			continue
 		}
 		if usePool {

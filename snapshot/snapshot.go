@@ -33,7 +33,7 @@ type Snapshot struct {
 // resource, or a group.
 type generated struct {
 	objects  []*resource.Resource
-	problems []resource.Problem
+	problems []plan.Problem
 	owner    intent.Path // the unit that makes the objects which several units share; mostly this one
 
 	// isUnknown says that a defect in a generator kept the objects from being made, and that
@@ -133,8 +133,8 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 
 // Problems lists why the cluster does not get everything that an intent, or anything
 // below it, asks for. Path "" means all intents.
-func (s *Snapshot) Problems(p intent.Path) []resource.Problem {
-	var out []resource.Problem
+func (s *Snapshot) Problems(p intent.Path) []plan.Problem {
+	var out []plan.Problem
 	for _, made := range s.unitsBelow(p) {
 		for _, problem := range made.problems {
 			if problem.Intent.IsWithin(p) || p.IsWithin(problem.Intent) {
@@ -160,13 +160,13 @@ func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, *generated] 
 }
 
 // Warnings lists what is legal but unwise about the intents that concern the cluster.
-func (s *Snapshot) Warnings(set *intent.Set) []resource.Problem {
-	var out []resource.Problem
+func (s *Snapshot) Warnings(set *intent.Set) []plan.Problem {
+	var out []plan.Problem
 	for unit := range s.unitsBelow("") {
 		if o := set.Get(unit); o != nil {
 			out = append(out, admission.UnitWarnings(set, o)...)
 		}
 	}
-	resource.SortProblems(out)
+	plan.SortProblems(out)
 	return out
 }

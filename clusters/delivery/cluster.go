@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/plugin"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -81,7 +82,7 @@ func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
 
 // ReadableProblems returns the problems of the intents that canRead allows. Their messages name no
 // other intents.
-func ReadableProblems(all []resource.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
+func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []response.IntentProblem {
 	out := []response.IntentProblem{}
 	for _, p := range all {
 		if canRead(p.Intent) {
@@ -93,7 +94,7 @@ func ReadableProblems(all []resource.Problem, canRead func(intent.Path) bool) []
 
 // releaseWarnings warns if the cluster's record names a newer release than one of its istiods runs.
 // That istiod may get fields that it does not know.
-func (e *evidence) releaseWarnings() []resource.Problem {
+func (e *evidence) releaseWarnings() []plan.Problem {
 	if e.relay == nil {
 		return nil
 	}
@@ -101,7 +102,7 @@ func (e *evidence) releaseWarnings() []resource.Problem {
 	for _, i := range e.relay.Istiods {
 		minor, isStated := stated.MinorRelease()
 		if running, isKnown := (&intent.IstioInstall{Version: i.Version}).MinorRelease(); isStated && isKnown && running < minor {
-			return []resource.Problem{{Intent: e.summary.Cluster, Message: fmt.Sprintf(
+			return []plan.Problem{{Intent: e.summary.Cluster, Message: fmt.Sprintf(
 				"its record says that it runs Istio %s, and its istiod at %s is release %s: correct istio.version, so that Meshwright refuses the fields that this release does not know",
 				stated.Version, i.Name, i.Version)}}
 		}
@@ -110,8 +111,8 @@ func (e *evidence) releaseWarnings() []resource.Problem {
 }
 
 // dataPlaneWarnings compares the data plane in the intents with the one that the cluster reports.
-func (e *evidence) dataPlaneWarnings() (out []resource.Problem) {
-	warn := func(message string) { out = append(out, resource.Problem{Intent: e.summary.Cluster, Message: message}) }
+func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
+	warn := func(message string) { out = append(out, plan.Problem{Intent: e.summary.Cluster, Message: message}) }
 	isAmbient := e.summary.HasAmbientPods()
 	if isAmbient && e.installer == nil {
 		warn("it has ambient pods, and no installer has reported: ztunnel enforces nothing until the bundle is in the API server")

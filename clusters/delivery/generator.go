@@ -8,8 +8,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/plugin"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // generatorReport asks the leader about external generators, if there are any.
@@ -47,6 +47,6 @@ func (o *Observer) generatorStates(ctx context.Context, set *state.Set, generato
 }
 
 // describeFailure returns the failure of an external generator as a problem of its cluster.
-func describeFailure(f plugin.Failure) resource.Problem {
-	return resource.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that it gave last.", f.Message, f.Since.Format(time.RFC3339))}
+func describeFailure(f plugin.Failure) plan.Problem {
+	return plan.Problem{Intent: f.Generator, Message: fmt.Sprintf("%s (since %s). The cluster keeps the objects that it gave last.", f.Message, f.Since.Format(time.RFC3339))}
 }

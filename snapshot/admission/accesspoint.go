@@ -7,13 +7,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // accessPointWarnings finds access points of an inbound that match nothing, match
 // more or less than they seem to, or have no effect because of another access point
 // of the same client.
-func accessPointWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func accessPointWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	w := &accessPointWarner{set: set, inbound: inbound, spec: inbound.Spec.(*intent.InboundSpec)}
 	for o := range set.List(intent.KindClient, inbound.Path) {
 		c := plan.NewClient(set, o)
@@ -33,7 +32,7 @@ func accessPointWarnings(set *state.Set, inbound *intent.Object) []resource.Prob
 			}
 		}
 	}
-	resource.SortProblems(w.warnings)
+	plan.SortProblems(w.warnings)
 	return slices.Compact(w.warnings)
 }
 
@@ -42,11 +41,11 @@ type accessPointWarner struct {
 	set      *state.Set
 	inbound  *intent.Object
 	spec     *intent.InboundSpec
-	warnings []resource.Problem
+	warnings []plan.Problem
 }
 
 func (w *accessPointWarner) warn(p intent.Path, format string, args ...any) {
-	w.warnings = append(w.warnings, resource.NewProblem(p, format, args...))
+	w.warnings = append(w.warnings, plan.NewProblem(p, format, args...))
 }
 
 // warnOfMissingValues warns of conditions that a call meets by leaving something out.

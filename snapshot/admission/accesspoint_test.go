@@ -12,7 +12,6 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestAccessPointWarnings checks the warnings about the access points of one client, which
@@ -149,7 +148,7 @@ func TestUnmergedSlashes(t *testing.T) {
 		deny := &intent.AccessPointSpec{Action: intent.Deny, URL: []string{"/admin"}, Access: []string{"*"}}
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster), fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/never", deny))
 		set := m.Set()
-		got := slices.ContainsFunc(accessPointWarnings(set, set.Get(fleettest.InboundPath(0, 0))), func(p resource.Problem) bool {
+		got := slices.ContainsFunc(accessPointWarnings(set, set.Get(fleettest.InboundPath(0, 0))), func(p plan.Problem) bool {
 			return strings.HasPrefix(p.Message, want)
 		})
 		if got != warned {

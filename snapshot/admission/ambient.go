@@ -17,7 +17,7 @@ import (
 )
 
 // ambientWarnings warns of features that work for a service in ambient mode, but not as with sidecars.
-func ambientWarnings(set *state.Set, inbound *intent.Object) (out []resource.Problem) {
+func ambientWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
 	if !set.MayUseAmbient() {
 		return nil
 	}
@@ -36,11 +36,11 @@ func ambientWarnings(set *state.Set, inbound *intent.Object) (out []resource.Pro
 		}
 	}
 	if len(called) > 0 && len(servers) > 1 {
-		out = append(out, resource.NewProblem(inbound.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", clusterList(called)))
+		out = append(out, plan.NewProblem(inbound.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", clusterList(called)))
 	}
 	if inbounds := set.InboundsOfService(inbound); len(ambientOnly) > 0 && len(plan.RoutingRules(set, inbounds)) > 0 {
 		if !generate.HasHTTPRoutes(plan.Build(set, inbounds[0], set.Get(intent.ParseClusterName(ambientOnly[0])))) {
-			out = append(out, resource.NewProblem(inbound.Path, "on %s, its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't say what the routing rules do: "+
+			out = append(out, plan.NewProblem(inbound.Path, "on %s, its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't say what the routing rules do: "+
 				"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority", clusterList(ambientOnly)))
 		}
 	}
@@ -48,7 +48,7 @@ func ambientWarnings(set *state.Set, inbound *intent.Object) (out []resource.Pro
 }
 
 // enforcementWarnings says where ambient mode lets other callers reach a service than sidecars would.
-func enforcementWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func enforcementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() {
 		return nil
 	}
@@ -106,7 +106,7 @@ func judgesPodsOf(r *resource.Config, service *intent.InboundSpec) bool {
 }
 
 // ownPolicyWarnings warns of a policy among the Istio resources that does not fit the waypoints of the services.
-func ownPolicyWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+func ownPolicyWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() {
 		return nil
 	}
@@ -138,7 +138,7 @@ func ownPolicyWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
 }
 
 // limitationWarnings warns of an Istio resource that does not work for the ambient pods of its namespace.
-func limitationWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+func limitationWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() {
 		return nil
 	}
@@ -165,11 +165,11 @@ func limitationWarnings(set *state.Set, unit *intent.Object) []resource.Problem 
 	if len(concerned) == 0 {
 		return nil
 	}
-	return []resource.Problem{resource.NewProblem(unit.Path, "on %s, %s", clusterList(concerned), limitation)}
+	return []plan.Problem{plan.NewProblem(unit.Path, "on %s, %s", clusterList(concerned), limitation)}
 }
 
 // sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
-func sidecarScopeWarnings(set *state.Set, group *intent.Object) []resource.Problem {
+func sidecarScopeWarnings(set *state.Set, group *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
 		return nil
 	}

@@ -6,24 +6,23 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
-	var out []resource.Problem
+func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	var out []plan.Problem
 	for o := range set.List(intent.KindClient, inbound.Path) {
 		if len(set.ClientClusters(o)) == 0 {
 			app := o.Spec.(*intent.ClientSpec).App
-			out = append(out, resource.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: place it in its deployment intent group", app))
+			out = append(out, plan.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: place it in its deployment intent group", app))
 		}
 	}
 	return out
 }
 
 // clientGatewayWarnings warns of clients on clusters that other clusters can't call.
-func clientGatewayWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func clientGatewayWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	servers := set.ServerClusters(inbound)
-	var out []resource.Problem
+	var out []plan.Problem
 	for o := range set.List(intent.KindClient, inbound.Path) {
 		var without []string
 		for _, c := range set.ClientClusters(o) {
@@ -34,7 +33,7 @@ func clientGatewayWarnings(set *state.Set, inbound *intent.Object) []resource.Pr
 			}
 		}
 		if len(without) > 0 {
-			out = append(out, resource.NewProblem(o.Path, "its app runs on %s, where no east-west gateway is known: its calls work, but other clusters can't call services there", clusterList(without)))
+			out = append(out, plan.NewProblem(o.Path, "its app runs on %s, where no east-west gateway is known: its calls work, but other clusters can't call services there", clusterList(without)))
 		}
 	}
 	return out
@@ -43,15 +42,15 @@ func clientGatewayWarnings(set *state.Set, inbound *intent.Object) []resource.Pr
 // clientIdentityWarnings warns of clients that are recognized only by the namespace of
 // their group, so that every workload there is accepted. A client that lists namespaces
 // or CIDRs asks for that itself.
-func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	if !set.RestrictsCallers(inbound) {
 		return nil
 	}
-	var out []resource.Problem
+	var out []plan.Problem
 	for o := range set.List(intent.KindClient, inbound.Path) {
 		c := plan.NewClient(set, o)
 		if c.ServiceAccount == "" && len(c.Spec.Namespaces) == 0 && len(c.Spec.CIDRs) == 0 && len(c.Namespaces) > 0 {
-			out = append(out, resource.NewProblem(c.Path, "it is recognized only by namespace %s, so every workload there may make the same calls: give it a serviceAccount", c.Namespaces[0]))
+			out = append(out, plan.NewProblem(c.Path, "it is recognized only by namespace %s, so every workload there may make the same calls: give it a serviceAccount", c.Namespaces[0]))
 		}
 	}
 	return out
@@ -59,20 +58,20 @@ func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []resource.P
 
 // missingClientWarnings warns of a service whose last client was deleted, and of clients
 // whose last ALLOW access point was. No intent shows any longer why calls are refused.
-func missingClientWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	if !set.RestrictsCallers(inbound) {
 		return nil
 	}
-	var out []resource.Problem
+	var out []plan.Problem
 	for o := range set.List(intent.KindClient, inbound.Path) {
 		c := plan.NewClient(set, o)
 		allow, _ := c.SplitByAction()
 		if len(allow) == 0 && set.RestrictsClient(o) {
-			out = append(out, resource.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, with * for url and access if it may call everything"})
+			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, with * for url and access if it may call everything"})
 		}
 	}
 	if hasNoClient(set, inbound) {
-		out = append(out, resource.Problem{Intent: inbound.Path, Message: "no client is declared any more, so nobody may call it: declare one, or set its authorization to open"})
+		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client is declared any more, so nobody may call it: declare one, or set its authorization to open"})
 	}
 	return out
 }

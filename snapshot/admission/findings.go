@@ -64,7 +64,7 @@ func (w *writeWarnings) addFindings(old, next *state.Set, changed []intent.Path,
 		return 0
 	}
 	analyzed := 0
-	keys, known := newChangeKeys(), map[int][]resource.Problem{} // clusters with the same objects share the work
+	keys, known := newChangeKeys(), map[int][]plan.Problem{} // clusters with the same objects share the work
 	changed = slices.DeleteFunc(changed, func(p intent.Path) bool { return isPolicy(old.Get(p)) && isPolicy(next.Get(p)) })
 	related, areKnown := relatedUnits(old, next, changed)
 	// An Istio resource that is affected on some clusters only is still among the objects of the others.
@@ -220,7 +220,7 @@ func comparedParts(configs []resource.Config) []string {
 // newProblems returns the findings that are new after the change, for a reader, and how many objects
 // were analyzed. All parties to a conflict have the same message. It is returned once, if
 // possible for an intent that the change plan.Concerns.
-func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []resource.Problem, analyzed int) {
+func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []plan.Problem, analyzed int) {
 	was, is := configsOf(c.old, c.before, c.cluster), configsOf(c.next, c.after, c.cluster)
 	if slices.Equal(comparedParts(was), comparedParts(is)) {
 		return nil, 0
@@ -245,7 +245,7 @@ func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []
 		switch {
 		case !isListed:
 			places[message] = len(problems)
-			problems = append(problems, resource.Problem{Intent: about, Message: message})
+			problems = append(problems, plan.Problem{Intent: about, Message: message})
 		case slices.Contains(c.after, plan.UnitOf(about)) && !slices.Contains(c.after, plan.UnitOf(problems[i].Intent)):
 			problems[i].Intent = about
 		}

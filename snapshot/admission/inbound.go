@@ -8,22 +8,21 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // unplacedServiceWarnings warns of a service that runs on no cluster. Each cluster with
 // clients has a problem that says the same.
-func unplacedServiceWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func unplacedServiceWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	if len(set.ServerClusters(inbound)) > 0 {
 		return nil
 	}
 	app := inbound.Spec.(*intent.InboundSpec).App
-	return []resource.Problem{resource.NewProblem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", app)}
+	return []plan.Problem{plan.NewProblem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", app)}
 }
 
 // liftedRestrictionWarnings warns of a change that lets everybody call a service although its
 // author did not set authorization to open.
-func liftedRestrictionWarnings(old, next *state.Set, path intent.Path) []resource.Problem {
+func liftedRestrictionWarnings(old, next *state.Set, path intent.Path) []plan.Problem {
 	was, unit := old.Get(path), next.Get(path)
 	if was == nil || was.Kind() != intent.KindInbound || !old.RestrictsCallers(was) {
 		return nil
@@ -32,21 +31,21 @@ func liftedRestrictionWarnings(old, next *state.Set, path intent.Path) []resourc
 		return nil // the others still restrict the callers
 	}
 	if unit == nil {
-		return []resource.Problem{{Intent: path, Message: "it is deleted, and the policies that limited its callers with it: from now on everybody inside the mesh may call the service"}}
+		return []plan.Problem{{Intent: path, Message: "it is deleted, and the policies that limited its callers with it: from now on everybody inside the mesh may call the service"}}
 	}
 	spec := unit.Spec.(*intent.InboundSpec)
 	if spec.Authorization == intent.AuthorizeOpen || next.RestrictsCallers(unit) {
 		return nil
 	}
-	return []resource.Problem{{Intent: path, Message: "no access point is declared, so from now on everybody may call it: set its authorization to clients to let in only declared clients"}}
+	return []plan.Problem{{Intent: path, Message: "no access point is declared, so from now on everybody may call it: set its authorization to clients to let in only declared clients"}}
 }
 
 // overlappingSelectorWarnings finds inbounds whose policies affect each other, because they
 // select the same pods.
-func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	spec := inbound.Spec.(*intent.InboundSpec)
 	servers := set.ServerClusters(inbound)
-	var out []resource.Problem
+	var out []plan.Problem
 	for other := range set.InboundsWithSamePods(inbound) {
 		theirs := other.Spec.(*intent.InboundSpec)
 		together := slices.ContainsFunc(set.ServerClusters(other), func(c intent.Path) bool { return slices.Contains(servers, c) })
@@ -57,7 +56,7 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []resou
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
 		if set.IsSameService(inbound, other) {
 			if spec.TLSMode() == intent.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == intent.TLSMutual && len(shared) > 0 {
-				out = append(out, resource.NewProblem(inbound.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", intent.TLSNone, strings.Join(shared, ", "), other.Path))
+				out = append(out, plan.NewProblem(inbound.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", intent.TLSNone, strings.Join(shared, ", "), other.Path))
 			}
 			continue
 		}
@@ -65,9 +64,9 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []resou
 			continue
 		}
 		if limits {
-			out = append(out, resource.NewProblem(inbound.Path, "%s has the same pods (namespace and appLabel) and ports %s: on these ports, a client of either may call both, and a DENY of either applies to both", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(inbound.Path, "%s has the same pods (namespace and appLabel) and ports %s: on these ports, a client of either may call both, and a DENY of either applies to both", other.Path, strings.Join(shared, ", ")))
 		} else {
-			out = append(out, resource.NewProblem(inbound.Path, "%s has the same pods (namespace and appLabel) and ports %s, and limits who may call: on these ports, the limit applies to this service, too", other.Path, strings.Join(shared, ", ")))
+			out = append(out, plan.NewProblem(inbound.Path, "%s has the same pods (namespace and appLabel) and ports %s, and limits who may call: on these ports, the limit applies to this service, too", other.Path, strings.Join(shared, ", ")))
 		}
 	}
 	return out
@@ -75,14 +74,14 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []resou
 
 // sidecarlessWarnings finds settings that have no effect without a sidecar, and clients
 // for which every address is accepted.
-func sidecarlessWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func sidecarlessWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	spec := inbound.Spec.(*intent.InboundSpec)
 	if spec.HasSidecar() {
 		return nil
 	}
-	var out []resource.Problem
+	var out []plan.Problem
 	warn := func(p intent.Path, format string, args ...any) {
-		out = append(out, resource.NewProblem(p, format, args...))
+		out = append(out, plan.NewProblem(p, format, args...))
 	}
 	if !spec.IsInMesh() {
 		if spec.TrafficPolicy != nil {

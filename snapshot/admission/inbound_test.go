@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // TestOverlappingSelectorWarnings checks the warnings about two inbounds with the same
@@ -32,9 +32,9 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		return out
 	}
 	const same = " has the same pods (namespace and appLabel) and "
-	limited := []string{resource.ShortName(a, b) + same + "ports 8080, and limits who may call: on these ports, the limit applies to this service, too"}
+	limited := []string{plan.ShortName(a, b) + same + "ports 8080, and limits who may call: on these ports, the limit applies to this service, too"}
 	both := func(p, about intent.Path) []string {
-		return []string{resource.ShortName(p, about) + same + "ports 8080: on these ports, a client of either may call both, and a DENY of either applies to both"}
+		return []string{plan.ShortName(p, about) + same + "ports 8080: on these ports, a client of either may call both, and a DENY of either applies to both"}
 	}
 	for _, step := range []struct {
 		change       func()
@@ -63,13 +63,13 @@ func TestSidecarlessWarnings(t *testing.T) {
 	for _, test := range []struct {
 		name string
 		set  func(*intent.InboundSpec)
-		want []resource.Problem
+		want []plan.Problem
 	}{
 		{"with a proxy", func(*intent.InboundSpec) {}, nil},
 		{"without a sidecar", func(s *intent.InboundSpec) {
 			s.Management = &intent.Management{SidecarProxy: "no"}
 			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
-		}, []resource.Problem{
+		}, []plan.Problem{
 			{Intent: in + "/clients/c", Message: "0.0.0.0/0 accepts every address, and without a sidecar nothing authenticates callers"},
 			{Intent: in + "/clients/c", Message: "::/0 accepts every address, and without a sidecar nothing authenticates callers"},
 			{Intent: in + "/clients/c/access-points/ap", Message: onlyPorts},
@@ -77,7 +77,7 @@ func TestSidecarlessWarnings(t *testing.T) {
 		{"without a mesh", func(s *intent.InboundSpec) {
 			s.ServiceMesh, s.Management = "none", &intent.Management{SidecarProxy: "yes"}
 			s.TrafficPolicy, s.GlobalName = &routing.TrafficPolicy{}, "svc.example"
-		}, []resource.Problem{
+		}, []plan.Problem{
 			{Intent: in, Message: "trafficPolicy has no effect without the mesh's proxies"},
 			{Intent: in, Message: "globalName has no effect without a mesh: clients call the service as svc0.shop"},
 			{Intent: in, Message: "management.sidecarProxy has no effect without a mesh"},

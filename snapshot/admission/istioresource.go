@@ -65,14 +65,14 @@ func validateRawObject(r *resource.Config) *field.Violation {
 
 // istioResourceWarnings warns of an Istio resource that no cluster gets, and passes on the
 // warnings of Istio's validation.
-func istioResourceWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
-	var out []resource.Problem
+func istioResourceWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+	var out []plan.Problem
 	if len(plan.UnitClusters(set, unit)) == 0 {
-		out = append(out, resource.Problem{Intent: unit.Path, Message: "its selector matches no registered cluster, so no cluster gets it"})
+		out = append(out, plan.Problem{Intent: unit.Path, Message: "its selector matches no registered cluster, so no cluster gets it"})
 	}
 	if r, violation := generate.Decode(plan.IstioResource(set, unit)); violation == nil {
 		if warning, err := check.ValidateWithWarning(r); err == nil && warning != "" {
-			out = append(out, resource.Problem{Intent: unit.Path, Message: "Istio warns: " + warning})
+			out = append(out, plan.Problem{Intent: unit.Path, Message: "Istio warns: " + warning})
 		}
 	}
 	return out
@@ -83,7 +83,7 @@ func istioResourceWarnings(set *state.Set, unit *intent.Object) []resource.Probl
 const firstWithoutWasmPlugins = 30
 
 // wasmPluginWarnings warns of a WasmPlugin that istiods get over xDS, and don't use.
-func wasmPluginWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+func wasmPluginWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	spec := unit.Spec.(*intent.IstioResourceSpec)
 	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
 		return nil
@@ -98,5 +98,5 @@ func wasmPluginWarnings(set *state.Set, unit *intent.Object) []resource.Problem 
 	if len(concerned) == 0 {
 		return nil
 	}
-	return []resource.Problem{resource.NewProblem(unit.Path, "on %s, istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", clusterList(concerned))}
+	return []plan.Problem{plan.NewProblem(unit.Path, "on %s, istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", clusterList(concerned))}
 }

@@ -4,19 +4,18 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-func outboundPlacementWarnings(set *state.Set, outbound *intent.Object) []resource.Problem {
+func outboundPlacementWarnings(set *state.Set, outbound *intent.Object) []plan.Problem {
 	if len(plan.UnitClusters(set, outbound)) > 0 {
 		return nil
 	}
 	app := outbound.Spec.(*intent.OutboundSpec).App
-	return []resource.Problem{resource.NewProblem(outbound.Path, "its app %s is placed on no registered cluster, so nothing is generated: place it in its deployment intent group", app)}
+	return []plan.Problem{plan.NewProblem(outbound.Path, "its app %s is placed on no registered cluster, so nothing is generated: place it in its deployment intent group", app)}
 }
 
 // egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
-func egressWaypointWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+func egressWaypointWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
 		return nil
 	}
@@ -29,11 +28,11 @@ func egressWaypointWarnings(set *state.Set, unit *intent.Object) []resource.Prob
 	if len(concerned) == 0 {
 		return nil
 	}
-	return []resource.Problem{resource.NewProblem(unit.Path, "on %s, calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", clusterList(concerned))}
+	return []plan.Problem{plan.NewProblem(unit.Path, "on %s, calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", clusterList(concerned))}
 }
 
 // ambientNeighborWarnings warns of an outbound that changes the calls of other apps, too.
-func ambientNeighborWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
+func ambientNeighborWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	spec := unit.Spec.(*intent.OutboundSpec)
 	if !set.MayUseAmbient() || !spec.OriginatesTLS() && !spec.EgressGateway && len(spec.Endpoints) == 0 {
 		return nil

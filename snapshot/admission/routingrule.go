@@ -8,30 +8,29 @@ import (
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // routeWarnings finds routing rules that no call can reach, because an earlier rule
 // matches every call that they match. It warns of both rules.
-func routeWarnings(set *state.Set, inbound *intent.Object) []resource.Problem {
+func routeWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	inbounds := set.InboundsOfService(inbound)
 	rules := plan.RoutingRules(set, inbounds)
 	// On ports where proxies don't parse HTTP, connections follow the first rule
 	// for every call that has a split. So a rule without a split does not hide it.
 	connections := slices.ContainsFunc(intent.ServiceSpec(inbounds).AllPorts(), func(p intent.ServicePort) bool { return !p.Protocol.IsHTTP() })
-	var out []resource.Problem
+	var out []plan.Problem
 	for i, r := range rules {
 		for _, before := range rules[:i] {
 			divides := len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 && len(before.Spec.Split) == 0
 			if coversRule(before.Spec, r.Spec) && !(connections && divides) {
 				out = append(out,
-					resource.NewProblem(r.Path, "no call reaches it: %s comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific", before.Path),
-					resource.NewProblem(before.Path, "no call reaches %s, because this rule comes first and matches every call that it matches", r.Path))
+					plan.NewProblem(r.Path, "no call reaches it: %s comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific", before.Path),
+					plan.NewProblem(before.Path, "no call reaches %s, because this rule comes first and matches every call that it matches", r.Path))
 				break
 			}
 		}
 	}
-	return slices.DeleteFunc(out, func(p resource.Problem) bool { return !p.Intent.IsWithin(inbound.Path) })
+	return slices.DeleteFunc(out, func(p plan.Problem) bool { return !p.Intent.IsWithin(inbound.Path) })
 }
 
 // coversRule reports whether a rule certainly matches every call that another one

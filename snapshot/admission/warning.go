@@ -9,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // warners find legal but unwise settings of a unit, one function for each
@@ -18,7 +17,7 @@ import (
 //
 // A warning must name the fix. A fleet that works as its author meant it to
 // has no warnings.
-var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []resource.Problem{
+var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan.Problem{
 	intent.KindInbound: {
 		unplacedServiceWarnings,
 		clientPlacementWarnings,
@@ -39,19 +38,19 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []reso
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they
 // are about. It is pure, like [plan.Build].
-func UnitWarnings(set *state.Set, unit *intent.Object) []resource.Problem {
-	var out []resource.Problem
+func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+	var out []plan.Problem
 	for _, warn := range warners[unit.Kind()] {
 		out = append(out, warn(set, unit)...)
 	}
-	resource.SortProblems(out)
+	plan.SortProblems(out)
 	return slices.Compact(out)
 }
 
 // Warnings lists the warnings about an intent, about anything below it, and about the
 // intents above it.
-func Warnings(set *state.Set, p intent.Path) []resource.Problem {
-	var out []resource.Problem
+func Warnings(set *state.Set, p intent.Path) []plan.Problem {
+	var out []plan.Problem
 	for _, unit := range plan.UnitsAt(set, p) {
 		for _, w := range UnitWarnings(set, unit) {
 			if w.Intent.IsWithin(p) || p.IsWithin(w.Intent) {
@@ -59,12 +58,12 @@ func Warnings(set *state.Set, p intent.Path) []resource.Problem {
 			}
 		}
 	}
-	resource.SortProblems(out)
+	plan.SortProblems(out)
 	return out
 }
 
 // warnByCluster returns each message about a unit once, with the clusters that have it.
-func warnByCluster(set *state.Set, unit *intent.Object, messagesOf func(cluster *intent.Object) []string) (out []resource.Problem) {
+func warnByCluster(set *state.Set, unit *intent.Object, messagesOf func(cluster *intent.Object) []string) (out []plan.Problem) {
 	clusters := map[string][]string{}
 	for _, path := range plan.UnitClusters(set, unit) {
 		for _, message := range sorted.Unique(messagesOf(set.Get(path))) {
@@ -72,7 +71,7 @@ func warnByCluster(set *state.Set, unit *intent.Object, messagesOf func(cluster 
 		}
 	}
 	for message, names := range clusters { // UnitWarnings sorts them
-		out = append(out, resource.NewProblem(unit.Path, "on %s, %s", clusterList(names), message))
+		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", clusterList(names), message))
 	}
 	return out
 }

@@ -66,7 +66,7 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 // write changes the unit itself (isWritten), a field that the Istio release of a cluster
 // does not know is an error. Otherwise it is only a warning, because the cause is a
 // cluster's record or a related intent.
-func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, clusters []intent.Path, unitWarnings []resource.Problem, isWritten bool) error {
+func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) error {
 	isIstioResource := unit.Kind() == intent.KindIstioResource
 	isGeneratorResult := unit.Kind() == intent.KindGeneratorResult // a generator's objects must not prevent a write
 	if isIstioResource {
@@ -74,7 +74,7 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 			return err
 		}
 	}
-	variantOf, known := plan.VariantsOf(set, unit), map[plan.Variant][]resource.Problem{}
+	variantOf, known := plan.VariantsOf(set, unit), map[plan.Variant][]plan.Problem{}
 	for _, cluster := range clusters {
 		variant := variantOf(set.Get(cluster))
 		if problems, isKnown := known[variant]; isKnown {
@@ -101,7 +101,7 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 				return err
 			}
 		}
-		known[variant] = slices.DeleteFunc(problems, func(p resource.Problem) bool { return slices.Contains(unitWarnings, p) })
+		known[variant] = slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(unitWarnings, p) })
 		w.add(known[variant], cluster.ClusterName())
 	}
 	return nil
@@ -125,14 +125,14 @@ const maxWriteWarnings = 100
 // writeWarnings collects the warnings for the response to a write: those about the
 // intents that it affects, and the problems that some clusters have with them.
 type writeWarnings struct {
-	about    intent.Path                   // contains all written intents; names in messages are relative to it
-	canRead  func(intent.Path) bool        // nil: the writer can read everything
-	clusters map[resource.Problem][]string // the clusters that have a problem; none for a warning about the intent itself
+	about    intent.Path               // contains all written intents; names in messages are relative to it
+	canRead  func(intent.Path) bool    // nil: the writer can read everything
+	clusters map[plan.Problem][]string // the clusters that have a problem; none for a warning about the intent itself
 }
 
 // newWriteWarnings returns an empty collection for a write of some intents.
 func newWriteWarnings(written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
-	w := &writeWarnings{canRead: canRead, clusters: map[resource.Problem][]string{}}
+	w := &writeWarnings{canRead: canRead, clusters: map[plan.Problem][]string{}}
 	for i, p := range written {
 		if i == 0 {
 			w.about = p
@@ -145,7 +145,7 @@ func newWriteWarnings(written []intent.Path, canRead func(intent.Path) bool) *wr
 }
 
 // add adds the problems of some clusters or, without clusters, warnings about intents.
-func (w *writeWarnings) add(list []resource.Problem, clusters ...string) {
+func (w *writeWarnings) add(list []plan.Problem, clusters ...string) {
 	for _, p := range list {
 		if w.canRead != nil {
 			if !w.canRead(p.Intent) {
@@ -160,13 +160,13 @@ func (w *writeWarnings) add(list []resource.Problem, clusters ...string) {
 // lines returns the warnings in the order of their intents.
 func (w *writeWarnings) lines() []string {
 	problems := slices.Collect(maps.Keys(w.clusters))
-	resource.SortProblems(problems)
+	plan.SortProblems(problems)
 	out := []string{}
 	for i, p := range problems {
 		if i == maxWriteWarnings {
 			return append(out, fmt.Sprintf("and %d more: see the status of each intent", len(problems)-i))
 		}
-		name := resource.ShortName(p.Intent, w.about)
+		name := plan.ShortName(p.Intent, w.about)
 		if clusters := w.clusters[p]; len(clusters) > 0 {
 			name += " on " + clusterList(sorted.Unique(clusters))
 		}

@@ -190,10 +190,10 @@ func TestOlderReleaseWarnings(t *testing.T) {
 // with its clusters, and none names an intent that the writer may not read.
 func TestWriteWarnings(t *testing.T) {
 	reviews, metrics := intent.Path("/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews"), intent.Path("/v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics")
-	problems := []resource.Problem{
-		resource.NewProblem(reviews, "this cluster has no region"),
-		resource.NewProblem(reviews, "%s has the same pods", metrics),
-		resource.NewProblem(metrics, "%s has the same pods", reviews),
+	problems := []plan.Problem{
+		plan.NewProblem(reviews, "this cluster has no region"),
+		plan.NewProblem(reviews, "%s has the same pods", metrics),
+		plan.NewProblem(metrics, "%s has the same pods", reviews),
 	}
 	for name, test := range map[string]struct {
 		canRead func(intent.Path) bool

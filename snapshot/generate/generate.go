@@ -11,7 +11,7 @@ import (
 
 // Configs returns the objects of a plan, sorted by type, namespace and name, and the problems
 // that kept some from being generated.
-func Configs(u *plan.Unit) ([]resource.Config, []resource.Problem) {
+func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	out := newOutput(u)
 	if u.Group != nil {
 		addGroup(u.Group, out)
@@ -37,7 +37,7 @@ func Configs(u *plan.Unit) ([]resource.Config, []resource.Problem) {
 	slices.SortFunc(out.configs, func(a, b resource.Config) int {
 		return cmp.Or(cmp.Compare(a.Type.ID, b.Type.ID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
-	resource.SortProblems(out.problems)
+	plan.SortProblems(out.problems)
 	return out.configs, slices.Compact(out.problems)
 }
 

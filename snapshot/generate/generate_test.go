@@ -72,7 +72,7 @@ func allUnits(set *state.Set) []*intent.Object {
 }
 
 // clusterObjects returns all objects and problems of a cluster.
-func clusterObjects(set *state.Set, cluster *intent.Object) (resources []resource.Config, problems []resource.Problem) {
+func clusterObjects(set *state.Set, cluster *intent.Object) (resources []resource.Config, problems []plan.Problem) {
 	for _, unit := range allUnits(set) {
 		if slices.Contains(plan.UnitClusters(set, unit), cluster.Path) {
 			r, p := generate.Configs(plan.Build(set, unit, cluster))

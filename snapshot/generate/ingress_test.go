@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -141,7 +142,7 @@ func TestExternalTokens(t *testing.T) {
 	if diff := cmp.Diff(want, got.GetRules(), protocmp.Transform()); diff != "" {
 		t.Errorf("rules (-want +got):\n%s", diff)
 	}
-	isReported := func(p resource.Problem) bool { return strings.Contains(p.Message, "port 5432 are refused") }
+	isReported := func(p plan.Problem) bool { return strings.Contains(p.Message, "port 5432 are refused") }
 	if !slices.ContainsFunc(problems, isReported) {
 		t.Errorf("port 5432 is not reported: %v", problems)
 	}

@@ -33,7 +33,7 @@ type output struct {
 
 type result struct {
 	configs  []resource.Config
-	problems []resource.Problem
+	problems []plan.Problem
 }
 
 func newOutput(u *plan.Unit) output {
@@ -73,7 +73,7 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 }
 
 func (o output) problem(p intent.Path, format string, args ...any) {
-	o.problems = append(o.problems, resource.NewProblem(p, format, args...))
+	o.problems = append(o.problems, plan.NewProblem(p, format, args...))
 }
 
 // revision returns the revision of the istiod that reads the objects in the cluster's

@@ -8,7 +8,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // CallerRoutes says where the calls to a service go that callers on one cluster make. It
@@ -58,7 +57,7 @@ func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
 	if !p.spec.IsInMesh() {
 		r.Host = r.OwnHost
 	}
-	resource.SortProblems(out.problems)
+	SortProblems(out.problems)
 	for _, problem := range slices.Compact(out.problems) {
 		r.Problems = append(r.Problems, problem.Message)
 	}

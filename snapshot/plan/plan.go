@@ -6,7 +6,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // A Unit is the plan of one unit on one cluster. Only the fields for the unit's kind are set.
@@ -14,7 +13,7 @@ import (
 type Unit struct {
 	Source
 	Cluster  Cluster
-	Problems []resource.Problem // in no order, and possibly repeated
+	Problems []Problem // in no order, and possibly repeated
 
 	Group      *Group
 	Service    *Service // of the inbounds that describe one service, only the first has it
@@ -51,18 +50,9 @@ func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
 		p := newService(set, unit, cluster, out)
 		u.Service, u.Inbound = planService(p, out), planInbound(p.ofInbound(), out)
 		if len(p.inbounds) > 1 { // the others report their own problems
-			out.problems = slices.DeleteFunc(out.problems, func(problem resource.Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
+			out.problems = slices.DeleteFunc(out.problems, func(problem Problem) bool { return !problem.Intent.IsWithin(unit.Path) })
 		}
 	}
 	u.Problems = out.problems
 	return u
-}
-
-// A report collects problems. A nil report discards them.
-type report struct{ problems []resource.Problem }
-
-func (r *report) problem(p intent.Path, format string, args ...any) {
-	if r != nil {
-		r.problems = append(r.problems, resource.NewProblem(p, format, args...))
-	}
 }

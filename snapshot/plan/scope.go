@@ -8,7 +8,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // A Scope describes the calls that an access rule applies to, apart from who calls. A call
@@ -45,7 +44,7 @@ func portScopes(ports []string) []Scope {
 }
 
 // AccessPointProblems lists the parts of an access point that the ports of a service can't enforce.
-func AccessPointProblems(service *intent.InboundSpec, ap AccessPoint) []resource.Problem {
+func AccessPointProblems(service *intent.InboundSpec, ap AccessPoint) []Problem {
 	var out report
 	mergedScopes(service, []AccessPoint{ap}, &out)
 	return out.problems

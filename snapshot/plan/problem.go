@@ -1,4 +1,4 @@
-package resource
+package plan
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Problem says why a cluster could not be given an intent in full, or what is
-// legal but unwise about the intent.
+// Problem says why a cluster could not be given an intent in full, or warns of a
+// setting that is legal but unwise.
 type Problem struct {
 	Intent  intent.Path `json:"intent"`
 	Message string      `json:"message"`
@@ -76,8 +76,11 @@ func SortProblems(list []Problem) {
 	})
 }
 
-// OneLine returns a message without line breaks and repeated spaces. It also replaces the
-// no-break spaces that protobuf randomly puts into its messages.
-func OneLine(s string) string {
-	return strings.Join(strings.Fields(strings.ReplaceAll(s, "\u00a0", " ")), " ")
+// A report collects problems. A nil report discards them.
+type report struct{ problems []Problem }
+
+func (r *report) problem(p intent.Path, format string, args ...any) {
+	if r != nil {
+		r.problems = append(r.problems, NewProblem(p, format, args...))
+	}
 }
