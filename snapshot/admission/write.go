@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // ValidateChanges checks the objects that a change would generate with Istio's own validation, before the
@@ -88,16 +87,16 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 		}
 		resources, problems := generate.Configs(plan.Build(set, unit, set.Get(cluster)))
 		for i := range resources {
-			resource := &resources[i]
+			config := &resources[i]
 			if isWritten && !isGeneratorResult {
-				if err := check.ValidateRelease(resource.Type, resource.Spec, set.Get(cluster)); err != nil {
-					return check.NewRefusal(resource, unit, cluster, err)
+				if err := check.ValidateRelease(config.Type, config.Spec, set.Get(cluster)); err != nil {
+					return check.NewRefusal(config, unit, cluster, err)
 				}
 			}
 			if isIstioResource || isGeneratorResult {
 				continue
 			}
-			if err := check.ValidateForCluster(resource, unit, cluster); err != nil {
+			if err := check.ValidateForCluster(config, unit, cluster); err != nil {
 				return err
 			}
 		}
