@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -63,7 +64,7 @@ func startWithGate(t *testing.T) (*server, *gatedSource) {
 		c.RevisionTimeout, c.HoldTimeout, c.FleetInterval = time.Millisecond, time.Millisecond, 5*time.Millisecond
 	})
 	t.Cleanup(g.open)
-	eventually(t, "the first build", s.snapshots.IsReady)
+	wait.True(t, "the first build", s.snapshots.IsReady)
 	return s, g
 }
 
@@ -145,7 +146,7 @@ func TestNewClustersNotBuilt(t *testing.T) {
 	s.checkNotBuilt(rollout)
 
 	gate.open()
-	eventually(t, "the build", s.snapshots.IsComplete)
+	wait.True(t, "the build", s.snapshots.IsComplete)
 	diff(t, "after the build", map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "Pending"}, s.states(inboundPath))
 }
 
@@ -155,7 +156,7 @@ func TestRevisionNotBuilt(t *testing.T) {
 	s, gate := startWithGate(t)
 	s.fleet()
 	s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
-	eventually(t, "the cluster to be in sync", func() bool { return s.attention()["acme/edge-1"] == "" })
+	wait.True(t, "the cluster to be in sync", func() bool { return s.attention()["acme/edge-1"] == "" })
 	gate.close(s)
 	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
 	rollout := s.startCanary()

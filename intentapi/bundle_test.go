@@ -13,6 +13,7 @@ import (
 	kubeyaml "k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -84,7 +85,7 @@ func TestBundleWatch(t *testing.T) {
 	s.must(200, "GET", edge1+"/bundle?watch=true", "") // without a known ETag, the response comes at once
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1+"/bundle?watch=true&etag="+etag, "") }()
-	eventually(t, "the held request", func() bool {
+	wait.True(t, "the held request", func() bool {
 		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
 	})
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`) // does not concern edge-1
@@ -114,7 +115,7 @@ func TestBundleWatchOfDeletedCluster(t *testing.T) {
 	etag := s.must(200, "GET", edge1+"/bundle", "").header.Get("ETag")
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
-	eventually(t, "the held request", func() bool {
+	wait.True(t, "the held request", func() bool {
 		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
 	})
 	s.must(204, "DELETE", edge1, "")

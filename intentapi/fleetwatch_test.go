@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -88,7 +89,7 @@ func TestWatchFleetEnds(t *testing.T) {
 	events := s.withToken(issuer.Token("viewer")).stream(t.Context(), "/v2/status/watch")
 	next(t, events)
 	s.withToken(issuer.Token("root")).must(204, "DELETE", "/v2/role-bindings/viewer", "")
-	eventually(t, "the stream to end", func() bool {
+	wait.True(t, "the stream to end", func() bool {
 		select {
 		case _, ok := <-events:
 			return !ok

@@ -4,13 +4,14 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
 func TestHealth(t *testing.T) {
 	s := start(t)
 	diff(t, "healthz", `{"status":"alive"}`+"\n", s.must(200, "GET", "/healthz", "").body)
-	eventually(t, "readiness", func() bool { return s.do("GET", "/readyz", "").status == 200 })
+	wait.True(t, "readiness", func() bool { return s.do("GET", "/readyz", "").status == 200 })
 	if err := s.store.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +27,7 @@ func TestHealth(t *testing.T) {
 func TestNotReadyWithoutLeader(t *testing.T) {
 	f := &faultyStore{}
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = f })
-	eventually(t, "readiness", func() bool { return s.do("GET", "/readyz", "").status == 200 })
+	wait.True(t, "readiness", func() bool { return s.do("GET", "/readyz", "").status == 200 })
 	f.cutOff.Store(true)
 	want := parse(t, `{"type":"urn:meshwright:problem:unavailable","title":"Service Unavailable","status":503,
 		"detail":"this node is not ready","errors":[{"field":"/store","message":"no leader is known"}]}`)

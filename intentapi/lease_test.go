@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 const deployLease = "/v2/leases/deploy"
@@ -69,7 +70,7 @@ func TestLostLeaseRefusesWrites(t *testing.T) {
 	s.must(200, "PUT", edge1, clusterBody("n1"), first)
 
 	var second string
-	eventually(t, "the second controller's turn", func() bool {
+	wait.True(t, "the second controller's turn", func() bool {
 		second, ok = acquire("second")
 		return ok
 	})

@@ -2,12 +2,10 @@ package intentapi_test
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"log/slog"
 	"maps"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -16,10 +14,9 @@ import (
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/raftstore"
 )
-
-var update = flag.Bool("update", false, "rewrite the goldens in testdata")
 
 // startWithAccess starts an API that authenticates callers, with the fleet that all
 // tests use, and a caller for each role.
@@ -95,16 +92,7 @@ func TestRoles(t *testing.T) {
 		}
 	}
 	const file = "testdata/roles.txt"
-	if *update {
-		if err := os.WriteFile(file, []byte(table.String()), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	golden, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	diff(t, "who may do what", string(golden), table.String())
+	golden.Check(t, file, table.String())
 }
 
 // TestOperationsStateRoles checks that every operation of the OpenAPI document has

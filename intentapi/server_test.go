@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,10 +9,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
@@ -25,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -79,7 +77,7 @@ type server struct {
 	store     *raftstore.Store
 	snapshots *snapshot.Cache
 	tracker   *clusters.Tracker
-	log       *syncBuffer
+	log       *process.Log
 	openapi   *openapiChecker
 	token     string // sent with each request, unless empty
 }
@@ -102,24 +100,6 @@ func (s *server) sign(req *http.Request, headers []string) {
 	}
 }
 
-// syncBuffer is a log that may be read while it is written.
-type syncBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (s *syncBuffer) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.Write(p)
-}
-
-func (s *syncBuffer) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.String()
-}
-
 func start(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) *server {
 	t.Helper()
 	return startWithSource(t, func(store snapshot.Source) snapshot.Source { return store }, configure...)
@@ -129,7 +109,7 @@ func start(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)
 func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, configure ...func(*intentapi.Config, *raftstore.Config)) *server {
 	t.Helper()
 	registry := prometheus.NewRegistry()
-	logs := &syncBuffer{}
+	logs := &process.Log{}
 	logger := slog.New(logging.WithTraceID(slog.NewJSONHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	config, storeConfig := intentapi.DefaultConfig(), raftstore.DefaultConfig()
 	storeConfig.Dir = t.TempDir()
@@ -276,18 +256,6 @@ func diff(t testing.TB, what string, want, got any) {
 	t.Helper()
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("%s (-want +got):\n%s", what, d)
-	}
-}
-
-// eventually waits until a condition is true.
-func eventually(t testing.TB, what string, ask func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(30 * time.Second)
-	for !ask() {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited too long: %s", what)
-		}
-		time.Sleep(2 * time.Millisecond)
 	}
 }
 

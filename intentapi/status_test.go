@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -313,7 +314,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s.fleet()
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", inboundPath+"/status?wait=true", "") }()
-	eventually(t, "the held request", func() bool {
+	wait.True(t, "the held request", func() bool {
 		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
 	})
 	for _, name := range []string{"edge-1", "edge-2"} {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -185,7 +186,7 @@ func TestWatcherLimit(t *testing.T) {
 	stop()
 	for range events {
 	}
-	eventually(t, "a free place", func() bool {
+	wait.True(t, "a free place", func() bool {
 		again, end := context.WithCancel(t.Context())
 		defer end()
 		req, _ := http.NewRequestWithContext(again, "GET", s.url+"/v2/watch", nil)

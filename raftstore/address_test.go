@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -33,7 +34,7 @@ func TestChangeAddresses(t *testing.T) {
 		all := threeMembers(t, w)
 		mustPropose(t, all[0], cluster("a"))
 		moved := restartOn(t, w, all[1], "d")
-		eventually(t, "the new address is known", func() bool { return voters(t, all[0]) == "a d c" })
+		wait.True(t, "the new address is known", func() bool { return voters(t, all[0]) == "a d c" })
 		mustPropose(t, moved, cluster("b"))
 
 		for _, s := range []*Store{all[0], moved, all[2]} {
@@ -51,7 +52,7 @@ func TestChangeAddresses(t *testing.T) {
 				t.Errorf("set (-want +got):\n%s", diff)
 			}
 		}
-		eventually(t, "the new addresses are known", func() bool { return voters(t, again[0]) == "x y z" })
+		wait.True(t, "the new addresses are known", func() bool { return voters(t, again[0]) == "x y z" })
 	})
 }
 
@@ -95,7 +96,7 @@ func TestSwapAddresses(t *testing.T) {
 			waitReady(t, s)
 			mustPropose(t, s, cluster(fmt.Sprint("c", i)))
 		}
-		eventually(t, "the new addresses are known", func() bool { return voters(t, all[0]) == "a c b" })
+		wait.True(t, "the new addresses are known", func() bool { return voters(t, all[0]) == "a c b" })
 	})
 }
 
@@ -109,7 +110,7 @@ func TestReuseAddress(t *testing.T) {
 		bubble(t, func(t *testing.T, w *memoryNetwork) {
 			all := threeMembers(t, w)
 			all[1] = restartOn(t, w, all[1], "d")
-			eventually(t, "the new address is known", func() bool { return voters(t, all[2]) == "a d c" })
+			wait.True(t, "the new address is known", func() bool { return voters(t, all[2]) == "a d c" })
 			c := hostConfig(t, w, "b", "a")
 			c.ReadReplica = true
 			mustBeReady(t, c)
@@ -132,7 +133,7 @@ func TestJoinAtMemberAddress(t *testing.T) {
 		away := all[2]
 		mustClose(t, away)
 		newcomer := mustOpen(t, hostConfig(t, w, "c", "a"))
-		eventually(t, "the new node says which member has its address", func() bool {
+		wait.True(t, "the new node says which member has its address", func() bool {
 			err := newcomer.Ready()
 			return err != nil && strings.Contains(err.Error(), "member "+string(away.transport.NodeID)+" has the address c"+port) && strings.Contains(err.Error(), "--replace")
 		})
@@ -180,7 +181,7 @@ func TestReplaceMember(t *testing.T) {
 		if back.Set().Get(clusterPath("a")) == nil {
 			t.Error("the new node is ready and lacks what was written before")
 		}
-		eventually(t, "it votes", func() bool { return voters(t, all[0]) == "a b c" })
+		wait.True(t, "it votes", func() bool { return voters(t, all[0]) == "a b c" })
 		if back.transport.NodeID == was {
 			t.Error("the new node has the old one's id")
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // availableHosts returns the hosts of the nodes that are available.
@@ -46,7 +47,7 @@ func TestAvailableOnlyWithLeader(t *testing.T) {
 					}
 				}
 				isolate(w)
-				eventually(t, "all are available again", func() bool { return availableHosts(all) == "a b c" })
+				wait.True(t, "all are available again", func() bool { return availableHosts(all) == "a b c" })
 			})
 		})
 	}
@@ -96,7 +97,7 @@ func TestAvailableWithFullDisk(t *testing.T) {
 		leaderFull, _ := fullDisk(&first)
 		followerFull, _ := fullDisk(&second)
 		leader, follower := mustBeReady(t, first), mustBeReady(t, second)
-		eventually(t, "both vote", func() bool { return voters(t, follower) == "a b" })
+		wait.True(t, "both vote", func() bool { return voters(t, follower) == "a b" })
 		followerFull.Store(true)
 		mustPropose(t, leader, cluster("a"))
 		if err := follower.Available(); !errors.Is(err, intent.ErrDiskFull) {

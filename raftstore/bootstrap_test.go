@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestBootstrapRaces starts new nodes at random times, and kills and wipes some of them
@@ -113,7 +115,7 @@ func TestNoSecondStore(t *testing.T) {
 					old = append(old, mustBeReady(t, replicaConfig(t, w, host, hosts...)))
 				}
 				for _, s := range old {
-					eventually(t, "all vote", func() bool { return voters(t, s) == "a b c" })
+					wait.True(t, "all vote", func() bool { return voters(t, s) == "a b c" })
 				}
 				store := old[0].Set().StoreID()
 				for _, s := range old {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestProposerWithWrongClock proposes through a member whose clock is an hour ahead.
@@ -26,7 +27,7 @@ func TestProposerWithWrongClock(t *testing.T) {
 	if now := time.Now(); made.After(now) || held.After(now) || held.Before(made) {
 		t.Errorf("made at %s, held at %s, it is %s", made, held, now)
 	}
-	eventually(t, "the leader has applied both", func() bool { return a.Set().Revision() == b.Set().Revision() })
+	wait.True(t, "the leader has applied both", func() bool { return a.Set().Revision() == b.Set().Revision() })
 	want := records(t, a.Set())
 	if diff := cmp.Diff(want, records(t, b.Set())); diff != "" {
 		t.Errorf("two members differ (-leader +follower):\n%s", diff)
@@ -51,7 +52,7 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				metrics := prometheus.NewRegistry()
 				config.Registerer = metrics
 				all = append(all, mustBeReady(t, config))
-				eventually(t, "all vote", func() bool { return voters(t, all[0]) == "a b c" })
+				wait.True(t, "all vote", func() bool { return voters(t, all[0]) == "a b c" })
 				wrong := all[2].transport
 				if err := all[0].raft.LeadershipTransferToServer(wrong.NodeID, wrong.Address).Error(); err != nil {
 					t.Fatal(err)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -146,9 +147,7 @@ func flipBits(t *testing.T, dir string, bits int) string {
 		data[at] ^= 1 << bit
 		where += fmt.Sprintf(" %d.%d", at, bit)
 	}
-	if err := os.WriteFile(path, data, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, data)
 	return where
 }
 

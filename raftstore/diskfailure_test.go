@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -35,7 +36,7 @@ func TestFailedWriteFailsNode(t *testing.T) {
 	if _, err := s.Propose(t.Context(), cluster("c")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("error %v, want intent.ErrUnavailable", err)
 	}
-	eventually(t, "a failed node does not campaign", func() bool { return s.raft.ReloadableConfig().ElectionTimeout > c.ElectionTimeout })
+	wait.True(t, "a failed node does not campaign", func() bool { return s.raft.ReloadableConfig().ElectionTimeout > c.ElectionTimeout })
 	mustClose(t, s)
 
 	s = mustBeReady(t, c)
@@ -66,7 +67,7 @@ func TestStalledWriteFailsNode(t *testing.T) {
 	if err := waitFailed(t, s); !strings.Contains(err.Error(), "the disk does not answer") {
 		t.Errorf("failed with %v, want that the disk does not answer", err)
 	}
-	eventually(t, "a node whose disk does not answer gives up the lead", func() bool { return s.raft.State() != raft.Leader })
+	wait.True(t, "a node whose disk does not answer gives up the lead", func() bool { return s.raft.State() != raft.Leader })
 	close(answers)
 	mustClose(t, s)
 	c.disk.wrapLog = testConfig("").disk.wrapLog

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
@@ -28,9 +29,7 @@ func newKey() string {
 func keyFile(t testing.TB, keys ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "keys")
-	if err := os.WriteFile(path, []byte(strings.Join(keys, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, strings.Join(keys, "\n")+"\n")
 	return path
 }
 
@@ -183,9 +182,7 @@ func TestRotateKey(t *testing.T) {
 			c.EncryptionKeyFile = keyFile(t, step.keys...)
 		}
 		if i == 3 { // the remains of a crash during the copy
-			if err := os.WriteFile(filepath.Join(c.Dir, logstore.FileName+".tmp"), []byte(secret), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, filepath.Join(c.Dir, logstore.FileName+".tmp"), secret)
 		}
 		if step.want != "" {
 			if _, err := Open(c); err == nil || !strings.Contains(err.Error(), step.want) || !strings.Contains(err.Error(), "--encryption-key-file") {

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -95,7 +96,7 @@ func TestLogOnFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	atomic.StoreUint64(&room, logstore.RoomNeeded)
-	eventually(t, "the node takes writes again", func() bool {
+	wait.True(t, "the node takes writes again", func() bool {
 		_, err := s.Propose(t.Context(), cluster("c"))
 		return err == nil
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -100,7 +101,7 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 			disks, rooms = append(disks, full), append(rooms, room)
 			all = append(all, mustBeReady(t, c))
 		}
-		eventually(t, "all vote", func() bool { return voters(t, all[0]) == "a b c" })
+		wait.True(t, "all vote", func() bool { return voters(t, all[0]) == "a b c" })
 		for _, full := range disks {
 			full.Store(true)
 		}
@@ -122,11 +123,11 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 		if err := all[leads].raft.LeadershipTransferToServer(next.transport.NodeID, next.transport.Address).Error(); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "the next leader sends heartbeats in time", func() bool {
+		wait.True(t, "the next leader sends heartbeats in time", func() bool {
 			return next.raft.State() == raft.Leader && next.raft.ReloadableConfig().HeartbeatTimeout == next.config.ElectionTimeout
 		})
 		rooms[third].Store(true)
-		eventually(t, "the member with room leads", func() bool { return all[third].raft.State() == raft.Leader })
+		wait.True(t, "the member with room leads", func() bool { return all[third].raft.State() == raft.Leader })
 		mustPropose(t, all[third], cluster("b"))
 	})
 }
@@ -140,12 +141,12 @@ func TestFullDiskWithUnreachableMember(t *testing.T) {
 		a := mustBeReady(t, c)
 		mustBeReady(t, hostConfig(t, w, "b", "a"))
 		third := mustBeReady(t, hostConfig(t, w, "c", "a"))
-		eventually(t, "all vote", func() bool { return voters(t, a) == "a b c" })
+		wait.True(t, "all vote", func() bool { return voters(t, a) == "a b c" })
 		isolate(w, "b")
 		full.Store(true)
 		start := time.Now() // the bubble's
 		mustPropose(t, a, cluster("a"))
-		eventually(t, "the member with room leads", func() bool { return third.raft.State() == raft.Leader })
+		wait.True(t, "the member with room leads", func() bool { return third.raft.State() == raft.Leader })
 		if took := time.Since(start); took > 3*time.Second {
 			t.Errorf("nobody took writes for %s", took)
 		}

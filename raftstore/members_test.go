@@ -15,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -67,16 +68,6 @@ func bubble(t *testing.T, test func(t *testing.T, w *memoryNetwork)) {
 	})
 }
 
-// eventually waits up to a minute until a condition holds.
-func eventually(t testing.TB, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within a minute: %s", what)
-		}
-	}
-}
-
 // threeMembers starts a store on the hosts a, b and c, which all vote.
 func threeMembers(t *testing.T, w *memoryNetwork) []*Store {
 	t.Helper()
@@ -90,7 +81,7 @@ func threeMembers(t *testing.T, w *memoryNetwork) []*Store {
 	}
 	// A member that has not heard of the last promotion refuses its vote to the others.
 	for _, s := range all {
-		eventually(t, "all vote, as "+s.Address()+" knows", func() bool { return voters(t, s) == "a b c" })
+		wait.True(t, "all vote, as "+s.Address()+" knows", func() bool { return voters(t, s) == "a b c" })
 	}
 	return all
 }
@@ -163,7 +154,7 @@ func TestBootstrapTogether(t *testing.T) {
 				t.Errorf("stores %s and %s", s.Set().StoreID(), all[0].Set().StoreID())
 			}
 		}
-		eventually(t, "all vote", func() bool { return len(voters(t, all[0])) == 5 })
+		wait.True(t, "all vote", func() bool { return len(voters(t, all[0])) == 5 })
 	})
 }
 
@@ -243,7 +234,7 @@ func TestNoMajority(t *testing.T) {
 				t.Errorf("node %d: barrier says %v", i, err)
 			}
 		}
-		eventually(t, "the leader steps down", func() bool { _, id := all[0].raft.LeaderWithID(); return id == "" })
+		wait.True(t, "the leader steps down", func() bool { _, id := all[0].raft.LeaderWithID(); return id == "" })
 		if _, err := all[0].Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
 			t.Errorf("a proposal that nobody could take: %v", err)
 		}
@@ -297,7 +288,7 @@ func TestDegraded(t *testing.T) {
 			t.Error("the node does not say that it is degraded")
 		}
 		isolate(w)
-		eventually(t, "it has a leader again", func() bool { return all[1].Degraded() == nil })
+		wait.True(t, "it has a leader again", func() bool { return all[1].Degraded() == nil })
 		mustPropose(t, all[1], cluster("a"))
 	})
 }
@@ -308,7 +299,7 @@ func TestRemoveMembersAtOnce(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		all := threeMembers(t, w)
 		d := mustBeReady(t, hostConfig(t, w, "d", "a"))
-		eventually(t, "all vote", func() bool { return voters(t, all[0]) == "a b c d" })
+		wait.True(t, "all vote", func() bool { return voters(t, all[0]) == "a b c d" })
 		mustClose(t, d)
 		ended := make(chan error)
 		for _, s := range all[1:] {
@@ -346,7 +337,7 @@ func TestBootstrapWithReadReplica(t *testing.T) {
 		for _, s := range all {
 			waitReady(t, s)
 		}
-		eventually(t, "all others vote", func() bool { return len(voters(t, all[0])) == 5 })
+		wait.True(t, "all others vote", func() bool { return len(voters(t, all[0])) == 5 })
 	})
 }
 
@@ -359,7 +350,7 @@ func TestUnreachableMembers(t *testing.T) {
 		a := mustBeReady(t, config)
 		mustBeReady(t, hostConfig(t, w, "b", "a"))
 		c := mustBeReady(t, hostConfig(t, w, "c", "a"))
-		eventually(t, "all vote", func() bool { return voters(t, a) == "a b c" })
+		wait.True(t, "all vote", func() bool { return voters(t, a) == "a b c" })
 		expect := func(want float64) {
 			t.Helper()
 			time.Sleep(2 * clockInterval) // the bubble's time

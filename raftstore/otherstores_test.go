@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestOtherStores lets a node with a store of its own appear at the address of a member,
@@ -17,7 +19,7 @@ func TestOtherStores(t *testing.T) {
 		config.Registerer = metrics
 		b := mustBeReady(t, config)
 		c := mustBeReady(t, hostConfig(t, w, "c", "a"))
-		eventually(t, "all vote", func() bool { return voters(t, b) == "a b c" })
+		wait.True(t, "all vote", func() bool { return voters(t, b) == "a b c" })
 		expect := func(when string, want float64) {
 			t.Helper()
 			time.Sleep(2 * otherStoresInterval) // the bubble's time

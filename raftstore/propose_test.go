@@ -14,6 +14,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 func TestClassifyErrors(t *testing.T) {
@@ -91,7 +92,7 @@ func TestTraceForwardedProposal(t *testing.T) {
 		t.Fatal(err)
 	}
 	span.End()
-	eventually(t, "the leader's part is in the caller's trace", func() bool {
+	wait.True(t, "the leader's part is in the caller's trace", func() bool {
 		for _, s := range spans.Ended() {
 			if s.Name() == "append forwarded entry" && s.SpanContext().TraceID() == span.SpanContext().TraceID() {
 				return true

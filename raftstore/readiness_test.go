@@ -16,6 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestNotReadyWithoutLeader starts a store without a leader. It must say why it is not
@@ -25,7 +26,7 @@ func TestNotReadyWithoutLeader(t *testing.T) {
 	c.Join = []string{"127.0.0.1:1"}
 	s := mustOpen(t, c)
 	want := "this node has not joined a store yet: none of the nodes that --join names has a store"
-	eventually(t, "Ready says that "+want, func() bool { return s.Ready().Error() == want })
+	wait.True(t, "Ready says that "+want, func() bool { return s.Ready().Error() == want })
 	if _, err := s.Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("Propose says %v, want intent.ErrUnavailable", err)
 	}
@@ -162,7 +163,7 @@ func TestCloseWaitsForGoroutines(t *testing.T) {
 	}
 	wg.Wait()
 	mustClose(t, s)
-	eventually(t, "all goroutines are gone", func() bool {
+	wait.True(t, "all goroutines are gone", func() bool {
 		stacks := make([]byte, 1<<20)
 		all := string(stacks[:runtime.Stack(stacks, true)])
 		return !strings.Contains(all, "raftstore.(*") && !strings.Contains(all, "raft.(*")

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -20,7 +21,7 @@ func TestRecover(t *testing.T) {
 	configs = append(configs, peerConfig(t, a), peerConfig(t, a))
 	configs[2].EncryptionKeyFile = keyFile(t, newKey())
 	b, c := mustBeReady(t, configs[1]), mustBeReady(t, configs[2])
-	eventually(t, "all vote", func() bool { return a.isRegistered() && b.isRegistered() && c.isRegistered() })
+	wait.True(t, "all vote", func() bool { return a.isRegistered() && b.isRegistered() && c.isRegistered() })
 	mustPropose(t, a, cluster("a"))
 	if err := c.Barrier(t.Context()); err != nil {
 		t.Fatal(err)

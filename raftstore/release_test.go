@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -18,15 +17,15 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
-
-var update = flag.Bool("update", false, "keep a data directory of this release, unless there is one of its format")
 
 // TestReleases opens a data directory of each format, and compares the records of its Set.
 // testdata/releases/FORMAT has both; neither changes once the format is released.
 func TestReleases(t *testing.T) {
-	if dir := filepath.Join("testdata/releases", fmt.Sprint(state.NewestFormat)); *update {
+	if dir := filepath.Join("testdata/releases", fmt.Sprint(state.NewestFormat)); *golden.Update {
 		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 			writeRelease(t, dir)
 		}
@@ -41,16 +40,13 @@ func TestReleases(t *testing.T) {
 }
 
 func openRelease(t *testing.T, dir string) {
-	text, err := os.ReadFile(filepath.Join(dir, "records.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, filepath.Join(dir, "records.jsonl"))
 	c := testConfig(t.TempDir())
 	if err := os.CopyFS(c.Dir, os.DirFS(filepath.Join(dir, "data"))); err != nil {
 		t.Fatal(err)
 	}
 	s := mustBeReady(t, c)
-	want, got := strings.SplitAfter(string(text), "\n"), recordLines(t, s.Set())
+	want, got := strings.SplitAfter(text, "\n"), recordLines(t, s.Set())
 
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("records (-want +got):\n%s", diff)

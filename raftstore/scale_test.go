@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -38,7 +39,7 @@ func (f *memberPool) grow(size int) {
 		f.mu.Lock()
 		f.up = append(f.up, s)
 		f.mu.Unlock()
-		eventually(f.t, "the new member votes", s.isRegistered)
+		wait.True(f.t, "the new member votes", s.isRegistered)
 	}
 }
 

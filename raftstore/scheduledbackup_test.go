@@ -15,6 +15,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // lines is a log that may be read while it is written.
@@ -63,10 +66,10 @@ func TestScheduledBackups(t *testing.T) {
 	plan := BackupSchedule{Dir: dir, Interval: 10 * time.Millisecond, Keep: 3}
 	files := func() []string { return s.listBackups(dir) }
 	stop := runBackups(t, s, plan)
-	eventually(t, "some backups", func() bool { return len(files()) == 3 })
+	wait.True(t, "some backups", func() bool { return len(files()) == 3 })
 
 	mustPropose(t, s, cluster("b"))
-	eventually(t, "a backup of the write", func() bool {
+	wait.True(t, "a backup of the write", func() bool {
 		newest := files()[len(files())-1]
 		data, err := os.ReadFile(filepath.Join(dir, newest))
 		return err == nil && mustRead(t, s, data).Get(clusterPath("b")) != nil
@@ -80,7 +83,7 @@ func TestScheduledBackups(t *testing.T) {
 		t.Fatal(err)
 	}
 	stop = runBackups(t, s, plan)
-	eventually(t, "a failure is told", func() bool { return log.has("backup failed") })
+	wait.True(t, "a failure is told", func() bool { return log.has("backup failed") })
 	stop()
 	metrics := gather(t, reg)
 	if metrics["meshwright_raftstore_backup_failures_total"] == 0 || metrics["meshwright_raftstore_backup_bytes"] == 0 ||
@@ -134,9 +137,7 @@ func TestBackupsWithFutureTime(t *testing.T) {
 	for _, days := range []int{2, 3} {
 		name := s.backupName(time.Now().AddDate(0, 0, days))
 		ahead = append(ahead, name)
-		if err := os.WriteFile(filepath.Join(plan.Dir, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(plan.Dir, name), "")
 	}
 	for range 2 {
 		if _, err := s.backupIfDue(t.Context(), plan); err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 func TestProposeAndRestartFromLog(t *testing.T) {
@@ -98,7 +99,7 @@ func TestSnapshotAfterLongReplay(t *testing.T) {
 	}
 	mustClose(t, s)
 	mustBeReady(t, c)
-	eventually(t, "a snapshot", func() bool {
+	wait.True(t, "a snapshot", func() bool {
 		found, err := filepath.Glob(filepath.Join(c.Dir, "snapshots", "*", "state.bin"))
 		return err == nil && len(found) > 0
 	})
@@ -308,7 +309,7 @@ func TestMetrics(t *testing.T) {
 	mustPropose(t, s, cluster("a"))
 	s.Propose(t.Context(), cluster("a"))
 	// Raft delivers the result of an entry before it counts the entry as applied.
-	eventually(t, "all entries count as applied", func() bool { return s.raft.AppliedIndex() == s.raft.CommitIndex() })
+	wait.True(t, "all entries count as applied", func() bool { return s.raft.AppliedIndex() == s.raft.CommitIndex() })
 	want := map[string]float64{
 		"meshwright_raftstore_backup_bytes":                          0,
 		"meshwright_raftstore_backup_failures_total":                 0,

@@ -1,13 +1,11 @@
 package raftstore
 
 import (
-	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"log/slog"
 	"net"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -15,25 +13,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
-
-// lockedBuffer is a log that is read while it is written.
-type lockedBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
 
 // TestRefuseOtherStore sends requests from a member of another store. All must be
 // refused.
@@ -57,11 +39,11 @@ func TestStartWithoutJoin(t *testing.T) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		c := hostConfig(t, w, "c")
-		log := &lockedBuffer{}
+		log := &process.Log{}
 		c.Logger = slog.New(slog.NewTextHandler(log, nil))
 		mustBeReady(t, c)
 		want := "to make it a member of store " + all[0].Set().StoreID() + ", start it with --join and an empty data directory"
-		eventually(t, "it says what to do", func() bool { return strings.Contains(log.String(), want) })
+		wait.True(t, "it says what to do", func() bool { return strings.Contains(log.String(), want) })
 	})
 }
 
@@ -72,16 +54,16 @@ func TestExpiredCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	log := &lockedBuffer{}
+	log := &process.Log{}
 	c := tlsConfig(t, authority, pair)
 	c.Logger = slog.New(slog.NewTextHandler(log, nil))
 	a := mustBeReady(t, c)
 	past := time.Now().Add(-time.Hour)
 	c = tlsConfig(t, authority, authority.ClientCertificate(&x509.Certificate{NotBefore: past.Add(-time.Hour), NotAfter: past}), a)
-	its := &lockedBuffer{}
+	its := &process.Log{}
 	c.Logger = slog.New(slog.NewTextHandler(its, nil))
 	mustOpen(t, c)
-	eventually(t, "both name the mismatch", func() bool {
+	wait.True(t, "both name the mismatch", func() bool {
 		return strings.Contains(log.String(), "certificate has expired") && strings.Contains(its.String(), "certificate has expired")
 	})
 }
@@ -101,7 +83,7 @@ func TestAdvertiseHostName(t *testing.T) {
 func TestLogUnreachableNodes(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		c := hostConfig(t, w, "a", "x", "y", "z")
-		log := &lockedBuffer{}
+		log := &process.Log{}
 		c.Logger = slog.New(slog.NewTextHandler(log, nil))
 		mustOpen(t, c)
 		time.Sleep(50 * time.Second) // the bubble's
@@ -120,7 +102,7 @@ func TestLogBrokenConnections(t *testing.T) {
 	}
 	defer l.Close()
 	c := peerConfig(t)
-	log := &lockedBuffer{}
+	log := &process.Log{}
 	c.Join, c.Logger = []string{l.Addr().String()}, slog.New(slog.NewTextHandler(log, nil))
 	mustOpen(t, c)
 	for range 20 {
@@ -145,10 +127,10 @@ func TestInviteMemberOfOtherStore(t *testing.T) {
 	}
 	mustClose(t, b)
 	c := peerConfig(t, a)
-	log := &lockedBuffer{}
+	log := &process.Log{}
 	c.Dir, c.Logger = b.config.Dir, slog.New(slog.NewTextHandler(log, nil))
 	b = mustBeReady(t, c)
-	eventually(t, "it says why it does not join", func() bool { return strings.Contains(log.String(), "another store answers") })
+	wait.True(t, "it says why it does not join", func() bool { return strings.Contains(log.String(), "another store answers") })
 	if b.Set().StoreID() == a.Set().StoreID() {
 		t.Error("a node that had a store has joined another one")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // nextFormat is that of a release to come.
@@ -46,7 +47,7 @@ func TestRollingUpgrade(t *testing.T) {
 		c := peerConfig(t, nodes...)
 		configs, nodes = append(configs, c), append(nodes, mustBeReady(t, c))
 	}
-	eventually(t, "all vote", func() bool { return nodes[0].isRegistered() && nodes[1].isRegistered() && nodes[2].isRegistered() })
+	wait.True(t, "all vote", func() bool { return nodes[0].isRegistered() && nodes[1].isRegistered() && nodes[2].isRegistered() })
 	for i := range nodes {
 		mustClose(t, nodes[i])
 		configs[i].Addr = nodes[i].Address() // one that changes makes raft race with itself: see DESIGN.md
@@ -58,7 +59,7 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Fatalf("%d nodes are upgraded, and %d entries are of the format that the last one does not know", i+1, n)
 		}
 	}
-	eventually(t, "the store is at the next format", func() bool { return nodes[2].Set().Format() == nextFormat })
+	wait.True(t, "the store is at the next format", func() bool { return nodes[2].Set().Format() == nextFormat })
 	mustPropose(t, nodes[0], cluster("later"))
 	for _, s := range nodes {
 		if err := s.Barrier(t.Context()); err != nil {

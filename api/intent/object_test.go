@@ -2,7 +2,6 @@ package intent
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,9 +15,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
-
-var update = flag.Bool("update", false, "rewrite the files in testdata with the current results")
 
 // TestValidate runs testdata/validate/*.txt. Such a file names a path and a
 // legal base body; each further line in braces is a merge patch (RFC 7386) of
@@ -54,13 +53,7 @@ func TestValidate(t *testing.T) {
 			}
 			out.WriteString(line)
 		}
-		if *update {
-			if err := os.WriteFile(file, []byte(out.String()), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		} else if diff := cmp.Diff(string(data), out.String()); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", file, diff)
-		}
+		golden.Check(t, file, out.String())
 	}
 }
 
@@ -116,12 +109,9 @@ func TestEveryFieldHasRefusedCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, file := range files {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		data := testfile.Read(t, file)
 		var kind Kind
-		for line := range strings.Lines(string(data)) {
+		for line := range strings.Lines(data) {
 			if rest, ok := strings.CutPrefix(line, "path "); ok {
 				kind = Path(strings.TrimSpace(rest)).Kind()
 			}

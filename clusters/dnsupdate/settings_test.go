@@ -1,7 +1,6 @@
 package dnsupdate
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -9,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 const keyClause = `# made by tsig-keygen
@@ -18,18 +19,10 @@ key "Meshwright" {
 };
 `
 
-func writeFile(t testing.TB, path, content string) string {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
 func TestReadSettings(t *testing.T) {
 	dir := t.TempDir()
-	writeFile(t, filepath.Join(dir, "example.key"), keyClause)
-	got, err := ReadSettings(writeFile(t, filepath.Join(dir, "dns.yaml"), `
+	testfile.Write(t, filepath.Join(dir, "example.key"), keyClause)
+	got, err := ReadSettings(testfile.Write(t, filepath.Join(dir, "dns.yaml"), `
 zones:
   - name: Example.com.
     server: ns1.example.com
@@ -65,7 +58,7 @@ func TestInvalidSettings(t *testing.T) {
 		"algorithm.key": strings.Replace(keyClause, "sha256", "md5", 1),
 		"secret.key":    strings.Replace(keyClause, "//8=", "!", 1),
 	} {
-		writeFile(t, filepath.Join(dir, name), content)
+		testfile.Write(t, filepath.Join(dir, name), content)
 	}
 	for _, test := range []struct {
 		settings string
@@ -81,7 +74,7 @@ func TestInvalidSettings(t *testing.T) {
 		{"zones: [{name: a.example, server: ns, keyFile: secret.key}]", []string{"the secret is not base64"}},
 		{"zones: [{name: a.example, server: ns, keyFile: good.key}, {name: A.example., server: ns, keyFile: good.key}]", []string{"zones[1].name: a.example is already in the list"}},
 	} {
-		_, err := ReadSettings(writeFile(t, filepath.Join(dir, "dns.yaml"), test.settings))
+		_, err := ReadSettings(testfile.Write(t, filepath.Join(dir, "dns.yaml"), test.settings))
 		if err == nil {
 			t.Errorf("%s: no error", test.settings)
 			continue

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestRefusalsNameLines checks that violations name the lines of the user's file.
@@ -21,9 +21,7 @@ func TestRefusalsNameLines(t *testing.T) {
 		"errors":[{"field":"/operations/0/body/spec/network","message":"is no label value"},{"field":"/operations/1/path","message":"is in the way"},{"field":"/else","message":"is odd"}],"requestId":"r1"}`)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "in.yaml")
-	if err := os.WriteFile(file, []byte("anchor: "+group+"\n---\nanchor: /v2/cluster-providers/edge/clusters/c1\nspec:\n  network: '-'\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, "anchor: "+group+"\n---\nanchor: /v2/cluster-providers/edge/clusters/c1\nspec:\n  network: '-'\n")
 	got := meshwright("", nil, "apply", "-f", dir, "--server", url)
 	want := result{cli.ExitRefused, "", "meshwright: POST /v2/transactions: 422 Unprocessable Entity: the transaction holds objects that are not legal\n" +
 		"  " + file + ":5 (document 2): /spec/network: is no label value\n" +

@@ -15,6 +15,8 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // signingKey makes a key, and writes the public half to a file.
@@ -28,7 +30,7 @@ func signingKey(t *testing.T) (private ed25519.PrivateKey, publicFile string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return private, writeFile(t, string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})))
+	return private, testfile.Temp(t, string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})))
 }
 
 // signatures returns the signatures of a bundle for a cluster, as headers.
@@ -60,7 +62,7 @@ func TestVerifyBundle(t *testing.T) {
 	private, key := signingKey(t)
 	const bundle = `{"kind":"List","items":[]}`
 	signed := signatures(private, bundle, "edge/a")
-	kubeconfig := writeFile(t, "apiVersion: v1\nkind: Config\ncurrent-context: c\nclusters: [{name: c, cluster: {server: 'http://"+closedPort(t)+"'}}]\ncontexts: [{name: c, context: {cluster: c}}]\n")
+	kubeconfig := testfile.Temp(t, "apiVersion: v1\nkind: Config\ncurrent-context: c\nclusters: [{name: c, cluster: {server: 'http://"+process.FreeAddr(t)+"'}}]\ncontexts: [{name: c, context: {cluster: c}}]\n")
 	for _, test := range []struct {
 		name, body string
 		signatures map[string]string
@@ -104,9 +106,7 @@ func TestVerifyDirectory(t *testing.T) {
 			if err != nil || !strings.Contains(string(text), old) {
 				t.Fatalf("%s: %v\n%s", name, err, text)
 			}
-			if err := os.WriteFile(filepath.Join(dir, name), []byte(strings.Replace(string(text), old, replacement, 1)), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, filepath.Join(dir, name), strings.Replace(string(text), old, replacement, 1))
 		}
 	}
 	for name, test := range map[string]struct {

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
@@ -22,6 +21,8 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // These are the folders of Helm charts.
@@ -37,7 +38,7 @@ func runHelm(t *testing.T, values string, args ...string) (string, error) {
 	if _, err := exec.LookPath("helm"); err != nil {
 		t.Skip("helm is not on PATH: make test-kubernetes runs this test")
 	}
-	out, err := exec.CommandContext(t.Context(), "helm", append(args, "--namespace", "hub", "--values", writeFile(t, values))...).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "helm", append(args, "--namespace", "hub", "--values", testfile.Temp(t, values))...).CombinedOutput()
 	return string(out), err
 }
 
@@ -81,7 +82,7 @@ func (r release) configuration(t *testing.T) node.Config {
 	t.Helper()
 	server := r.statefulSet.Spec.Template.Spec.Containers[0]
 	args := strings.Join(server.Args[1:], "\n")
-	args = strings.ReplaceAll(args, "/etc/meshwright/settings/server.yaml", writeFile(t, r.configMap.Data["server.yaml"]))
+	args = strings.ReplaceAll(args, "/etc/meshwright/settings/server.yaml", testfile.Temp(t, r.configMap.Data["server.yaml"]))
 	args = strings.ReplaceAll(args, "$(POD_NAME)", "meshwright-0")
 	env := cli.Environment{}
 	for _, variable := range server.Env {
@@ -270,17 +271,11 @@ func TestChartSettings(t *testing.T) {
       "properties": {
 ` + strings.Join(properties, ",\n") + "\n      }\n    }"
 		file := filepath.Join(folder, "values.schema.json")
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
+		text := testfile.Read(t, file)
+		if !settingsSchema.MatchString(text) {
+			t.Fatalf("%s has no schema for the settings", file)
 		}
-		if *update {
-			if err := os.WriteFile(file, settingsSchema.ReplaceAllLiteral(text, []byte(want)), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		} else if diff := cmp.Diff(want, string(settingsSchema.Find(text))); diff != "" {
-			t.Errorf("%s differs from the flags: run this test with -update (-want +got):\n%s", file, diff)
-		}
+		golden.Check(t, file, settingsSchema.ReplaceAllLiteralString(text, want))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 const group = "/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/g"
@@ -84,7 +85,7 @@ func TestExitCodes(t *testing.T) {
 		"failed":                {[]string{"status", "--server", startServer(t, 500, "text/plain", "oops")}, cli.ExitRefused, "500 Internal Server Error: oops"},
 		"answer is not JSON":    {[]string{"status", "--server", startServer(t, 200, "text/plain", "hello")}, cli.ExitRefused, "read the answer to GET /v2/status"},
 		"unavailable":           {[]string{"status", "--server", startServer(t, 503, problemJSON, `{"title":"x","outcome":"unknown"}`)}, cli.ExitUnreachable, "Run the same command again"},
-		"no server":             {[]string{"status", "--server", "http://" + closedPort(t)}, cli.ExitUnreachable, "Start a server with `meshwright server`"},
+		"no server":             {[]string{"status", "--server", "http://" + process.FreeAddr(t)}, cli.ExitUnreachable, "Start a server with `meshwright server`"},
 		"timeout":               {[]string{"status", "--timeout", "1ms", "--server", "http://" + silentPort(t)}, cli.ExitUnreachable, "Timeout"},
 		"silent backup":         {[]string{"backup", "-o", "-", "--timeout", "1ms", "--server", "http://" + silentPort(t)}, cli.ExitUnreachable, "no data was transferred for --timeout"},
 		"no timeout":            {[]string{"backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be more than 0"},
@@ -100,17 +101,6 @@ func TestExitCodes(t *testing.T) {
 			}
 		})
 	}
-}
-
-// closedPort returns an address that refuses connections.
-func closedPort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // silentPort returns an address that accepts connections and never answers.

@@ -9,7 +9,6 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestServerFromEnvironment sets the connection's flags by variables.
@@ -29,7 +30,7 @@ func TestServerFromEnvironment(t *testing.T) {
 	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url, "MESHWRIGHT_TIMEOUT": "soon"}, "status"); got.Code != cli.ExitUsage {
 		t.Errorf("%+v", got)
 	}
-	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": "http://" + closedPort(t)}, "status", "--server", url); got.Code != cli.ExitOK {
+	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": "http://" + process.FreeAddr(t)}, "status", "--server", url); got.Code != cli.ExitOK {
 		t.Errorf("the flag must win: %+v", got)
 	}
 }
@@ -70,7 +71,7 @@ func TestTLS(t *testing.T) {
 
 func writePEM(t *testing.T, block string, der []byte) string {
 	t.Helper()
-	return writeFile(t, string(pem.EncodeToMemory(&pem.Block{Type: block, Bytes: der})))
+	return testfile.Temp(t, string(pem.EncodeToMemory(&pem.Block{Type: block, Bytes: der})))
 }
 
 // TestToken gives a user a role, and passes the token in each possible way.
@@ -82,9 +83,7 @@ func TestToken(t *testing.T) {
 	server := "http://" + n.RESTAddr()
 	binding := "anchor: /v2/role-bindings/readers\nspec: {role: viewer, project: '*', subjects: [{group: '" + issuer.URL + "#staff'}]}\n"
 	file := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(file, []byte(issuer.Token("alice", "staff")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, issuer.Token("alice", "staff")+"\n")
 	for _, step := range []struct {
 		stdin string
 		env   cli.Environment

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -13,16 +12,15 @@ import (
 	meshconfig "istio.io/api/mesh/v1alpha1"
 	networking "istio.io/api/networking/v1alpha3"
 	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // deployFile reads a file below deploy.
 func deployFile(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("../../deploy", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
+	text := testfile.Read(t, filepath.Join("../../deploy", name))
+	return text
 }
 
 // TestSystemdUnits checks that the commands of the units are ones that the server and the
@@ -69,9 +67,7 @@ func readUnit(t *testing.T, name, command string) (args []string, directory stri
 		t.Fatal(err)
 	}
 	path := filepath.Join(t.TempDir(), name+".service")
-	if err := os.WriteFile(path, []byte(strings.Replace(unit, start[1], program, 1)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, strings.Replace(unit, start[1], program, 1))
 	// It also complains about other units of this machine, and fails then.
 	out, _ := exec.CommandContext(t.Context(), analyze, "verify", "--man=no", path).CombinedOutput()
 	for line := range strings.Lines(string(out)) {

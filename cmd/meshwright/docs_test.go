@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"io/fs"
 	"os"
 	"path"
@@ -11,10 +10,9 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 )
-
-var update = flag.Bool("update", false, "write the real output of commands into the documentation")
 
 // TestDocs runs the commands of each page. The package doctest says how to write a page.
 func TestDocs(t *testing.T) {
@@ -41,7 +39,7 @@ func TestDocs(t *testing.T) {
 					t.Errorf("%s is marked as not run, but needs neither systemd nor a registry: run it in a system test, and mark it with <!-- run by: TestName -->", b)
 				}
 			}
-			page.Run(t, *update)
+			page.Run(t, *golden.Update)
 		})
 	}
 }

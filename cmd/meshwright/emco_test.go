@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 )
 
 // emcoFiles are the files of a folder in the order in which EMCO's examples send them.
@@ -164,19 +165,7 @@ func TestEMCOFolders(t *testing.T) {
 				t.Errorf("bundles (-applied +posted):\n%s", diff)
 			}
 			for cluster, bundle := range got {
-				golden := filepath.Join(folder, cluster+".yaml")
-				if *update {
-					if err := os.WriteFile(golden, []byte(bundle), 0o600); err != nil {
-						t.Fatal(err)
-					}
-				}
-				want, err := os.ReadFile(golden)
-				if err != nil {
-					t.Fatal(err)
-				}
-				if diff := cmp.Diff(string(want), bundle); diff != "" {
-					t.Errorf("%s (-want +got):\n%s", golden, diff)
-				}
+				golden.Check(t, filepath.Join(folder, cluster+".yaml"), bundle)
 			}
 		})
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // bundleHashes returns the hash of the bundle of each cluster.
@@ -86,7 +87,7 @@ func TestExport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key := writeFile(t, identity.String()+"\n")
+	key := testfile.Temp(t, identity.String()+"\n")
 	for name, fill := range map[string]func(t *testing.T, c *client.Client){
 		"example": func(t *testing.T, c *client.Client) {
 			if got := meshwright("", nil, "apply", "-f", "../../deploy/example/fleet.yaml", "--server", c.URL()); got.Code != cli.ExitOK {

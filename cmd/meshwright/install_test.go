@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // kubeconfigFor returns a kubeconfig for the API server at a URL.
@@ -39,7 +40,7 @@ func startRestrictedAPIServer(t *testing.T) string {
 		}
 	}))
 	t.Cleanup(srv.Close)
-	return writeFile(t, kubeconfigFor(srv.URL))
+	return testfile.Temp(t, kubeconfigFor(srv.URL))
 }
 
 // TestInstallerCredentialsAreReadAgain replaces the CA file, and then the token file, of an
@@ -53,10 +54,10 @@ func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	if got := meshwright(bundledService, env, "apply", "-f", "-", "--ca-file", current.CAFile, "--token", issuer.Token("root")); got.Code != cli.ExitOK {
 		t.Fatalf("apply: %+v", got)
 	}
-	tokenFile := writeFile(t, "expired")
+	tokenFile := testfile.Temp(t, "expired")
 	p := startProcess(t, t.TempDir(), env, "install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--ca-file", old.CAFile, "--token-file", tokenFile)
 	p.waitForLog("certificate signed by unknown authority")
-	replaceFile(t, old.CAFile, readText(t, current.CAFile))
+	replaceFile(t, old.CAFile, testfile.Read(t, current.CAFile))
 	p.waitForLog("401 Unauthorized")
 	replaceFile(t, tokenFile, issuer.Token("root")+"\n")
 	p.waitForLog("bundle applied")

@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 func TestMain(m *testing.M) {
@@ -148,7 +149,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 // TestServerProcess starts the server as a process of its own, from a file of
 // settings, asks it for its status, and ends it with SIGTERM.
 func TestServerProcess(t *testing.T) {
-	settings := writeFile(t, "data-dir: "+t.TempDir()+"\nrest-addr: 127.0.0.1:0\nxds-addr: 127.0.0.1:0\nxds-tls-addr: 127.0.0.1:0\nraft-addr: 127.0.0.1:0\n")
+	settings := testfile.Temp(t, "data-dir: "+t.TempDir()+"\nrest-addr: 127.0.0.1:0\nxds-addr: 127.0.0.1:0\nxds-tls-addr: 127.0.0.1:0\nraft-addr: 127.0.0.1:0\n")
 	cmd := exec.CommandContext(t.Context(), "meshwright", "server", "--config", settings)
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {

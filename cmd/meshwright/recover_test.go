@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // TestRecover loses two of three nodes, recovers the third, and lets a new one join.
@@ -22,7 +23,7 @@ func TestRecover(t *testing.T) {
 		}
 		return n
 	}
-	first := closedPort(t)
+	first := process.FreeAddr(t)
 	a := start("a", first, "")
 	b := start("b", "127.0.0.1:0", first)
 	c := start("data", "127.0.0.1:0", first)

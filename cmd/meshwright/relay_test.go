@@ -9,6 +9,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/atomicfile"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // testHub is a node that has the example fleet, and serves relays.
@@ -73,7 +75,7 @@ func (h *testHub) newToken(cluster string) string {
 
 // relayProcess is a running relay.
 type relayProcess struct {
-	*process
+	*program
 	url string // of its HTTP pages
 }
 
@@ -113,21 +115,9 @@ func (r relayProcess) waitUntilReady() {
 // replaceFile replaces a file at once, as Kubernetes does with those of a Secret.
 func replaceFile(t *testing.T, path, text string) {
 	t.Helper()
-	if err := os.WriteFile(path+".new", []byte(text), 0o600); err != nil {
+	if err := atomicfile.Write(path, []byte(text)); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Rename(path+".new", path); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func readText(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
 }
 
 // TestJoinTokenWithNewline passes the output of `cluster token` to a relay in each possible way.
@@ -138,8 +128,8 @@ func TestJoinTokenWithNewline(t *testing.T) {
 	for _, r := range []relayProcess{
 		h.startRelay(t.TempDir(), nil, "--join-token", token()),
 		h.startRelay(t.TempDir(), cli.Environment{"MESHWRIGHT_JOIN_TOKEN": token()}),
-		h.startRelay(t.TempDir(), nil, "--join-token-file", writeFile(t, token())),
-		h.startRelay(t.TempDir(), nil, "--config", writeFile(t, "join-token: |\n  "+token())),
+		h.startRelay(t.TempDir(), nil, "--join-token-file", testfile.Temp(t, token())),
+		h.startRelay(t.TempDir(), nil, "--config", testfile.Temp(t, "join-token: |\n  "+token())),
 	} {
 		r.waitUntilConnected("edge/shop-1")
 	}
@@ -220,7 +210,7 @@ func TestHubCAIsReadAgain(t *testing.T) {
 
 	replaceFile(t, file, "half a file")
 	r.waitForLog("the changed certificate files can't be used: the old ones stay in use", "holds no PEM certificate")
-	replaceFile(t, file, readText(t, h.authority.CAFile))
+	replaceFile(t, file, testfile.Read(t, h.authority.CAFile))
 	r.waitUntilConnected("edge/shop-1")
 }
 

@@ -6,6 +6,8 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // serverArgs returns the command line of a server on free ports. Later flags win.
@@ -15,7 +17,7 @@ func serverArgs(flags ...string) []string {
 
 // serverProcess is a running server.
 type serverProcess struct {
-	*process
+	*program
 	url     string // of its REST API, without TLS
 	xdsAddr string
 }
@@ -71,7 +73,7 @@ func TestFluentdCAIsReadAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer fluentd.Close()
-	var handshakes lockedBuffer
+	var handshakes process.Log
 	go func() {
 		for conn, err := fluentd.Accept(); err == nil; conn, err = fluentd.Accept() {
 			if conn.(*tls.Conn).Handshake() == nil {
@@ -82,6 +84,6 @@ func TestFluentdCAIsReadAgain(t *testing.T) {
 	}()
 	s := launchServer(t, "--fluentd-endpoint", "tls://"+fluentd.Addr().String(), "--fluentd-ca", old.CAFile)
 	s.waitForLog("certificate signed by unknown authority")
-	replaceFile(t, old.CAFile, readText(t, current.CAFile))
+	replaceFile(t, old.CAFile, testfile.Read(t, current.CAFile))
 	waitForLine(t, handshakes.String, "verified")
 }

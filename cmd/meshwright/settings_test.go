@@ -3,8 +3,6 @@ package main
 import (
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/server/relay"
 )
 
@@ -44,19 +43,10 @@ func setFlags(flags *pflag.FlagSet, args []string, env cli.Environment) error {
 	return cli.ReadSettings(flags, fileFlag, env, &file)
 }
 
-func writeFile(t *testing.T, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "settings.yaml")
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
 // TestPrecedence gives settings in several ways: the flag wins over the environment,
 // that over the file, and that over the default.
 func TestPrecedence(t *testing.T) {
-	file := writeFile(t, "data-dir: from-file\nrest-addr: 127.0.0.1:1\nxds-addr: [127.0.0.1:5, '[::1]:5']\ninsecure: true\nlog-level: warn\n")
+	file := testfile.Temp(t, "data-dir: from-file\nrest-addr: 127.0.0.1:1\nxds-addr: [127.0.0.1:5, '[::1]:5']\ninsecure: true\nlog-level: warn\n")
 	got, err := configure(
 		[]string{"--data-dir", "from-flag"},
 		cli.Environment{"MESHWRIGHT_CONFIG": file, "MESHWRIGHT_DATA_DIR": "from-env", "MESHWRIGHT_REST_ADDR": "127.0.0.1:2", "MESHWRIGHT_LOG_LEVEL": ""},
@@ -110,8 +100,8 @@ func testEverySetting[Config comparable](t *testing.T, flags *pflag.FlagSet, con
 			check("a flag with white space", []string{"--" + f.Name + "= " + value + "\n"}, nil)
 			check("a variable", nil, cli.Environment{cli.VariableName(f.Name): value})
 			check("a variable with white space", nil, cli.Environment{cli.VariableName(f.Name): " " + value + "\r\n"})
-			check("a key", []string{"--config", writeFile(t, f.Name+": "+value+"\n")}, nil)
-			check("a key with a newline", []string{"--config", writeFile(t, f.Name+": |\n  "+value+"\n")}, nil)
+			check("a key", []string{"--config", testfile.Temp(t, f.Name+": "+value+"\n")}, nil)
+			check("a key with a newline", []string{"--config", testfile.Temp(t, f.Name+": |\n  "+value+"\n")}, nil)
 		}
 		if valuesByType[f.Value.Type()] == nil || !strings.Contains(f.Usage, cli.VariableName(f.Name)) {
 			t.Errorf("%s: the test has no value of its type, or help does not name the environment variable", f.Name)
@@ -134,7 +124,7 @@ func TestInvalidSettings(t *testing.T) {
 		"bad variable": {"", cli.Environment{"MESHWRIGHT_INSECURE": "maybe"}, "environment variable MESHWRIGHT_INSECURE: "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := configure([]string{"--config", writeFile(t, c.file)}, c.env)
+			_, err := configure([]string{"--config", testfile.Temp(t, c.file)}, c.env)
 			if err == nil || !strings.Contains(err.Error(), c.want) || cli.ExitCode(err) != cli.ExitUsage {
 				t.Errorf("got %v, want %q", err, c.want)
 			}

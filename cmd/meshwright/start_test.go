@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // newStartDirectory returns a directory with the files that the command lines of these tests name.
@@ -24,7 +25,7 @@ func newStartDirectory(t *testing.T) string {
 	cert, key := authority.ServerFiles()
 	_, otherKey := authority.ServerFiles()
 	for name, text := range map[string]string{
-		"ca.pem": readText(t, authority.CAFile), "cert.pem": readText(t, cert), "key.pem": readText(t, key), "other-key.pem": readText(t, otherKey),
+		"ca.pem": testfile.Read(t, authority.CAFile), "cert.pem": testfile.Read(t, cert), "key.pem": testfile.Read(t, key), "other-key.pem": testfile.Read(t, otherKey),
 		"kubeconfig": kubeconfigFor("http://127.0.0.1:1"), "text": "{some text\n", "empty": "",
 		"keys": strings.Repeat("A", 43) + "=\n", "other-keys": strings.Repeat("E", 43) + "=\n",
 		"damaged-relay/identity.pem": "text",

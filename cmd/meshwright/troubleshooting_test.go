@@ -16,6 +16,8 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // symptom is a section of docs/troubleshooting.md, or a row of one of its tables. It has one
@@ -94,7 +96,7 @@ func TestTroubleshootingIsCovered(t *testing.T) {
 	type entry struct{ section, row string }
 	isRequired := map[entry]bool{}
 	section, isTableBody := "", false
-	for line := range strings.Lines(readText(t, "../../docs/troubleshooting.md")) {
+	for line := range strings.Lines(testfile.Read(t, "../../docs/troubleshooting.md")) {
 		switch heading, isHeading := strings.CutPrefix(strings.TrimSpace(line), "## "); {
 		case isHeading:
 			section = heading
@@ -131,7 +133,7 @@ func hasTest(t *testing.T, folder, name string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.ContainsFunc(files, func(file string) bool { return strings.Contains(readText(t, file), "\nfunc "+name+"(") })
+	return slices.ContainsFunc(files, func(file string) bool { return strings.Contains(testfile.Read(t, file), "\nfunc "+name+"(") })
 }
 
 // TestTroubleshooting provokes the symptoms that need nothing but the program.
@@ -160,7 +162,7 @@ var shopStatus = []string{"status", "edge/shop-1"}
 func startExample(t *testing.T, flags ...string) serverProcess {
 	t.Helper()
 	s := startReadyServer(t, flags...)
-	s.apply(readText(t, "../../deploy/example/fleet.yaml"))
+	s.apply(testfile.Read(t, "../../deploy/example/fleet.yaml"))
 	return s
 }
 
@@ -204,7 +206,7 @@ func provokeUnreadyNode(t *testing.T) {
 	s.stop()
 	startReadyServer(t, append(flags, "--replace")...)
 
-	own := closedPort(t)
+	own := process.FreeAddr(t)
 	s = launchServer(t, "--raft-addr", own, "--bootstrap-expect", "3", "--join", own+",127.0.0.1:1,127.0.0.1:2")
 	waitForPage(t, s.url+"/readyz", "only 1 of the 3 nodes that --join names answer")
 	s.waitForLog("127.0.0.1:2", "connection refused")
@@ -414,8 +416,8 @@ func provokeGenerationProblem(t *testing.T) {
 }
 
 func provokeUnreachableNameServer(t *testing.T) {
-	key := writeFile(t, `key "meshwright" { algorithm hmac-sha256; secret "c2VjcmV0"; };`)
-	s := startExample(t, "--dns-config", writeFile(t, "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: "+key+"}]"))
+	key := testfile.Temp(t, `key "meshwright" { algorithm hmac-sha256; secret "c2VjcmV0"; };`)
+	s := startExample(t, "--dns-config", testfile.Temp(t, "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: "+key+"}]"))
 	s.apply(`
 anchor: /v2/cluster-providers/edge/clusters/shop-1
 spec: {dns: {provider: rfc2136, zone: example.com}, gateways: [{name: ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
@@ -438,7 +440,7 @@ func provokeUnreachableOrchestrator(t *testing.T) {
 }
 
 func provokeFailingBackup(t *testing.T) {
-	s := startReadyServer(t, "--backup-dir", writeFile(t, "no directory"), "--backup-interval", "1s")
+	s := startReadyServer(t, "--backup-dir", testfile.Temp(t, "no directory"), "--backup-interval", "1s")
 	s.waitForLog("backup failed", "not a directory")
 	if got := s.run("", "backup", "--output", filepath.Join(t.TempDir(), "backup")); got.Code != cli.ExitOK {
 		t.Errorf("backup: %+v", got)
@@ -466,8 +468,8 @@ func provokeCertificateRenewal(t *testing.T) {
 		}
 	}
 	newCert, newKey := authority.ServerFiles()
-	replaceFile(t, cert, readText(t, newCert))
+	replaceFile(t, cert, testfile.Read(t, newCert))
 	waitForEach("the changed certificate files can't be used: the old ones stay in use")
-	replaceFile(t, key, readText(t, newKey))
+	replaceFile(t, key, testfile.Read(t, newKey))
 	waitForEach("certificate files reloaded")
 }

@@ -16,15 +16,15 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // buildProgram builds a program that does nothing, with a value for CGO_ENABLED.
 func buildProgram(t *testing.T, cgo string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "main.go"), []byte("package main\nfunc main() {}\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, "main.go"), "package main\nfunc main() {}\n")
 	cmd := exec.CommandContext(t.Context(), "go", "build", "-o", "program", "main.go")
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED="+cgo, "GOOS=linux")
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -41,11 +41,8 @@ func TestPack(t *testing.T) {
 		if _, err := pack(program, "localhost/program:1", filepath.Join(dir, file)); err != nil {
 			t.Fatal(err)
 		}
-		content, err := os.ReadFile(filepath.Join(dir, file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		archives = append(archives, string(content))
+		content := testfile.Read(t, filepath.Join(dir, file))
+		archives = append(archives, content)
 	}
 	if archives[0] != archives[1] {
 		t.Error("the same program gives two different archives")

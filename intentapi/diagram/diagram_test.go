@@ -3,20 +3,15 @@ package diagram
 import (
 	"encoding/xml"
 	"errors"
-	"flag"
 	"io"
-	"os"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
-
-var update = flag.Bool("update", false, "rewrite the pictures in testdata and in the documentation")
 
 // TestDiagrams draws the fleet of testdata/fleet.yaml in each language, and compares the files.
 func TestDiagrams(t *testing.T) {
@@ -25,18 +20,7 @@ func TestDiagrams(t *testing.T) {
 		t.Fatal(err)
 	}
 	for file, got := range map[string]string{"../../docs/images/calls.svg": SVG(g), "testdata/calls.dot": DOT(g), "testdata/calls.mermaid": Mermaid(g)} {
-		if *update {
-			if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(string(want), got); diff != "" {
-			t.Errorf("%s (-want +got); look at the picture, then go test -update ./intentapi/diagram:\n%s", file, diff)
-		}
+		golden.Check(t, file, got)
 	}
 }
 

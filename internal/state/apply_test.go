@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,6 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestApply runs the scenarios in testdata/apply. A line is a command:
@@ -37,20 +38,17 @@ import (
 // The indented lines below a command are its result.
 func TestApply(t *testing.T) {
 	eachFile(t, "testdata/apply/*.txt", func(t *testing.T, file string) {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		data := testfile.Read(t, file)
 		s := &scenario{t: t, set: NewSet(), at: time.Date(2026, 1, 1, 10, 0, 0, 0, time.UTC)}
 		var out strings.Builder
-		for line := range strings.Lines(string(data)) {
+		for line := range strings.Lines(data) {
 			if strings.HasPrefix(line, "\t") {
 				continue // the expected result
 			}
 			out.WriteString(line)
 			out.WriteString(s.line(strings.TrimSpace(line)))
 		}
-		golden(t, file, out.String())
+		golden.Check(t, file, out.String())
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 )
 
 // examples returns commands of every kind and method, by the names of their golden
@@ -121,7 +122,7 @@ func checkEncoding(t *testing.T, name string, c Command, f intent.Format) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	golden(t, fmt.Sprintf("testdata/command/%d/%s.hex", f, name), hex.Dump(entry))
+	golden.Check(t, fmt.Sprintf("testdata/command/%d/%s.hex", f, name), hex.Dump(entry))
 	got, err := DecodeCommand(entry, NewestFormat)
 	if err != nil {
 		t.Fatal(err)

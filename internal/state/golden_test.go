@@ -1,36 +1,13 @@
 package state
 
 import (
-	"flag"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/meshwright/meshwright/api/intent"
 )
-
-var update = flag.Bool("update", false, "rewrite the files in testdata with the current results")
-
-// golden compares a result with a file, or with -update rewrites the file.
-func golden(t *testing.T, file, got string) {
-	t.Helper()
-	if *update {
-		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("%s (-want +got):\n%s", file, diff)
-	}
-}
 
 // eachFile runs a test for each file that a pattern matches.
 func eachFile(t *testing.T, pattern string, test func(t *testing.T, file string)) {

@@ -6,20 +6,19 @@ import (
 	"encoding/base64"
 	"errors"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // keyFile writes a file of keys and returns its path.
 func keyFile(t testing.TB, keys ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "keys")
-	if err := os.WriteFile(path, []byte(strings.Join(keys, "\n")+"\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, strings.Join(keys, "\n")+"\n")
 	return path
 }
 

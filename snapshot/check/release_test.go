@@ -2,7 +2,6 @@ package check
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -10,18 +9,16 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestFirstReleases checks that the first release of every field in the pinned Istio API
 // is known. After an update of istio.io/api it prints the lines that firstRelease lacks.
 func TestFirstReleases(t *testing.T) {
-	text, err := os.ReadFile("testdata/istio-fields.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, "testdata/istio-fields.txt")
 	known := map[protoreflect.FullName]bool{}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(text) {
 		if message, fields, ok := strings.Cut(line, ":"); ok {
 			for name := range strings.FieldsSeq(fields) {
 				known[protoreflect.FullName("istio."+message+"."+name)] = true

@@ -1,7 +1,6 @@
 package generate_test
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,13 +15,13 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
-
-var update = flag.Bool("update", false, "rewrite the goldens in testdata")
 
 // TestGolden generates the objects for the fleet of each testdata/CASE/in.yaml. It
 // compares the objects of each cluster with out.PROVIDER.CLUSTER.yaml, the problems of
@@ -52,7 +51,7 @@ func TestGolden(t *testing.T) {
 					got[name+".problems"] = problems
 				}
 			}
-			if *update {
+			if *golden.Update {
 				writeGoldens(t, dir, got)
 			}
 			if diff := cmp.Diff(readGoldens(t, dir), got); diff != "" {
@@ -152,11 +151,8 @@ func readGoldens(t *testing.T, dir string) map[string]string {
 	}
 	files := map[string]string{}
 	for _, name := range names {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		files[name] = string(text)
+		text := testfile.Read(t, name)
+		files[name] = text
 	}
 	return files
 }

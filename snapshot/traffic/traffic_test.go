@@ -1,9 +1,7 @@
 package traffic
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,9 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite testdata/calls.txt")
 
 // TestCalls describes who may call whom in each fleet of package generate's tests, and compares the sentences
 // with testdata/calls.txt.
@@ -37,18 +34,7 @@ func TestCalls(t *testing.T) {
 		}
 	}
 	const file = "testdata/calls.txt"
-	if *update {
-		if err := os.WriteFile(file, []byte(got.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got.String(), "\n")); diff != "" {
-		t.Errorf("who may call whom (-want +got); after reading the difference, go test -update ./snapshot/traffic:\n%s", diff)
-	}
+	golden.Check(t, file, got.String())
 }
 
 // sentences describes each way of each call.

@@ -1,11 +1,12 @@
 package documents
 
 import (
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 const emcoGroup = "projects/p/composite-apps/ca/v1/deployment-intent-groups"
@@ -81,9 +82,7 @@ func TestInvalidEMCODocuments(t *testing.T) {
 func TestValues(t *testing.T) {
 	dir := t.TempDir()
 	values := dir + "/values.yaml"
-	if err := os.WriteFile(values, []byte("Project: p\nApps: [a, b]\nPort: 1000000\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, values, "Project: p\nApps: [a, b]\nPort: 1000000\n")
 	in := []file{{name: "in.yaml", data: []byte("{{ range .Apps }}{{ $.Project }}/{{ . }} {{ end }}{{ if .Absent }}x{{ end }}{{ .Port }}")}}
 	got, err := executeTemplates(in, values)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // TestAccess starts a node whose callers need credentials, and calls it as each kind of
@@ -24,7 +25,7 @@ func TestAccess(t *testing.T) {
 	c.XDSCert, c.XDSKey = c.RESTCert, c.RESTKey
 	c.RESTClientCA, c.XDSClientCA = authority.CAFile, authority.CAFile
 	c.OIDCIssuer, c.OIDCAudience, c.Admin = issuer.URL, accesstest.Audience, "root"
-	log := &buffer{}
+	log := &process.Log{}
 	c.LogOutput = log
 	n := start(t, c)
 

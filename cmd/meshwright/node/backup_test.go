@@ -4,14 +4,9 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/x509"
 	"encoding/base64"
-	"encoding/pem"
 	"io/fs"
-	"math/big"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -24,6 +19,11 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	mcp "istio.io/api/mcp/v1alpha1"
+
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 const (
@@ -188,7 +188,7 @@ func findText(t *testing.T, dir string, texts ...string) []string {
 // directory, backups and log. Without an EncryptionKeyFile it must be there: this shows
 // that the search finds keys.
 func TestPrivateKeyIsEncrypted(t *testing.T) {
-	certificate, key := keyPair(t)
+	certificate, key := fleettest.KeyPair().ServiceCertificate, fleettest.KeyPair().ServicePrivateKey
 	text, err := base64.StdEncoding.DecodeString(key)
 	if err != nil {
 		t.Fatal(err)
@@ -198,12 +198,10 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 	rand.Read(secret)
 	keyFile := filepath.Join(t.TempDir(), "encryption-keys")
 	encryptionKey := base64.StdEncoding.EncodeToString(secret)
-	if err := os.WriteFile(keyFile, []byte(encryptionKey), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, keyFile, encryptionKey)
 	for _, isEncrypted := range []bool{false, true} {
 		c := testConfig(t)
-		log := &buffer{}
+		log := &process.Log{}
 		c.LogOutput, c.LogLevel = log, "debug"
 		c.BackupDir = filepath.Join(c.DataDir, "backups")
 		c.BackupInterval = time.Second
@@ -215,9 +213,7 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 		mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
 		mustCall(t, n, 201, "PUT", tgURL+"/inbound-intents/web", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","serviceName":"web","port":80,"protocol":"HTTP",
 			"externalSupport":true,"externalName":"web.example","external":{"externalCerts":{"serviceCertificate":"`+certificate+`","servicePrivateKey":"`+key+`"}}}}`)
-		if err := os.WriteFile(filepath.Join(c.DataDir, "downloaded"), []byte(mustCall(t, n, 200, "GET", "/v2/backup", "")), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(c.DataDir, "downloaded"), mustCall(t, n, 200, "GET", "/v2/backup", ""))
 		waitForBackup(t, c.BackupDir)
 		if err := n.Stop(); err != nil {
 			t.Fatal(err)
@@ -238,38 +234,11 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 func waitForBackup(t *testing.T, dir string) {
 	t.Helper()
 	started := time.Now()
-	for deadline := started.Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		files, err := filepath.Glob(filepath.Join(dir, "*.backup"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range files {
-			if info, err := os.Stat(f); err == nil && info.ModTime().After(started) {
-				return
-			}
-		}
-	}
-	t.Fatal("no backup was made")
-}
-
-// keyPair returns a certificate and its key in the form that an intent has.
-func keyPair(t *testing.T) (certificate, key string) {
-	t.Helper()
-	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().AddDate(10, 0, 0)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	keyDER, err := x509.MarshalPKCS8PrivateKey(private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := func(kind string, der []byte) string {
-		return base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
-	}
-	return text("CERTIFICATE", der), text("PRIVATE KEY", keyDER)
+	wait.True(t, "a backup is made", func() bool {
+		files, _ := filepath.Glob(filepath.Join(dir, "*.backup")) // the pattern is valid
+		return slices.ContainsFunc(files, func(file string) bool {
+			info, err := os.Stat(file)
+			return err == nil && info.ModTime().After(started)
+		})
+	})
 }

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"runtime"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -69,9 +69,7 @@ func BenchmarkBackup(b *testing.B) {
 			rc := raftstore.DefaultConfig()
 			if encrypted {
 				rc.EncryptionKeyFile = filepath.Join(b.TempDir(), "encryption-keys")
-				if err := os.WriteFile(rc.EncryptionKeyFile, []byte(base64.StdEncoding.EncodeToString(make([]byte, 32))), 0o600); err != nil {
-					b.Fatal(err)
-				}
+				testfile.Write(b, rc.EncryptionKeyFile, base64.StdEncoding.EncodeToString(make([]byte, 32)))
 			}
 			store, set := openReadyStore(b, Config{DataDir: b.TempDir()}, rc), newIntentSet(b, 100_000)
 			size, before := &counting{}, metricstest.CPUTime(b)

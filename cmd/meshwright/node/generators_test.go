@@ -22,6 +22,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 const generatorURL = "/v2/dtc-controllers/limits"
@@ -89,13 +90,12 @@ func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int
 // waitForStatus waits until a status has a text.
 func waitForStatus(t *testing.T, n *Node, url, want string) {
 	t.Helper()
-	var text string
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		if text = mustCall(t, n, 200, "GET", url+"/status", ""); strings.Contains(text, want) {
-			return
+	wait.Within(t, time.Minute, "the status of "+url+" to have "+want, func() error {
+		if text := mustCall(t, n, 200, "GET", url+"/status", ""); !strings.Contains(text, want) {
+			return errors.New(text)
 		}
-	}
-	t.Fatalf("the status of %s never has %q: %s", url, want, text)
+		return nil
+	})
 }
 
 // startWithEntry starts a node whose cluster has an Istio resource, and an istiod.

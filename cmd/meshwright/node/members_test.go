@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // threeNodes starts nodes that bootstrap a store together, over mutual TLS.
@@ -24,7 +25,7 @@ func threeNodesOf(t *testing.T, authority *accesstest.Authority) []*Node {
 	var addrs []string
 	for range 3 {
 		c := testConfig(t)
-		c.RaftAddr, c.RaftCert, c.RaftKey, c.RaftCA, c.BootstrapExpect = freeAddr(t), cert, key, authority.CAFile, 3
+		c.RaftAddr, c.RaftCert, c.RaftKey, c.RaftCA, c.BootstrapExpect = process.FreeAddr(t), cert, key, authority.CAFile, 3
 		c.XDSCert, c.XDSKey = cert, key
 		configs, addrs = append(configs, c), append(addrs, c.RaftAddr)
 	}

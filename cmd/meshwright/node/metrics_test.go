@@ -2,7 +2,6 @@ package node
 
 import (
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // startWithTraffic starts a node that has done everything that metrics count.
@@ -48,9 +48,7 @@ func writeDNSSettings(t *testing.T) string {
 		"key":      `key "k" { algorithm hmac-sha256; secret "c2VjcmV0"; };`,
 		"dns.yaml": "zones: [{name: example.com, server: '127.0.0.1:1', keyFile: key}]",
 	} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), text)
 	}
 	return filepath.Join(dir, "dns.yaml")
 }

@@ -1,38 +1,20 @@
 package node
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"net"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 const clusterURL = "/v2/cluster-providers/edge/clusters/a"
-
-// buffer holds a log that is written and read at the same time.
-type buffer struct {
-	mu   sync.Mutex // guards text
-	text bytes.Buffer
-}
-
-func (b *buffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
-}
-
-func (b *buffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.String()
-}
 
 func testConfig(t *testing.T) Config {
 	t.Helper()
@@ -136,7 +118,7 @@ func TestDNSRebinding(t *testing.T) {
 // TestLogFormat checks that every event is a line of JSON.
 func TestLogFormat(t *testing.T) {
 	c := testConfig(t)
-	log := &buffer{}
+	log := &process.Log{}
 	c.LogOutput, c.LogLevel = log, "debug"
 	n := start(t, c)
 	putCluster(t, n)
@@ -181,7 +163,7 @@ func TestLogFormat(t *testing.T) {
 // new level hides all other events.
 func TestLogLevel(t *testing.T) {
 	c := testConfig(t)
-	log := &buffer{}
+	log := &process.Log{}
 	c.LogOutput = log
 	n := start(t, c)
 	read := func(path string) { mustCall(t, n, 200, "GET", path, "") }
@@ -216,7 +198,7 @@ func TestFailedStart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			good := testConfig(t)
-			good.RESTAddr, good.XDSAddr, good.RaftAddr = freeAddr(t), freeAddr(t), freeAddr(t)
+			good.RESTAddr, good.XDSAddr, good.RaftAddr = process.FreeAddr(t), process.FreeAddr(t), process.FreeAddr(t)
 			spoilt := good
 			test.spoil(&spoilt)
 			if _, err := Start(t.Context(), spoilt); err == nil || !strings.Contains(err.Error(), test.want) {
@@ -225,17 +207,6 @@ func TestFailedStart(t *testing.T) {
 			start(t, good)
 		})
 	}
-}
-
-// freeAddr returns an address with a free port.
-func freeAddr(t *testing.T) string {
-	t.Helper()
-	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer lis.Close()
-	return lis.Addr().String()
 }
 
 // TestInvalidConfig checks that errors name the flag, and that the node refuses to open

@@ -24,6 +24,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/server/relay"
 )
 
@@ -108,7 +109,7 @@ func joinToken(t *testing.T, n *Node) string {
 // TestRelay lets a relay join, revokes it, lets it join again, and deletes its cluster.
 func TestRelay(t *testing.T) {
 	servers := accesstest.NewAuthority(t)
-	c, log := testConfig(t), &buffer{}
+	c, log := testConfig(t), &process.Log{}
 	c.XDSCert, c.XDSKey = servers.ServerFiles()
 	c.XDSTLSAddr, c.LogOutput = "0.0.0.0:0", log // which others can reach, so that the server serves only clients with credentials
 	n := start(t, c)

@@ -8,7 +8,6 @@ import (
 	"encoding/pem"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestSignedBundle checks the signature of each format of a bundle, with OpenSSL and cosign
@@ -28,9 +28,7 @@ func TestSignedBundle(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name string, content []byte) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, content, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, content)
 		return path
 	}
 	privateDER, err1 := x509.MarshalPKCS8PrivateKey(private)

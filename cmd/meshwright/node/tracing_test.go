@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // traces is an OTLP collector that keeps its spans.
@@ -103,7 +104,7 @@ func putTraced(t *testing.T, n *Node, name, traceParent string) {
 // acknowledgment of an istiod, and that the caller decides whether there is one.
 func TestTraces(t *testing.T) {
 	got, endpoint := startCollector(t)
-	c, log := testConfig(t), &buffer{}
+	c, log := testConfig(t), &process.Log{}
 	c.OTLPEndpoint, c.LogOutput = endpoint, log
 	n := start(t, c)
 	putCluster(t, n)

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -25,6 +24,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 const groupsURL = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/"
@@ -281,9 +281,7 @@ func TestCredentials(t *testing.T) {
 func TestEtcdUser(t *testing.T) {
 	emcotest.SkipWithoutBinary(t)
 	password := filepath.Join(t.TempDir(), "password")
-	if err := os.WriteFile(password, []byte("wrong\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, password, "wrong\n")
 	f := startFleet(t, func(c *node.Config) { c.EMCOEtcdUser, c.EMCOEtcdPasswordFile = "meshwright", password })
 	f.createIntents("blue")
 	ctx, etcd := t.Context(), f.etcd
@@ -306,9 +304,7 @@ func TestEtcdUser(t *testing.T) {
 	if err := emco.Instantiate(ctx, blue); err == nil || !strings.Contains(err.Error(), "authentication failed") {
 		t.Errorf("with a wrong password, the orchestrator hears %v", err)
 	}
-	if err := os.WriteFile(password, []byte("right\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, password, "right\n")
 	if err := emco.Instantiate(ctx, blue); err != nil {
 		t.Error(err)
 	}

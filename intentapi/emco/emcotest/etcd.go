@@ -5,15 +5,11 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
-	"fmt"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
 	"slices"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -24,6 +20,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // StartEtcd starts an etcd that ends with the test, and returns its URL and a client. It
@@ -35,7 +32,7 @@ func StartEtcd(t testing.TB) (string, *clientv3.Client) {
 		address := startStandIn(t)
 		return address, connect(t, address, nil)
 	}
-	address := "http://" + freeAddr(t)
+	address := "http://" + process.FreeAddr(t)
 	startBinary(t, address)
 	return address, connect(t, address, nil)
 }
@@ -46,7 +43,7 @@ func StartTLSEtcd(t testing.TB, authority *accesstest.Authority) (string, *clien
 	t.Helper()
 	SkipWithoutBinary(t)
 	cert, key := authority.ServerFiles()
-	address := "https://" + freeAddr(t)
+	address := "https://" + process.FreeAddr(t)
 	startBinary(t, address, "--cert-file="+cert, "--key-file="+key, "--client-cert-auth", "--enable-grpc-gateway=false", "--trusted-ca-file="+authority.CAFile)
 	return address, connect(t, address, &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{authority.ClientCertificate(&x509.Certificate{})}})
 }
@@ -82,31 +79,8 @@ func startBinary(t testing.TB, address string, flags ...string) {
 	cmd := exec.Command(os.Getenv("TEST_ETCD"), append(flags, "--data-dir=data", "--log-level=error", "--unsafe-no-fsync",
 		"--listen-client-urls="+address, "--advertise-client-urls="+address,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=default="+peer)...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = t.TempDir(), t.Output(), t.Output()
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill() // fails only if it has gone already
-		_ = cmd.Wait()
-	})
-}
-
-// freeAddr returns an address with a free port below the range that the system uses for
-// outgoing connections, where another connection could take it at once.
-func freeAddr(t testing.TB) string {
-	t.Helper()
-	for {
-		listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000)))
-		if errors.Is(err, syscall.EADDRINUSE) {
-			continue
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer listener.Close()
-		return listener.Addr().String()
-	}
+	cmd.Dir = t.TempDir()
+	process.Start(t, cmd)
 }
 
 // keyValues serves the part of etcd's API that keeps keys. It has no history.

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Get returns the body of a page that a process serves. A status other than 200 is an error.
+// Get returns the body of a page that a process serves. A status other than 200 is an error,
+// which is returned with the body.
 func Get(url string) (string, error) {
 	client := http.Client{Timeout: 10 * time.Second}
 	resp, err := client.Get(url)

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 func mustOpen(t testing.TB, dir string) *BoltStore {
@@ -157,9 +159,7 @@ func TestFlippedBytes(t *testing.T) {
 			at = at/4096*4096 + rand.IntN(128) // heads and elements have the most ways to go wrong
 		}
 		data[at] ^= 1 << rand.IntN(8)
-		if err := os.WriteFile(path, data, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, data)
 		s, err := Open(dir)
 		if err != nil {
 			if !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), path) {
@@ -205,9 +205,7 @@ func TestOtherFiles(t *testing.T) {
 		"cut in the middle":  sound[:len(sound)/3],
 		"zeros at the end":   append(sound[:len(sound)/3:len(sound)/3], make([]byte, 2*len(sound)/3)...),
 	} {
-		if err := os.WriteFile(path, data, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, data)
 		if _, err := Open(dir); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: error %v, want that %s is damaged", name, err, path)
 		}

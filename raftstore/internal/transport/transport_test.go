@@ -1,41 +1,23 @@
 package transport
 
 import (
-	"bytes"
 	"io"
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
-
-// logBuffer can be read while a logger writes to it.
-type logBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *logBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *logBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
-}
 
 // serve starts a transport on loopback whose handler counts the requests that it
 // lets through.
-func serve(t *testing.T, node, store string) (tr *Transport, log *logBuffer, requests *int) {
+func serve(t *testing.T, node, store string) (tr *Transport, log *process.Log, requests *int) {
 	t.Helper()
-	log, requests = &logBuffer{}, new(int)
+	log, requests = &process.Log{}, new(int)
 	tr, err := Listen(Config{
 		NodeID: raft.ServerID(node), StoreID: store, ListenAddr: "127.0.0.1:0", Network: TCP,
 		Logger: slog.New(slog.NewTextHandler(log, nil)),

@@ -2,7 +2,6 @@ package analysis
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,6 +10,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -27,9 +27,7 @@ func lines(findings []Finding) string {
 func readStream(t *testing.T, stream string) []resource.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "objects.yaml")
-	if err := os.WriteFile(file, []byte(stream), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, stream)
 	return readObjects(t, file)
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -83,12 +84,9 @@ func TestIstioCases(t *testing.T) {
 // readIstioCases reads the table of cases out of the source of Istio's test.
 func readIstioCases(t *testing.T, folder string) []istioCase {
 	t.Helper()
-	messages, err := os.ReadFile(filepath.Join(folder, "msg", "messages.gen.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	messages := testfile.Read(t, filepath.Join(folder, "msg", "messages.gen.go"))
 	codes := map[string]string{}
-	for _, m := range regexp.MustCompile(`(\w+) = diag\.NewMessageType\(diag\.\w+, "(\w+)"`).FindAllStringSubmatch(string(messages), -1) {
+	for _, m := range regexp.MustCompile(`(\w+) = diag\.NewMessageType\(diag\.\w+, "(\w+)"`).FindAllStringSubmatch(messages, -1) {
 		codes[m[1]] = m[2]
 	}
 	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(folder, "analyzers", "analyzers_test.go"), nil, 0)
