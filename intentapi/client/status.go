@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"net/url"
-	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -24,6 +23,10 @@ func (c *Client) ClusterStatus(ctx context.Context, cluster intent.Path) (status
 // IntentStatus returns the delivery of an intent to each cluster. With wait, the server holds the
 // request until the status is final, or for about a minute.
 func (c *Client) IntentStatus(ctx context.Context, p intent.Path, wait bool) (status response.IntentStatus, err error) {
-	err = c.Get(ctx, string(p)+"/status", url.Values{"wait": {strconv.FormatBool(wait)}}, &status)
+	query := url.Values{}
+	if wait {
+		query.Set("wait", "true")
+	}
+	err = c.Get(ctx, string(p)+"/status", query, &status)
 	return status, err
 }
