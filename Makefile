@@ -9,8 +9,8 @@ VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo unknown)
 export CGO_ENABLED := 0
 export GOFLAGS     := -trimpath -buildvcs=false -tags=nomsgpack
 
-# The tests take programs from the PATH. Those that it lacks are installed or built in bin.
-export PATH := $(PATH):$(BIN):$(BIN)/conda/bin
+# The tests take programs from the PATH. The pinned versions in bin come first.
+export PATH := $(BIN)/conda/bin:$(BIN):$(PATH)
 
 IMAGE   ?= localhost/meshwright:$(shell sed -n 's/^appVersion: //p' deploy/helm/meshwright/Chart.yaml)
 GOBUILD := go build -ldflags='-s -w -X main.version=$(VERSION)'

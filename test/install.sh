@@ -4,6 +4,7 @@
 #   install.sh apt PROGRAM[=PACKAGE]...
 #   install.sh conda PREFIX PROGRAM=PACKAGE[=VERSION]...
 #
+# With micromamba, the pinned version is installed even if the PATH has another one.
 # A PROGRAM may also be the absolute path of a file. The packages are Debian's or conda-forge's.
 set -euo pipefail
 source=$1
@@ -16,6 +17,7 @@ fi
 programs=() packages=()
 for item in "$@"; do
   program=${item%%=*}
+  if [ "$source" = conda ] && command -v micromamba >/dev/null; then program=$prefix/bin/$program; fi
   if ! command -v "$program" >/dev/null && [[ $program != /* || ! -e $program ]]; then
     programs+=("$program") packages+=("${item#*=}")
   fi

@@ -102,7 +102,7 @@ func TestCharts(t *testing.T) {
 			}
 			c.Helm(t, "upgrade", "--install", name, chart, "--namespace", name, "--create-namespace", "--values", values)
 			manifest := c.Helm(t, "get", "manifest", name, "--namespace", name)
-			c.Kubectl(t, manifest, "apply", "--namespace", name, "--server-side", "--dry-run=server", "--validate=strict", "-f", "-")
+			c.Kubectl(t, manifest, "apply", "--namespace", name, "--server-side", "--force-conflicts", "--dry-run=server", "--validate=strict", "-f", "-")
 			got := strings.Fields(c.Kubectl(t, manifest, "get", "--namespace", name, "-f", "-",
 				"-o", `go-template={{range .items}}{{.kind}}/{{.metadata.name}} {{end}}`))
 			slices.Sort(got)

@@ -92,7 +92,8 @@ func (c *Cluster) send(t testing.TB, method, path, body string) (status int, ans
 // Kubectl runs kubectl, and returns its output. It fails the test if kubectl fails.
 func (c *Cluster) Kubectl(t testing.TB, stdin string, args ...string) string {
 	t.Helper()
-	return run(t, c.Command(t, "kubectl", args...), stdin)
+	// Before 1.33, kubectl reads any input that begins with a brace as JSON.
+	return run(t, c.Command(t, "kubectl", args...), "---\n"+stdin)
 }
 
 // Helm runs helm, and returns its output. It fails the test if helm fails.
