@@ -5,8 +5,8 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
 )
@@ -37,7 +37,7 @@ func BenchmarkOneChange(b *testing.B) {
 	}
 }
 
-// BenchmarkRestart measures what a node builds after a restart: until it is ready, until
+// BenchmarkRestart measures a node's builds after a restart: until it is ready, until
 // it has the summaries of all clusters, and until it has all their snapshots. B/intent is
 // the memory that the result needs.
 func BenchmarkRestart(b *testing.B) {

@@ -8,7 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -18,7 +19,7 @@ import (
 // builder generates and encodes the objects that follow from one Set. Clusters with
 // equal objects share them.
 type builder struct {
-	set            *intent.Set
+	set            *state.Set
 	pool           *resourcePool
 	shared         *sharedCache // Istio resources, which outlive a Set
 	sharedInSet    sharedCache  // all other units
@@ -37,7 +38,7 @@ type sharedKey struct {
 	unit      *intent.Object
 	variant   plan.Variant
 	namespace string
-	set       *intent.Set // nil for an Istio resource, which depends on nothing else
+	set       *state.Set // nil for an Istio resource, which depends on nothing else
 }
 
 func (c *sharedCache) get(of sharedKey) *generated {
@@ -65,7 +66,7 @@ func (c *sharedCache) clear() {
 // unitBuild generates one unit for one cluster after another.
 type unitBuild struct {
 	*builder
-	set       *intent.Set    // that the clusters get
+	set       *state.Set     // that the clusters get
 	unit      *intent.Object // nil: there is no such intent
 	clusters  []intent.Path  // for which it is built, in path order
 	variantOf func(cluster *intent.Object) plan.Variant
@@ -75,7 +76,7 @@ type unitBuild struct {
 	lastShared  *generated
 }
 
-func (b *builder) unitBuild(set *intent.Set, path intent.Path, clustersOf affected.ClusterLister) *unitBuild {
+func (b *builder) unitBuild(set *state.Set, path intent.Path, clustersOf affected.ClusterLister) *unitBuild {
 	out := &unitBuild{builder: b, set: set, unit: set.Get(path)}
 	if out.unit != nil {
 		out.clusters, out.variantOf = clustersOf(set, out.unit), plan.VariantsOf(set, out.unit)
@@ -83,7 +84,7 @@ func (b *builder) unitBuild(set *intent.Set, path intent.Path, clustersOf affect
 	return out
 }
 
-// forCluster returns what the unit makes for a cluster, or nil if the unit does not
+// forCluster returns the unit's output for a cluster, or nil if the unit does not
 // concern the cluster. See [builder.generate].
 func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool bool) (made *generated, reliable bool) {
 	if _, concerned := slices.BinarySearch(u.clusters, cluster); !concerned {
@@ -103,7 +104,7 @@ func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool boo
 // generate makes a unit's objects for one cluster. If a generator panics, the unit keeps
 // its last good objects and reports a problem, and reliable is false. Objects that are
 // kept come from the pool.
-func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *generated, usePool bool) (made *generated, reliable bool) {
+func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, last *generated, usePool bool) (made *generated, reliable bool) {
 	defer func() {
 		if r := recover(); r != nil {
 			b.log.Error("generator panicked", "intent", string(unit.Path), "cluster", cluster.Path.ClusterName(), "panic", fmt.Sprint(r))
@@ -127,8 +128,8 @@ func (b *builder) generate(set *intent.Set, unit, cluster *intent.Object, last *
 	return made, true
 }
 
-// encode runs the generators of a unit, and encodes what they make.
-func (b *builder) encode(set *intent.Set, unit, cluster *intent.Object, usePool bool) *generated {
+// encode plans and renders a unit, and encodes its objects.
+func (b *builder) encode(set *state.Set, unit, cluster *intent.Object, usePool bool) *generated {
 	b.generatedCount.Add(1)
 	resources, problems := generate.Configs(plan.Build(set, unit, cluster))
 	made := &generated{problems: problems, owner: plan.OwnerOf(set, unit, cluster), isAmbient: plan.UsesAmbient(set, unit, cluster)}
@@ -147,7 +148,7 @@ func (b *builder) encode(set *intent.Set, unit, cluster *intent.Object, usePool 
 }
 
 // A unitLister lists units that have objects on a cluster.
-type unitLister func(set *intent.Set, cluster intent.Path) []intent.Path
+type unitLister func(set *state.Set, cluster intent.Path) []intent.Path
 
 // build builds a cluster's snapshot out of some units. It returns nil if there is no such
 // cluster.

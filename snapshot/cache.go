@@ -2,7 +2,6 @@ package snapshot
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -10,7 +9,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -18,18 +18,18 @@ import (
 // Source is the store that a Cache reads.
 type Source interface {
 	// Set is the current Set.
-	Set() *intent.Set
+	Set() *state.Set
 	// Changed is closed at the next change of Set.
 	Changed() <-chan struct{}
 	// Since lists the transactions after a revision, in order; false when they
 	// are no longer all known.
-	Since(intent.Revision) ([]intent.Transaction, bool)
+	Since(intent.Revision) ([]state.Transaction, bool)
 	// WaitReady returns once the Set holds everything that was committed, or
 	// with the reason why it never will.
 	WaitReady(context.Context) error
 }
 
-// Config holds what a Cache needs.
+// Config holds the dependencies and settings of a Cache.
 type Config struct {
 	Source     Source
 	Logger     *slog.Logger
@@ -57,7 +57,7 @@ type Cache struct {
 	metrics *metrics
 	pool    *resourcePool
 	shared  sharedCache
-	state   *state // owned by Run
+	built   *builtState // owned by Run
 
 	revision atomic.Uint64
 	ready    atomic.Bool
@@ -72,7 +72,7 @@ type Cache struct {
 	advanced  chan struct{} // closed when revision moves on
 }
 
-// clusterEntry holds what readers see of a cluster, and its watches.
+// clusterEntry holds the published state of a cluster, and its watches.
 type clusterEntry struct {
 	snapshot       *Snapshot // nil unless the cluster is, or was just, watched
 	summary        *Summary  // nil until it is built, and for an unknown cluster
@@ -86,7 +86,7 @@ func New(config Config) *Cache {
 		config:  config,
 		metrics: newMetrics(config.Registerer),
 		pool:    newResourcePool(),
-		state: &state{
+		built: &builtState{
 			snapshots: map[intent.Path]*Snapshot{}, summaries: map[intent.Path]*Summary{}, unbuilt: map[intent.Path]struct{}{},
 		},
 		requests: make(chan struct{}, 1),
@@ -119,22 +119,22 @@ func (c *Cache) Summary(cluster intent.Path) *Summary {
 
 // Build builds a cluster's snapshot from a Set, for the caller only: the cache does
 // not keep it. It returns nil if the Set has no such cluster.
-func (c *Cache) Build(set *intent.Set, cluster intent.Path) *Snapshot {
+func (c *Cache) Build(set *state.Set, cluster intent.Path) *Snapshot {
 	return c.buildUnits(set, cluster, plan.ClusterUnits)
 }
 
 // BuildFor is like Build, but builds only the part of the snapshot that concerns one
 // intent.
-func (c *Cache) BuildFor(set *intent.Set, cluster, of intent.Path) *Snapshot {
-	return c.buildUnits(set, cluster, func(set *intent.Set, cluster intent.Path) []intent.Path {
+func (c *Cache) BuildFor(set *state.Set, cluster, of intent.Path) *Snapshot {
+	return c.buildUnits(set, cluster, func(set *state.Set, cluster intent.Path) []intent.Path {
 		return plan.UnitsOfIntent(set, cluster, of)
 	})
 }
 
 // Rebuild returns the snapshot of the same cluster from another Set, given the changes that
-// lead there from the Set of snap. It builds only what the changes concern. Like Build, it
+// lead there from the Set of snap. It builds only the affected units. Like Build, it
 // is for the caller only, and returns nil if there is no such cluster.
-func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.Change) *Snapshot {
+func (c *Cache) Rebuild(snap *Snapshot, old, next *state.Set, changes []state.Change) *Snapshot {
 	old, next = old.ForCluster(snap.Cluster), next.ForCluster(snap.Cluster)
 	record := next.Get(snap.Cluster)
 	if record == nil {
@@ -151,7 +151,7 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *intent.Set, changes []intent.
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))
 }
 
-func (c *Cache) buildUnits(set *intent.Set, cluster intent.Path, units unitLister) *Snapshot {
+func (c *Cache) buildUnits(set *state.Set, cluster intent.Path, units unitLister) *Snapshot {
 	b := builder{set: set, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
 	return b.build(cluster, units, false, 1)
 }
@@ -166,59 +166,10 @@ func (c *Cache) Advanced() <-chan struct{} {
 	return c.advanced
 }
 
-// IsReady reports whether the store has caught up with what was committed, and the
+// IsReady reports whether the store has caught up with the commit index, and the
 // cache has built from it. Before that, the server must send nothing: istiod would
-// delete what is missing.
+// delete the missing objects.
 func (c *Cache) IsReady() bool { return c.ready.Load() }
 
 // IsComplete reports whether every cluster has a summary.
 func (c *Cache) IsComplete() bool { return c.complete.Load() }
-
-// Run waits until the store is ready, then follows its changes until ctx ends. In
-// between it builds the snapshots of clusters that somebody starts to watch and, when
-// it has nothing else to do, the summaries of all others.
-func (c *Cache) Run(ctx context.Context) error {
-	if err := c.config.Source.WaitReady(ctx); err != nil {
-		if ctx.Err() != nil {
-			return nil //nolint:nilerr // the caller stopped it
-		}
-		return fmt.Errorf("wait for the store: %w", err)
-	}
-	evict := time.NewTicker(c.config.IdleTimeout)
-	defer evict.Stop()
-	for ctx.Err() == nil {
-		changed := c.config.Source.Changed()
-		if c.refresh(c.config.Source.Set()) {
-			continue
-		}
-		select {
-		case <-ctx.Done():
-		case <-evict.C:
-		case <-c.requests:
-		case <-changed:
-			c.debounce(ctx)
-		}
-	}
-	return nil
-}
-
-// debounce waits until no change has come for DebounceAfter, at most for DebounceMax.
-func (c *Cache) debounce(ctx context.Context) {
-	deadline := time.NewTimer(c.config.DebounceMax)
-	defer deadline.Stop()
-	for {
-		idle := time.NewTimer(c.config.DebounceAfter)
-		select {
-		case <-ctx.Done():
-			idle.Stop()
-			return
-		case <-deadline.C:
-			idle.Stop()
-			return
-		case <-idle.C:
-			return
-		case <-c.config.Source.Changed():
-			idle.Stop()
-		}
-	}
-}

@@ -11,8 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -259,7 +260,7 @@ func TestPanicKeepsLastObjects(t *testing.T) {
 }
 
 // TestPanicInFirstBuild checks that a snapshot is not complete when a generator panics while
-// nobody knows what the cluster has, and that it is complete once the generator works again.
+// the cluster's objects are unknown, and that it is complete once the generator works again.
 func TestPanicInFirstBuild(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("x", 1)))
@@ -301,7 +302,7 @@ func newCache(m *fleettest.MemoryStore) *Cache {
 }
 
 // buildAll builds until no cluster is missing.
-func (c *Cache) buildAll(set *intent.Set) {
+func (c *Cache) buildAll(set *state.Set) {
 	for c.refresh(set) {
 	}
 }

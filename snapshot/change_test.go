@@ -9,10 +9,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	networking "istio.io/api/networking/v1alpha3"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -71,7 +72,7 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 }
 
 // snapshotsOf returns the snapshots of all clusters.
-func snapshotsOf(set *intent.Set, cache *Cache) map[intent.Path]*Snapshot {
+func snapshotsOf(set *state.Set, cache *Cache) map[intent.Path]*Snapshot {
 	out := map[intent.Path]*Snapshot{}
 	for cluster := range set.List(intent.KindCluster, "") {
 		out[cluster.Path] = cache.Snapshot(cluster.Path)
@@ -79,7 +80,7 @@ func snapshotsOf(set *intent.Set, cache *Cache) map[intent.Path]*Snapshot {
 	return out
 }
 
-// counters returns the metrics that count what was built, by name.
+// counters returns the metrics that count builds, by name.
 func counters(t testing.TB, m *metrics) map[string]float64 {
 	t.Helper()
 	reg := prometheus.NewRegistry()
@@ -187,7 +188,7 @@ func typeChangeTests(t *testing.T) []typeChangeTest {
 }
 
 // versionsOf returns the versions of all types of all clusters, by "cluster Kind".
-func versionsOf(set *intent.Set, cache *Cache) map[string]string {
+func versionsOf(set *state.Set, cache *Cache) map[string]string {
 	out := map[string]string{}
 	for cluster := range set.List(intent.KindCluster, "") {
 		snap := cache.Snapshot(cluster.Path)

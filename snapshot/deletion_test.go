@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestDeletionLeavesNothing deletes random fleets, and checks that nothing is left in the
@@ -63,7 +63,7 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 			t.Errorf("host %s still has the address %v", full.Host(o), vip)
 		}
 	}
-	s := cache.state
+	s := cache.built
 	if left := len(s.snapshots) + len(s.summaries) + len(s.unbuilt) + len(cache.clusters); left > 0 {
 		t.Errorf("the Cache still has %d entries", left)
 	}

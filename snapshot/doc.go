@@ -4,10 +4,10 @@
 //
 // This is how a revision of the store becomes a cluster's snapshot:
 //
-//  1. [Cache.Run] hears that the store has a new [intent.Set].
+//  1. [Cache.Run] hears that the store has a new [state.Set].
 //  2. It waits a moment for more changes, see [Config].
-//  3. It asks package generate which intents and clusters the changes concern.
-//  4. Package generate makes the objects of those intents, once for each variant of those clusters.
+//  3. It asks package affected which intents and clusters the changes concern.
+//  4. Packages plan and generate make the objects of those intents, once for each variant of those clusters.
 //  5. Package resource encodes and hashes each object once.
 //  6. The objects that differ go into a new [ResourceSet] for each changed type.
 //     Clusters with equal sets share one, and its encoded messages.
@@ -16,5 +16,5 @@
 //
 // A cluster that nobody watches has a [Summary] only: versions and sizes.
 //
-// [Preview] returns what a change would do to each cluster, before anybody stores it.
+// [Preview] returns the effect that a change would have on each cluster, before anybody stores it.
 package snapshot

@@ -14,7 +14,7 @@ import (
 
 // sharedBytes remembers an encoded message for as long as some stream holds
 // it: streams that send the same message share its bytes, and nobody keeps
-// what nobody sends.
+// an unused message.
 type sharedBytes struct {
 	first  weak.Pointer[byte]
 	length int
@@ -121,7 +121,7 @@ func (s *ResourceSet) EncodeDeltaFrom(have map[string]string, typeURL string, ve
 	return s.message(key, func() []byte { return s.encodeChanges(changed, removed, typeURL) })
 }
 
-// changesSince lists what leads from an older set to this one.
+// changesSince lists the changes that lead from an older set to this one.
 func (s *ResourceSet) changesSince(old *ResourceSet) (changed []*resource.Resource, removed []string) {
 	if old == nil {
 		return slices.Collect(s.All()), nil

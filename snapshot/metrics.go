@@ -17,7 +17,7 @@ type metrics struct {
 func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		builds: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "meshwright_snapshot_builds_total", Help: "Builds, by scope: everything, what a change concerned, or clusters that were not built yet.",
+			Name: "meshwright_snapshot_builds_total", Help: "Builds, by scope: everything, the units that a change affected, or clusters that were not built yet.",
 		}, []string{"scope"}),
 		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "meshwright_snapshot_build_seconds", Help: "Time to build the snapshots after a change.",

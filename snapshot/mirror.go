@@ -1,12 +1,12 @@
 package snapshot
 
 import (
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Mirror holds snapshots that another server has built, and provides them as a [Cache]
-// does. A relay fills it with what it receives.
+// does. A relay fills it with the updates that it receives.
 type Mirror struct{ cache *Cache }
 
 // NewMirror returns an empty Mirror. It is not ready before the first Publish.
@@ -27,7 +27,7 @@ func (m *Mirror) Revision() intent.Revision { return m.cache.Revision() }
 // Advanced returns a channel that is closed at the next Publish.
 func (m *Mirror) Advanced() <-chan struct{} { return m.cache.Advanced() }
 
-// TypeUpdate is what has changed of one type: objects that are new or different, and the
+// TypeUpdate is the change of one type: objects that are new or different, and the
 // namespace/name of removed ones.
 type TypeUpdate struct {
 	Changed []*resource.Resource

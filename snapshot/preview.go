@@ -13,19 +13,20 @@ import (
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Preview returns what a change does to each cluster. It compares the objects of all
+// Preview returns the effect of a change on each cluster. It compares the objects of all
 // affected units together, because an object may move from one unit to another. It leaves
 // out an object unless canShow returns true for its cluster and the intents that it comes
 // from; a nil canShow means all objects.
-func Preview(old, next *intent.Set, changes []intent.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
+func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
 	d := &response.Preview{Revision: old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
 	before, after, err := affectedObjects(transitions(old, next, changes), canShow)
 	if err != nil {
@@ -45,7 +46,7 @@ func Preview(old, next *intent.Set, changes []intent.Change, canShow func(cluste
 
 // ChangedClusters lists the clusters whose objects differ between two Sets, in path order. It takes
 // the Sets as they are, whatever rollouts they have.
-func ChangedClusters(old, next *intent.Set, changes []intent.Change) ([]intent.Path, error) {
+func ChangedClusters(old, next *state.Set, changes []state.Change) ([]intent.Path, error) {
 	before, after, err := affectedObjects([]*transition{{old: old, next: next, changes: changes, isDefault: true}}, nil)
 	return slices.DeleteFunc(sortedClusters(before, after), func(cluster intent.Path) bool {
 		return maps.EqualFunc(before[cluster], after[cluster], sameObject)
@@ -70,7 +71,7 @@ func affectedObjects(all []*transition, canShow func(intent.Path, ...intent.Path
 type objectsByCluster map[intent.Path]map[response.ObjectRef]*resource.Resource
 
 // add generates the objects of one unit for its clusters that make a transition.
-func (m objectsByCluster) add(t *transition, set *intent.Set, path intent.Path, canShow func(intent.Path, ...intent.Path) bool) error {
+func (m objectsByCluster) add(t *transition, set *state.Set, path intent.Path, canShow func(intent.Path, ...intent.Path) bool) error {
 	unit := set.Get(path)
 	if unit == nil {
 		return nil
@@ -104,7 +105,7 @@ func sortedClusters[V any](a, b map[intent.Path]V) []intent.Path {
 	return slices.Compact(keys)
 }
 
-// compareObjects adds what differs between two states of the cluster.
+// compareObjects adds the differences between two states of the cluster.
 func compareObjects(c *response.ClusterDiff, before, after map[response.ObjectRef]*resource.Resource) error {
 	for _, ref := range sortRefs(after) {
 		now, was := after[ref], before[ref]
@@ -132,7 +133,7 @@ func compareObjects(c *response.ClusterDiff, before, after map[response.ObjectRe
 }
 
 // redactedManifest returns an object's manifest with hashes instead of a Secret's values,
-// so that a preview shows that they change, but not what they are.
+// so that a preview shows that they change, but not their content.
 func redactedManifest(o *resource.Resource) (map[string]any, error) {
 	manifest, err := o.Manifest()
 	if err != nil || o.Type.ID != resource.Secret {

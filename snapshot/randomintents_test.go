@@ -8,14 +8,15 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
-// randomOp returns the operations of a random write. It never deletes what does not exist,
+// randomOp returns the operations of a random write. It never deletes a missing object,
 // because that would refuse the whole transaction.
-func randomOp(t *testing.T, rt *rapid.T, set *intent.Set) []intent.Op {
+func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 	remove := func(p intent.Path) []intent.Op {
 		if set.Get(p) == nil {
 			return nil
@@ -183,8 +184,8 @@ func randomGenerator(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
 	return fleettest.PutOp(t, path, &intent.GeneratorSpec{Host: "localhost", Port: 1, Priority: rapid.IntRange(1, 3).Draw(rt, "priority")})
 }
 
-// randomGeneratorResult returns the operations that register a generator and store what it
-// gave a cluster: objects that may belong to intents.
+// randomGeneratorResult returns the operations that register a generator and store its
+// result for a cluster: objects that may belong to intents.
 func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.Path) []intent.Op {
 	spec := &intent.GeneratorResultSpec{}
 	names := map[string]bool{}

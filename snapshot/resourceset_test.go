@@ -87,7 +87,7 @@ func encodedEntry(t *testing.T, o *resource.Resource, host string) *anypb.Any {
 }
 
 // TestDelta decodes deltas with the protobuf library: from the previous set, from an older
-// one, from nothing, and from what a client says it has.
+// one, from nothing, and from the versions that a client reports.
 func TestDelta(t *testing.T) {
 	s := newResourcePool()
 	a, b, c := newEntry(t, "a", "a.global"), newEntry(t, "b", "b.global"), newEntry(t, "c", "c.global")

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// RetainFrom returns s plus what old has and s no longer has. The server sends this set
-// first, because other objects of the client may still refer to what was removed. When the
+// RetainFrom returns s plus the parts of old that s has removed. The server sends this set
+// first, because other objects of the client may still refer to those parts. When the
 // client has all new objects, the server sends s itself. RetainFrom returns s if nothing
 // has to be kept.
 //
@@ -54,7 +54,7 @@ func (s *ResourceSet) RetainFrom(old *ResourceSet) *ResourceSet {
 // maxRetained is how many results of RetainFrom a set remembers.
 const maxRetained = 8
 
-// retainers holds, for each type, the function that finds what to add to a set, or to
+// retainers holds, for each type, the function that finds the objects to add to a set, or to
 // change in it, so that it provides everything that an older one does.
 var retainers = [resource.TypeCount]func(old, next *ResourceSet) []objectChange{
 	resource.ServiceEntry:          retainHosts,

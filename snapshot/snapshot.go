@@ -1,15 +1,14 @@
 package snapshot
 
 import (
-	"cmp"
-	"fmt"
 	"iter"
 	"slices"
 	"strings"
 
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -27,37 +26,6 @@ type Snapshot struct {
 
 	*view
 }
-
-// generated holds the objects that one intent makes for one cluster. Such an intent
-// is called a unit: an inbound with all that stands below it, an outbound, an Istio
-// resource, or a group.
-type generated struct {
-	objects  []*resource.Resource
-	problems []plan.Problem
-	owner    intent.Path // the unit that makes the objects which several units share; mostly this one
-
-	// isUnknown says that a defect in a generator kept the objects from being made, and that
-	// nobody knows which ones the cluster has.
-	isUnknown bool
-	isAmbient bool // see [plan.UsesAmbient]
-
-	hash setHash // of the unit's path and all of the above
-}
-
-// seal sets the hash. The unit does not change afterwards.
-func (g *generated) seal(unit intent.Path) *generated {
-	content := fmt.Appendf(nil, "%s %s %t %t %q", unit, g.owner, g.isUnknown, g.isAmbient, g.problems)
-	for _, o := range g.objects {
-		content = append(content, o.Hash[:]...)
-	}
-	g.hash = hashOf(content)
-	return g
-}
-
-// nothing is what a unit makes for a cluster that it does not concern.
-var nothing generated
-
-func (g *generated) orNothing() *generated { return cmp.Or(g, &nothing) }
 
 // newSnapshot returns the snapshot of a cluster with a view.
 func newSnapshot(cluster *intent.Object, revision intent.Revision, v *view) *Snapshot {
@@ -92,7 +60,7 @@ func (s *Snapshot) Objects() iter.Seq[*resource.Resource] {
 }
 
 // IsComplete reports whether the snapshot has the objects of all intents. If it has not,
-// because of a defect in a generator, clusters must keep what they have.
+// because of a defect in a generator, clusters must keep their objects.
 func (s *Snapshot) IsComplete() bool { return s.summary.unknown == 0 }
 
 // Len counts the objects.
@@ -159,8 +127,8 @@ func (s *Snapshot) unitsBelow(p intent.Path) iter.Seq2[intent.Path, *generated] 
 	}
 }
 
-// Warnings lists what is legal but unwise about the intents that concern the cluster.
-func (s *Snapshot) Warnings(set *intent.Set) []plan.Problem {
+// Warnings lists the legal but unwise settings of the intents that concern the cluster.
+func (s *Snapshot) Warnings(set *state.Set) []plan.Problem {
 	var out []plan.Problem
 	for unit := range s.unitsBelow("") {
 		if o := set.Get(unit); o != nil {

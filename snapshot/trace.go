@@ -8,7 +8,7 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // tracerName names this package in traces. Ask otel for the tracer at each use: one
@@ -26,7 +26,7 @@ type buildTrace []trace.Span
 
 // startBuildTrace starts the spans of a build. Changes whose trace is not sampled have
 // none.
-func startBuildTrace(transactions []intent.Transaction) buildTrace {
+func startBuildTrace(transactions []state.Transaction) buildTrace {
 	var b buildTrace
 	for _, tx := range transactions {
 		if tx.TraceParent == "" || len(b) == maxBuildSpans {

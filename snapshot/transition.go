@@ -4,14 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // A transition leads from the Set that some clusters had to the one that they get. All clusters
 // make the same transition, except those that a rollout has reached.
 type transition struct {
-	old, next *intent.Set
-	changes   []intent.Change
+	old, next *state.Set
+	changes   []state.Change
 
 	all       map[intent.Path]*transition // of the clusters that a rollout has reached
 	isDefault bool                        // all other clusters make this one
@@ -24,7 +25,7 @@ func (t *transition) includes(cluster intent.Path) bool {
 }
 
 // transitions returns all transitions that clusters make between two Sets of the store.
-func transitions(old, next *intent.Set, changes []intent.Change) []*transition {
+func transitions(old, next *state.Set, changes []state.Change) []*transition {
 	all := map[intent.Path]*transition{}
 	out := []*transition{{old: old, next: next, changes: changes, all: all, isDefault: true}}
 	for _, o := range slices.Concat(old.ActiveRollouts(), next.ActiveRollouts()) {
@@ -48,11 +49,11 @@ func transitions(old, next *intent.Set, changes []intent.Change) []*transition {
 	return out
 }
 
-// stagedChanges returns the changes between two results of [intent.Set.ForCluster], given those of
+// stagedChanges returns the changes between two results of [state.Set.ForCluster], given those of
 // the store. A rollout that is in both changes nothing.
-func stagedChanges(was, is *intent.Set, changes []intent.Change) []intent.Change {
+func stagedChanges(was, is *state.Set, changes []state.Change) []state.Change {
 	var paths []intent.Path
-	for _, pair := range [][2]*intent.Set{{was, is}, {is, was}} {
+	for _, pair := range [][2]*state.Set{{was, is}, {is, was}} {
 		for rollout, changed := range pair[0].StagedPaths() {
 			if pair[1].StagedPaths()[rollout] == nil {
 				paths = append(paths, changed...)

@@ -3,14 +3,15 @@ package snapshot
 import (
 	"slices"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// state is the result of the last update.
-type state struct {
-	set       *intent.Set               // nil before the first build
+// builtState is the result of the last update.
+type builtState struct {
+	set       *state.Set                // nil before the first build
 	snapshots map[intent.Path]*Snapshot // of clusters that are, or were just, watched
 	summaries map[intent.Path]*Summary  // of all clusters that are built
 	unbuilt   map[intent.Path]struct{}  // clusters that have no summary yet
@@ -20,7 +21,7 @@ type state struct {
 
 // stateUpdate moves the state from one Set to the next.
 type stateUpdate struct {
-	*state
+	*builtState
 	old, next *builder                 // from the Set of the last update, and from the new one
 	changed   map[intent.Path]struct{} // clusters to publish
 	trace     buildTrace
@@ -28,7 +29,7 @@ type stateUpdate struct {
 
 // applyChanges brings all built clusters up to the next Set. It generates only the
 // units that the changes concern.
-func (u *stateUpdate) applyChanges(changes []intent.Change) {
+func (u *stateUpdate) applyChanges(changes []state.Change) {
 	if len(changes) == 0 {
 		return
 	}
@@ -61,7 +62,7 @@ func (u *stateUpdate) applyTransition(t *transition) {
 	}
 }
 
-// rebuild holds what a unit made for a cluster before, and what it makes now.
+// rebuild holds the old and the new output of a unit for a cluster.
 type rebuild struct {
 	cluster  intent.Path
 	old, new *generated
@@ -69,7 +70,7 @@ type rebuild struct {
 }
 
 // rebuildUnit generates one unit again for all built clusters that it concerns. For a
-// cluster without a snapshot, it also generates what the unit made before.
+// cluster without a snapshot, it also generates the unit's old output.
 func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf affected.ClusterLister) []rebuild {
 	was, is := u.old.unitBuild(t.old, path, clustersOf), u.next.unitBuild(t.next, path, clustersOf)
 	clusters := is.clusters
@@ -148,7 +149,7 @@ func (u *stateUpdate) rebuildAll() {
 	}
 }
 
-// regenerate generates all units of a cluster again and returns what differs.
+// regenerate generates all units of a cluster again and returns the differences.
 func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	set := u.next.set.ForCluster(snap.Cluster)
 	is := plan.ClusterUnits(set, snap.Cluster)

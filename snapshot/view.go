@@ -3,7 +3,7 @@ package snapshot
 import (
 	"github.com/tidwall/btree"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -15,7 +15,7 @@ type view struct {
 	summary *viewSummary
 }
 
-// unitChange holds what a unit made for a cluster before, and what it makes now. Nil is nothing.
+// unitChange holds the old and the new output of a unit for a cluster. Nil is no output.
 type unitChange struct {
 	unit     intent.Path
 	old, new *generated
@@ -24,7 +24,7 @@ type unitChange struct {
 // clusterDelta has the changes for one cluster.
 type clusterDelta []unitChange
 
-// add adds a unit, unless it makes what it made before.
+// add adds a unit, unless its output is unchanged.
 func (d *clusterDelta) add(unit intent.Path, was, is *generated) {
 	if was.orNothing().hash != is.orNothing().hash {
 		*d = append(*d, unitChange{unit, was, is})

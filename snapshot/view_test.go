@@ -3,8 +3,8 @@ package snapshot
 import (
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/intent"
 )
 
 // TestViewsAreShared checks that clusters which call the same service have one view, that a change is

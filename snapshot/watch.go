@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 

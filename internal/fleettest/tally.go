@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Tally counts what random fleets contain. With it, a test finds fields that are never
+// Tally counts the fields in random fleets. With it, a test finds fields that are never
 // set, or never accepted.
 type Tally struct {
 	rows     map[[2]string]*row // by kind and field; field "" is the kind itself

@@ -176,7 +176,7 @@ func relatedUnits(old, next *state.Set, changed []intent.Path) (related []intent
 // findUnchanged finds the units that are analyzed together with the changed ones. It returns
 // false if the cluster has no written objects.
 //
-// They are the related units, if these are known. If not, and the change plan.Concerns a written object, they are
+// They are the related units, if these are known. If not, and the change concerns a written object, they are
 // all units of the cluster: the object may refer to any of them. Otherwise it is enough to take the written
 // objects. Their references to other units are then broken before and after the change, and so are
 // no new findings.
@@ -219,7 +219,7 @@ func comparedParts(configs []resource.Config) []string {
 
 // newProblems returns the findings that are new after the change, for a reader, and how many objects
 // were analyzed. All parties to a conflict have the same message. It is returned once, if
-// possible for an intent that the change plan.Concerns.
+// possible for an intent that the change concerns.
 func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []plan.Problem, analyzed int) {
 	was, is := configsOf(c.old, c.before, c.cluster), configsOf(c.next, c.after, c.cluster)
 	if slices.Equal(comparedParts(was), comparedParts(is)) {

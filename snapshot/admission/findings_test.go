@@ -31,8 +31,8 @@ func putVirtualService(t testing.TB, name, host, destination string, clusters ..
 	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/istio-resources/"+intent.Path(name), spec)
 }
 
-// write applies operations and returns the warnings of the write that tell what Istio's analyzers
-// have found.
+// write applies operations and returns the warnings of the write that are findings of Istio's
+// analyzers.
 func write(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) bool, ops ...intent.Op) []string {
 	t.Helper()
 	before := m.Set()
@@ -45,8 +45,8 @@ func write(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) boo
 	return slices.DeleteFunc(warnings, func(w string) bool { return !strings.Contains(w, "IST0") && !strings.Contains(w, "analyzers") })
 }
 
-// TestNewFindings checks that each write tells what it makes wrong, on the clusters where it is
-// wrong, and nothing else.
+// TestNewFindings checks that each write reports the faults that it causes, on the clusters that
+// have them, and nothing else.
 func TestNewFindings(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	conflict := func(names, host string) string {
@@ -122,8 +122,8 @@ func TestNewFindingsAreBounded(t *testing.T) {
 	}
 }
 
-// TestRelatedUnitsAreEnough checks that a write which is analyzed with the units that name the same hosts hears
-// what an analysis of the whole cluster finds about its object.
+// TestRelatedUnitsAreEnough checks that a write which is analyzed with the units that name the same hosts gets
+// the same findings about its object as an analysis of the whole cluster.
 func TestRelatedUnitsAreEnough(t *testing.T) {
 	hosts := rapid.SampledFrom([]string{"a.example", "b.example", "c.other", "*.example", "svc0", "svc0.shop.global", "svc0.shop.svc.cluster.local", "svc1.shop.global"})
 	specs := map[string]string{

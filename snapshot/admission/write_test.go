@@ -156,7 +156,7 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 }
 
 // TestOlderReleaseWarnings checks that a cluster's record may state a release that does
-// not know what the cluster already has. The response to the write and the cluster's
+// not know fields that the cluster already has. The response to the write and the cluster's
 // problems name the fields that have no effect.
 func TestOlderReleaseWarnings(t *testing.T) {
 	m := fleettest.NewMemoryStore()

@@ -13,7 +13,7 @@ import (
 )
 
 // firstRelease is the minor release, 1.x, in which Istio's API got a field, an
-// enum value or a kind. It holds what came after Istio 1.29. After an update of
+// enum value or a kind. It holds the additions after Istio 1.29. After an update of
 // istio.io/api, TestFirstReleases prints the lines to add.
 var firstRelease = map[protoreflect.FullName]int{
 	"istio.extensions.v1alpha1.TrafficExtension":                   30,
@@ -38,7 +38,7 @@ var firstRelease = map[protoreflect.FullName]int{
 	"istio.security.v1beta1.JWTRule.presence":                                               32,
 }
 
-// ValidateRelease refuses a spec that holds what the Istio of a cluster does not
+// ValidateRelease refuses a spec that has a field that the Istio of a cluster does not
 // know. Its istiod would ignore that part and keep the rest, which may then mean
 // something else.
 func ValidateRelease(t *resource.Type, spec proto.Message, cluster *intent.Object) error {

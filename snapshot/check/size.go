@@ -1,15 +1,11 @@
 package check
 
 import (
-	"crypto/sha256"
 	"fmt"
-	"sync"
 
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
 
-	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -26,58 +22,6 @@ const (
 	// a cluster with a longer one.
 	maxServerName = 255
 )
-
-// maxValidated is how many hashes of valid specs are kept, at 32 bytes each.
-const maxValidated = 100_000
-
-// validated holds the hashes of specs that are known to be valid. Istio's validation is
-// slow, most objects do not change in a write, and clusters often get equal ones.
-var validated struct {
-	mu    sync.Mutex
-	specs map[[sha256.Size]byte]struct{}
-}
-
-// ValidateForCluster refuses a generated object that is too large, or that Istio's
-// validation refuses.
-func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.Path) error {
-	key := sha256.Sum256([]byte(r.Type.Kind + "\x00" + resource.MustMarshal(r.Spec)))
-	validated.mu.Lock()
-	_, known := validated.specs[key]
-	validated.mu.Unlock()
-	if known {
-		return nil
-	}
-	err := ValidateSize(r)
-	if err == nil {
-		if err = Validate(r); err != nil {
-			err = fmt.Errorf("is refused by Istio: %w", err)
-		}
-	}
-	if err != nil {
-		return NewRefusal(r, unit, cluster, err)
-	}
-	validated.mu.Lock()
-	defer validated.mu.Unlock()
-	if validated.specs == nil || len(validated.specs) >= maxValidated {
-		validated.specs = map[[sha256.Size]byte]struct{}{}
-	}
-	validated.specs[key] = struct{}{}
-	return nil
-}
-
-// NewRefusal returns the error for an intent with an object that can't be delivered to a
-// cluster.
-func NewRefusal(r *resource.Config, unit *intent.Object, cluster intent.Path, reason error) error {
-	place := "/spec"
-	if unit.Kind() == intent.KindIstioResource {
-		place = "/spec/resource/spec"
-	}
-	return &intent.Error{
-		Kind: intent.Invalid, Path: unit.Path,
-		Detail:     fmt.Sprintf("the %s %s/%s can't be delivered to cluster %s", r.Type.Kind, r.Namespace, r.Name, cluster.ClusterName()),
-		Violations: []field.Violation{{Field: place, Message: reason.Error()}},
-	}
-}
 
 // ValidateSize refuses an object that is too large for Kubernetes or Envoy.
 func ValidateSize(r *resource.Config) error {

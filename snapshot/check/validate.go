@@ -1,13 +1,17 @@
 package check
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"sync"
 
 	"google.golang.org/protobuf/types/known/structpb"
 	"istio.io/istio/pkg/config"
 	"istio.io/istio/pkg/config/validation"
 	"istio.io/istio/pkg/config/validation/envoyfilter"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/snapshot/kubernetes"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -38,7 +42,7 @@ func Validate(r *resource.Config) error {
 	return err
 }
 
-// ValidateWithWarning is like Validate, and also returns what Istio warns of.
+// ValidateWithWarning is like Validate, and also returns Istio's warning.
 func ValidateWithWarning(r *resource.Config) (warning string, err error) {
 	w, refusal := RunValidator(r)
 	if w != nil {
@@ -71,4 +75,56 @@ func RunValidator(r *resource.Config) (warning, refusal error) {
 		},
 		Spec: r.Spec,
 	})
+}
+
+// maxValidated is how many hashes of valid specs are kept, at 32 bytes each.
+const maxValidated = 100_000
+
+// validated holds the hashes of specs that are known to be valid. Istio's validation is
+// slow, most objects do not change in a write, and clusters often get equal ones.
+var validated struct {
+	mu    sync.Mutex
+	specs map[[sha256.Size]byte]struct{}
+}
+
+// ValidateForCluster refuses a generated object that is too large, or that Istio's
+// validation refuses.
+func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.Path) error {
+	key := sha256.Sum256([]byte(r.Type.Kind + "\x00" + resource.MustMarshal(r.Spec)))
+	validated.mu.Lock()
+	_, known := validated.specs[key]
+	validated.mu.Unlock()
+	if known {
+		return nil
+	}
+	err := ValidateSize(r)
+	if err == nil {
+		if err = Validate(r); err != nil {
+			err = fmt.Errorf("is refused by Istio: %w", err)
+		}
+	}
+	if err != nil {
+		return NewRefusal(r, unit, cluster, err)
+	}
+	validated.mu.Lock()
+	defer validated.mu.Unlock()
+	if validated.specs == nil || len(validated.specs) >= maxValidated {
+		validated.specs = map[[sha256.Size]byte]struct{}{}
+	}
+	validated.specs[key] = struct{}{}
+	return nil
+}
+
+// NewRefusal returns the error for an intent with an object that can't be delivered to a
+// cluster.
+func NewRefusal(r *resource.Config, unit *intent.Object, cluster intent.Path, reason error) error {
+	place := "/spec"
+	if unit.Kind() == intent.KindIstioResource {
+		place = "/spec/resource/spec"
+	}
+	return &intent.Error{
+		Kind: intent.Invalid, Path: unit.Path,
+		Detail:     fmt.Sprintf("the %s %s/%s can't be delivered to cluster %s", r.Type.Kind, r.Namespace, r.Name, cluster.ClusterName()),
+		Violations: []field.Violation{{Field: place, Message: reason.Error()}},
+	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestEveryTypeHasAValidator also proves that each refuses what is no spec of
+// TestEveryTypeHasAValidator also proves that each refuses a message that is no spec of
 // its type.
 func TestEveryTypeHasAValidator(t *testing.T) {
 	for i, typ := range resource.XDSTypes {

@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Terms are what an operator has decided about the relays of a cluster.
+// Terms are an operator's settings for the relays of a cluster.
 type Terms struct {
 	DeletionsPermittedUntil intent.Revision // see relaypb.Checkpoint
 	CertificatesValidFrom   time.Time       // zero: none are revoked

@@ -2,7 +2,7 @@
 // resources a cluster should have at a revision of the store, by their hashes. With it, a
 // relay knows that it has all of an update and nothing else, also after hours on its disk.
 //
-// It also holds what both ends of the link between a relay and its hub have to agree on.
+// It also holds the constants that both ends of the link between a relay and its hub share.
 // relay.proto describes that link.
 package checkpoint
 

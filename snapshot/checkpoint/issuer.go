@@ -22,7 +22,7 @@ type Issuer struct {
 	Now         func() time.Time
 }
 
-// Terms returns what the store says of the relays of a snapshot's cluster.
+// Terms returns the stored settings for the relays of a snapshot's cluster.
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	set := i.Store.Set()
 	return Terms{

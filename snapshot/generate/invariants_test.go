@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkFleet checks what must be true of every fleet: Istio accepts each object, no two
+// checkFleet checks the invariants of every fleet: Istio accepts each object, no two
 // objects of a cluster have the same name, the same Set gives the same bytes, each object
 // names its intents, every reference leads to something, and east-west gateways accept
 // every SNI that clients send.

@@ -13,7 +13,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// checkKinds checks what must be true of the objects of each kind.
+// checkKinds checks the invariants of the objects of each kind.
 func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	resources := f.objects[cluster.Path]

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// The roles.
+// The roles of objects, see [naming.Role].
 const (
 	roleMain            naming.Role = naming.Main // the one object of its kind
 	roleService         naming.Role = "service"   // for the Kubernetes name of the service, where it runs

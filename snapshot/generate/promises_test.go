@@ -14,7 +14,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// promises lists what the intent language promises, and the cases in testdata that show it
+// promises lists the promises of the intent language, and the cases in testdata that show them
 // for each protocol.
 //
 // Each promise names an object that some cluster of every case must have: its kind, after

@@ -104,7 +104,7 @@ func checkOrderOfWrites(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.
 }
 
 // checkDeletedInbound deletes one of several inbounds that describe a service. Then every
-// cluster must have what it would have if that inbound had never been there. It leaves out
+// cluster must have the objects that it would have if that inbound had never been there. It leaves out
 // services that restrict their callers, because they stay restricted, and returns how many
 // inbounds it deleted.
 func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {

@@ -23,8 +23,8 @@ type sni struct {
 
 func (s sni) String() string { return fmt.Sprintf("outbound_.%d_.%s_.%s", s.port, s.subset, s.host) }
 
-// checkSNIs checks that every gateway among the endpoints of a ServiceEntry accepts what
-// callers send: the SNI for each port, and for each subset of the DestinationRule in the
+// checkSNIs checks that every gateway among the endpoints of a ServiceEntry accepts the
+// callers' SNI for each port, and for each subset of the DestinationRule in the
 // same namespace. Callers must use mutual TLS there.
 func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 	t.Helper()

@@ -98,7 +98,7 @@ func (p *service) restrictsCallers() bool { return p.set.RestrictsCallers(p.inbo
 //
 //   - open: there are no policies, apart from those of [openPolicies].
 //   - clients: everybody may call until a client is declared. From then on, each
-//     declared client may make the calls of its ALLOW access points, or everything if it
+//     declared client may make the calls of its ALLOW access points, or all calls if it
 //     never had one.
 //   - access-points: everybody may call until an access point is declared. From then
 //     on it is like clients, but a client without access points may call nothing.
@@ -113,7 +113,6 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	if p.spec.TLSMode() == intent.TLSNone && len(p.clients) > 0 && p.Ambient.Plane.HasSidecars() {
 		out.problem(p.inbound.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType NONE calls inside a cluster have none: they are refused")
 	}
-
 	hasAllow := false
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)

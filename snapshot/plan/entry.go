@@ -9,9 +9,7 @@ import (
 )
 
 // An Entry is the meaning of the global name in one namespace, and becomes a ServiceEntry.
-// It says in which namespace the
-// entry is, who sees it, and where the global name leads there. The DestinationRule and
-// the VirtualService for the global name follow from it.
+// The DestinationRule and the VirtualService for the global name follow from it.
 //
 // Only one namespace sees each entry, because the global name means different things to a
 // caller and to an east-west gateway. A caller may be routed to any cluster. A gateway
@@ -27,7 +25,7 @@ import (
 // balanced by connection. Calls to the Kubernetes name are balanced by request.
 //
 // A gateway that has to tell versions apart needs the pods, and takes their ports from
-// TargetPort. A ServiceEntry selects pods of its own namespace only, so the gateway's
+// targetPort. A ServiceEntry selects pods of its own namespace only, so the gateway's
 // entry is in the service's namespace, exported to the gateway's. istiod merges all
 // endpoints of a host in one namespace, whoever sees them. So callers in the service's
 // namespace then have their entry in the gateway's namespace, exported to them.
@@ -114,8 +112,7 @@ func entryLoadBalancing(p *service, e *Entry, out *report) *routing.LoadBalancin
 func (e *Entry) CrossesClusters() bool { return e.IsForGateway || hasRemoteEndpoint(e.Endpoints) }
 
 // AddressWeights returns the weight of each address of each endpoint, so that an endpoint
-// gets its share however many addresses it has. If all weights are equal, they are
-// 0.
+// gets its share however many addresses it has. If all weights are equal, they are 0.
 //
 // The weights are in the endpoints and not in localityLbSetting.distribute, because
 // that distinguishes clusters only by region and zone.

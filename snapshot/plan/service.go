@@ -203,7 +203,7 @@ func findEastWestGateway(p *service, out *report) {
 	}
 }
 
-// findNameConflict looks for another inbound that Concerns this cluster and whose
+// findNameConflict looks for another inbound that concerns this cluster and whose
 // service has the same Kubernetes name. Calls to that name can't be routed then,
 // because they may be meant for the other service.
 func findNameConflict(p *service, out *report) {

@@ -68,7 +68,7 @@ func Concerns(set *state.Set, unit, cluster *intent.Object) bool {
 }
 
 // ClusterUnits lists the units that have objects on a cluster, in path order. It is the
-// reverse of [UnitClusters]. Its cost depends on what runs on the cluster, not on the
+// reverse of [UnitClusters]. Its cost depends on the apps on the cluster, not on the
 // size of the Set.
 func ClusterUnits(set *state.Set, cluster intent.Path) []intent.Path {
 	record := set.Get(cluster)

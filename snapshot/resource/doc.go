@@ -1,3 +1,3 @@
-// Package resource holds what clusters are given: the types of Istio and
+// Package resource holds the configuration of clusters: the types of Istio and
 // Kubernetes objects, and the objects themselves, each encoded and hashed once.
 package resource

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestManifest checks what Kubernetes needs in another form than protobuf writes: 64-bit
+// TestManifest checks the values that Kubernetes needs in another form than protobuf writes: 64-bit
 // numbers, and objects without members.
 func TestManifest(t *testing.T) {
 	for want, config := range map[string]Config{

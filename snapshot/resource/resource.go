@@ -133,7 +133,7 @@ func (o *Resource) Spec() (proto.Message, error) {
 func MustMarshal(m proto.Message) string {
 	b, err := deterministic.Marshal(m)
 	if err != nil {
-		panic(err) // it is part of what was decoded from valid text
+		panic(err) // it is part of a message that was decoded from valid text
 	}
 	return string(b)
 }

@@ -15,9 +15,9 @@ import (
 // TypeID is the place of a type in [Types].
 type TypeID int
 
-// The types, in the order in which a bundle lists them: what others refer to
-// goes first. A stream has an order of its own. Those from ServiceEntry to
-// TrafficExtension are what istiod takes from a configuration source; the
+// The types, in the order in which a bundle lists them: referenced types
+// go first. A stream has an order of its own. Those from ServiceEntry to
+// TrafficExtension are those that istiod takes from a configuration source; the
 // others go by bundles only.
 const (
 	Namespace TypeID = iota

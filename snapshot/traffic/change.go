@@ -16,7 +16,7 @@ import (
 )
 
 // Compare returns how calls change between two Sets: those that become possible or impossible, or that are
-// routed or secured differently. Its work depends on what the changes affect.
+// routed or secured differently. Its work depends on the affected units.
 func Compare(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
 	units, _ := affected.Units(old, next, changes)
 	for _, c := range changes {

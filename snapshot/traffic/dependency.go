@@ -77,7 +77,7 @@ func (all entrances) missingIn(others entrances, isAdded bool) []Dependency {
 	return slices.Collect(maps.Values(byPair))
 }
 
-// findEntrances finds what the clients of some units use on other clusters.
+// findEntrances finds the entrances that the clients of some units use on other clusters.
 func findEntrances(set *state.Set, units []intent.Path) (entrances, error) {
 	s, out := newSurvey(set, nil), entrances{}
 	for _, path := range units {
@@ -100,7 +100,7 @@ func findEntrances(set *state.Set, units []intent.Path) (entrances, error) {
 	return out, nil
 }
 
-// addEntrances adds what the calls of a client on one cluster to one port use.
+// addEntrances adds the entrances of a client's calls from one cluster to one port.
 func (c *serviceCalls) addEntrances(out entrances, client, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()

@@ -1,6 +1,6 @@
-// Package traffic says who may call whom: which app can call which service, what it may do there,
+// Package traffic says who may call whom: which app can call which service, with which permissions,
 // to which clusters its calls go, and how they are secured.
 //
-// It reads no rules of its own. Where calls go comes from package generate, and what they may do from
-// the policies that it generates, evaluated as Istio does.
+// It reads no rules of its own. Routes come from package plan, and permissions from
+// the policies of package generate, evaluated as Istio does.
 package traffic

@@ -8,6 +8,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // maxListed bounds the clusters in a Share. With thousands of clusters, each caller has a list of them.
@@ -124,4 +126,61 @@ func showShareTo(s *response.Share, caller string) {
 		}
 	}
 	s.Clusters = shown
+}
+
+// Query says which calls are requested.
+type Query struct {
+	// Path is a group or anything above it or below it: only calls from and to its apps, or "" for all.
+	Path intent.Path
+	// Cluster limits the graph to calls from a cluster, and those that it answers while no instance fails.
+	Cluster intent.Path
+	// CanSee reports whether the reader may know the effect of some intents on a cluster. If nil, the reader sees everything.
+	CanSee func(cluster intent.Path, intents ...intent.Path) bool
+}
+
+// NewGraph returns who may call whom.
+func NewGraph(set *state.Set, q Query) (*response.Traffic, error) {
+	s := newSurvey(set, q.CanSee)
+	var units []intent.Path
+	if q.Cluster != "" {
+		units = plan.ClusterUnits(set, q.Cluster)
+	} else {
+		units = unitsWithin(set, q.Path)
+	}
+	if err := s.addUnits(units); err != nil {
+		return nil, err
+	}
+	isWithin := func(id string) bool { return q.Path == "" || isNodeWithin(s.nodes[id], q.Path) }
+	return s.graph(func(key callKey, cluster string, way *response.Way) bool {
+		isRequested := q.Path == "" || s.calls[key].intent.IsWithin(q.Path) || isWithin(key.from) || isWithin(key.to)
+		isHere := q.Cluster == "" || cluster == q.Cluster.ClusterName() || slices.Contains(firstChoice(way), q.Cluster.ClusterName())
+		return !isRequested || !isHere
+	}), nil
+}
+
+func isNodeWithin(n response.TrafficNode, p intent.Path) bool {
+	return n.Group != "" && n.Group.IsWithin(p)
+}
+
+// unitsWithin lists the services at or below a path, and those of other groups that its apps call.
+func unitsWithin(set *state.Set, p intent.Path) []intent.Path {
+	var out []intent.Path
+	for _, kind := range []intent.Kind{intent.KindInbound, intent.KindOutbound} {
+		for o := range set.List(kind, p) {
+			out = append(out, o.Path)
+		}
+	}
+	if unit := plan.UnitOf(p); unit != p || set.Get(p) != nil && (p.Kind() == intent.KindInbound || p.Kind() == intent.KindOutbound) {
+		return append(out, unit)
+	}
+	groups := slices.Collect(set.List(intent.KindGroup, p))
+	if g := set.Get(p); g != nil && g.Kind() == intent.KindGroup {
+		groups = append(groups, g)
+	}
+	for _, g := range groups {
+		for client := range set.CrossGroupClients(g.Path) {
+			out = append(out, client.Inbound())
+		}
+	}
+	return out
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// NewOutage returns what the loss of a cluster would mean. The objects of the other clusters stay as they
+// NewOutage returns the effect of losing a cluster. The objects of the other clusters stay as they
 // are: their proxies notice that the instances fail, and use others.
 func NewOutage(set *state.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
 	s := newSurvey(set, canSee)
@@ -46,7 +46,7 @@ func newServiceLoss(set *state.Set, inbound *intent.Object, cluster intent.Path)
 	return loss
 }
 
-// lossesOf returns what happens to a call when a cluster is lost, for callers on other clusters.
+// lossesOf returns the effect of a lost cluster on a call, for callers on other clusters.
 func (s *survey) lossesOf(key callKey, lost string) []response.CallLoss {
 	var out []response.CallLoss
 	ways := s.calls[key].ways
@@ -69,7 +69,7 @@ func (s *survey) lossesOf(key callKey, lost string) []response.CallLoss {
 	return out
 }
 
-// lossWithout returns what happens to calls when all instances on a cluster fail, and who answers them then.
+// lossWithout returns the effect on calls when all instances on a cluster fail, and who answers them then.
 func lossWithout(w *response.Way, lost string) (effect response.Loss, to []string) {
 	to = []string{}
 	failing, answered, switching := false, false, false

@@ -27,7 +27,7 @@ type analyzer struct {
 	isGuess func(*cluster, diag.Message) bool
 }
 
-// validator tells what Istio's validation says about each object.
+// validator reports the result of Istio's validation for each object.
 var validator = analyzer{Analyzer: validationAnalyzer{}}
 
 // analyzers are all others, in the order in which they run.
@@ -48,7 +48,7 @@ var analyzers = []analyzer{
 	{Analyzer: &virtualservice.GatewayAnalyzer{}},
 }
 
-// Analyze returns what the analyzers find in all objects of one cluster, ordered by kind,
+// Analyze returns the analyzers' findings in all objects of one cluster, ordered by kind,
 // namespace and name.
 //
 // The cluster has Services of its own. Unless the objects include them all, which the caller
@@ -62,8 +62,8 @@ func Analyze(objects []resource.Config, knowsServices bool) []Finding {
 	return c.analyze()
 }
 
-// AnalyzeChange returns what the analyzers find in the objects of a cluster after a change, and
-// did not find before it. It leaves out what Istio's validation says about single objects.
+// AnalyzeChange returns the findings in the objects of a cluster that are new after a change.
+// It leaves out the results of Istio's validation for single objects.
 //
 // A finding that names other objects is not new if the object had one of the same code before:
 // Istio's analyzers tell only one conflict of an object, and not always the same.
@@ -93,7 +93,7 @@ func (c *cluster) analyze() []Finding {
 	return c.sortedFindings()
 }
 
-// sortedFindings returns what the analyzers have found, each finding once.
+// sortedFindings returns the analyzers' findings, each once.
 func (c *cluster) sortedFindings() []Finding {
 	slices.SortFunc(c.findings, func(a, b Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name),

@@ -141,8 +141,8 @@ func TestTooManyHosts(t *testing.T) {
 	}
 }
 
-// TestGeneratedObjects checks that nothing is found in what intents generate, only in the Istio
-// resources among it.
+// TestGeneratedObjects checks that nothing is found in generated objects, only in the Istio
+// resources among them.
 func TestGeneratedObjects(t *testing.T) {
 	files, err := filepath.Glob("../../generate/testdata/*/out.*.yaml")
 	if err != nil || len(files) == 0 {

@@ -96,7 +96,7 @@ func (c *cluster) add(o *resource.Config) {
 	c.kinds[kind], c.names[objectName{kind, name}] = append(c.kinds[kind], instance), instance
 }
 
-// serviceSpec returns the spec of a Service in Kubernetes' form. What can't be read is left
+// serviceSpec returns the spec of a Service in Kubernetes' form. Unreadable parts are left
 // out.
 func serviceSpec(manifest *structpb.Struct) *corev1.ServiceSpec {
 	var service corev1.Service

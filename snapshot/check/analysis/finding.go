@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// Finding is what an analyzer says about one object.
+// Finding is an analyzer's message about one object.
 type Finding struct {
 	Code      string `json:"code"`  // Istio's, such as IST0101
 	Level     string `json:"level"` // Error, Warning or Info
@@ -50,7 +50,7 @@ func (c *cluster) newFinding(m diag.Message) Finding {
 	about := m.Resource.Origin.(*origin)
 	f.Kind, f.Namespace, f.Name, f.Origins = about.Type.Kind, about.Config.Namespace, about.Config.Name, about.Origins
 	if m.Type == msg.ReferencedResourceNotFound {
-		return f // it names what the object itself refers to
+		return f // it names a reference of the object itself
 	}
 	for _, parameter := range m.Parameters {
 		eachName(parameter, func(name string) string {
@@ -64,7 +64,7 @@ func (c *cluster) newFinding(m diag.Message) Finding {
 	return f
 }
 
-// For returns the finding for a reader who may know only what some intents produce. Its
+// For returns the finding for a reader who may know only the objects of some intents. Its
 // message does not name an object unless canSee returns true for the origins of that object.
 func (f Finding) For(canSee func(origins ...intent.Path) bool) Finding {
 	parameters := make([]any, len(f.parameters))

@@ -89,7 +89,7 @@ func (gatewayConflictAnalyzer) Metadata() analysis.Metadata {
 	return analysis.Metadata{Name: "gateway.ConflictingGatewayAnalyzer", Inputs: []config.GroupVersionKind{gvk.Gateway}}
 }
 
-// gatewayHost is what only one Gateway may have.
+// gatewayHost is a host and port that only one Gateway may have.
 type gatewayHost struct {
 	selector string
 	port     uint32

@@ -47,7 +47,7 @@ func (certificateVerificationAnalyzer) Analyze(c analysis.Context) {
 	})
 }
 
-// validationAnalyzer reports what Istio's validation says about each object. It stands for
+// validationAnalyzer reports the result of Istio's validation for each object. It stands for
 // Istio's schema.ValidationAnalyzer.
 type validationAnalyzer struct{}
 

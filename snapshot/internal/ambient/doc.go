@@ -1,5 +1,5 @@
-// Package ambient knows what Istio's ambient mode can do, and how to say it: which policies ztunnel
-// enforces, how the others look at a waypoint, and the Gateways that it needs. It is pure. Package
+// Package ambient has the limits and the API of Istio's ambient mode: the policies that ztunnel
+// enforces, and the labels and Gateways of waypoints. It is pure. Package
 // generate decides where these objects go.
 //
 // These facts are from the source of Istio 1.31 and of its ztunnel, and test/kubernetes checks those of

@@ -23,8 +23,8 @@ func Targets(spec proto.Message) []*apitype.PolicyTargetReference {
 	return nil
 }
 
-// Limitation says why an Istio object does not do to ambient pods what it does to sidecars, and what
-// to do instead. It returns "" if it does the same.
+// Limitation says why an Istio object has another effect on ambient pods than on sidecars, and names
+// the fix. It returns "" if the effect is the same.
 func Limitation(spec proto.Message) string {
 	const remedy = ": attach it to a service with a waypoint, by targetRefs"
 	if len(Targets(spec)) > 0 {

@@ -84,7 +84,7 @@ type fact struct {
 	text   string // such as "may GET /items"
 }
 
-// listFacts lists what holds for calls from a cluster, so that two ways can be compared one fact at a time.
+// listFacts lists the facts about calls from a cluster, so that two ways can be compared one fact at a time.
 func listFacts(w *response.Way, cluster string) []fact {
 	var out []fact
 	add := func(aspect response.Aspect, text string) {
@@ -114,7 +114,7 @@ func listFacts(w *response.Way, cluster string) []fact {
 	return out
 }
 
-// summarize says in a few phrases what holds for calls from a cluster.
+// summarize describes the calls from a cluster in a few phrases.
 func summarize(w *response.Way, cluster string) []string {
 	out := accessWords(w)
 	for _, r := range w.Routes {

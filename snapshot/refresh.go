@@ -1,9 +1,12 @@
 package snapshot
 
 import (
+	"context"
+	"fmt"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/intent"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -14,20 +17,20 @@ const maxRound = 20 * time.Millisecond
 
 // refresh brings all built clusters up to a Set. Then it builds missing ones, watched
 // clusters first. It reports whether some are still missing.
-func (c *Cache) refresh(set *intent.Set) (more bool) {
+func (c *Cache) refresh(set *state.Set) (more bool) {
 	started := time.Now()
 	for _, cluster := range c.evictIdle(started) {
-		delete(c.state.snapshots, cluster)
+		delete(c.built.snapshots, cluster)
 	}
 	u := &stateUpdate{
-		state: c.state, changed: map[intent.Path]struct{}{},
-		old:  &builder{set: c.state.set, pool: c.pool, shared: &c.shared, log: c.config.Logger},
+		builtState: c.built, changed: map[intent.Path]struct{}{},
+		old:  &builder{set: c.built.set, pool: c.pool, shared: &c.shared, log: c.config.Logger},
 		next: &builder{set: set, pool: c.pool, shared: &c.shared, log: c.config.Logger},
 	}
 	scope := "clusters"
-	if set != c.state.set {
+	if set != c.built.set {
 		scope = u.catchUp(c.config.Source)
-		c.state.set = set
+		c.built.set = set
 		u.trace.end(u)
 		c.publish(u) // a change does not wait for missing clusters
 	}
@@ -86,7 +89,7 @@ func (c *Cache) buildMissing(u *stateUpdate, started time.Time) (more bool) {
 	}
 }
 
-// publish makes what has changed visible, then wakes the watches.
+// publish makes the changes visible, then wakes the watches.
 func (c *Cache) publish(u *stateUpdate) {
 	watches := make([]*Watch, 0, len(u.changed))
 	defer func() { wakeInBatches(watches) }()
@@ -136,4 +139,53 @@ func difference(old, next *Snapshot) resource.TypeMask {
 		}
 	}
 	return types
+}
+
+// Run waits until the store is ready, then follows its changes until ctx ends. In
+// between it builds the snapshots of clusters that somebody starts to watch and, when
+// it has nothing else to do, the summaries of all others.
+func (c *Cache) Run(ctx context.Context) error {
+	if err := c.config.Source.WaitReady(ctx); err != nil {
+		if ctx.Err() != nil {
+			return nil //nolint:nilerr // the caller stopped it
+		}
+		return fmt.Errorf("wait for the store: %w", err)
+	}
+	evict := time.NewTicker(c.config.IdleTimeout)
+	defer evict.Stop()
+	for ctx.Err() == nil {
+		changed := c.config.Source.Changed()
+		if c.refresh(c.config.Source.Set()) {
+			continue
+		}
+		select {
+		case <-ctx.Done():
+		case <-evict.C:
+		case <-c.requests:
+		case <-changed:
+			c.debounce(ctx)
+		}
+	}
+	return nil
+}
+
+// debounce waits until no change has come for DebounceAfter, at most for DebounceMax.
+func (c *Cache) debounce(ctx context.Context) {
+	deadline := time.NewTimer(c.config.DebounceMax)
+	defer deadline.Stop()
+	for {
+		idle := time.NewTimer(c.config.DebounceAfter)
+		select {
+		case <-ctx.Done():
+			idle.Stop()
+			return
+		case <-deadline.C:
+			idle.Stop()
+			return
+		case <-idle.C:
+			return
+		case <-c.config.Source.Changed():
+			idle.Stop()
+		}
+	}
 }

@@ -1,0 +1,62 @@
+package traffic
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+)
+
+// TestCalls describes who may call whom in each fleet of package generate's tests, and compares the sentences
+// with testdata/calls.txt.
+func TestCalls(t *testing.T) {
+	cases, err := filepath.Glob("../generate/testdata/*/in.yaml")
+	if err != nil || len(cases) == 0 {
+		t.Fatalf("no cases: %v", err)
+	}
+	var got strings.Builder
+	for _, in := range cases {
+		fmt.Fprintf(&got, "%s\n", filepath.Base(filepath.Dir(in)))
+		g, err := NewGraph(fleettest.ReadFleet(t, in), Query{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, line := range sentences(g) {
+			fmt.Fprintf(&got, "  %s\n", line)
+		}
+	}
+	golden.Check(t, "testdata/calls.txt", got.String())
+}
+
+// sentences describes each way of each call.
+func sentences(g *response.Traffic) []string {
+	nodes := map[string]response.TrafficNode{}
+	for _, n := range g.Nodes {
+		nodes[n.ID] = n
+	}
+	var out []string
+	for _, c := range g.Calls {
+		from := nodes[c.From]
+		for _, w := range c.Ways {
+			text := nodeTitle(&from)
+			if len(w.Clusters) > 0 {
+				text += " on " + listClusters(w.Clusters, "")
+			}
+			if text += " can call "; !w.Possible {
+				text = strings.Replace(text, " can call ", " can't call ", 1)
+			}
+			text += fmt.Sprintf("%s:%d: ", c.Host, c.Port)
+			if !w.Possible {
+				text += strings.Join(w.Problems, "; ")
+			} else {
+				text += strings.Join(w.Summary, "; ")
+			}
+			out = append(out, text)
+		}
+	}
+	return out
+}

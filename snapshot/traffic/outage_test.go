@@ -1,0 +1,48 @@
+package traffic
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestOutage checks the effect of a lost cluster on services and calls.
+func TestOutage(t *testing.T) {
+	for _, test := range []struct {
+		fleet, cluster string
+		want           []string
+	}{
+		{"cross-cluster-http", "a", []string{
+			"reviews.shop.global runs nowhere else, and is lost",
+			"calls of prod/web on edge/b to reviews.shop.global:9080 fail",
+		}},
+		{"several-servers", "a", []string{
+			"reviews.shop.global still runs on edge/b and edge/c",
+			"calls of prod/web on edge/d to reviews.shop.global:9080 fail over to edge/b and edge/c",
+		}},
+		{"several-servers", "b", []string{"reviews.shop.global still runs on edge/a and edge/c"}},
+		{"weighted-servers", "a", []string{
+			"reviews.shop.global still runs on edge/b and edge/c",
+			"calls of prod/web on edge/b to reviews.shop.global:9080 fail over to edge/b",
+		}},
+	} {
+		set := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")
+		outage, err := NewOutage(set, intent.ClusterPath("edge", test.cluster), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, s := range outage.Services {
+			got = append(got, s.Text)
+		}
+		for _, c := range outage.Calls {
+			got = append(got, c.Text)
+		}
+		if diff := cmp.Diff(test.want, got); diff != "" {
+			t.Errorf("%s without %s (-want +got):\n%s", test.fleet, test.cluster, diff)
+		}
+	}
+}
