@@ -27,7 +27,7 @@ func TestTraffic(t *testing.T) {
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
 		"calls": [{"from":"`+web+`","to":"`+basket+`","host":"basket.shop.global","port":8080,"protocol":"HTTP","intent":"`+inboundPath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
-			 "summary":["may GET /basket/*","goes to acme/edge-1","uses mutual TLS","passes an east-west gateway"],
+			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes an east-west gateway"],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
 			 "routes":[{"shares":[{"weight":100,"clusters":[["acme/edge-1"]],"tls":"MUTUAL"}]}]}]}]}`)
 	for _, query := range []string{"", "?path=" + groupPath, "?path=/v2/projects/", "?path=" + inboundPath, "?cluster=acme/edge-1", "?cluster=acme/edge-2"} {

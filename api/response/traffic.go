@@ -47,7 +47,7 @@ type Call struct {
 type Way struct {
 	Clusters []string `json:"clusters"` // of the callers; none if the caller runs on no cluster
 	Possible bool     `json:"possible"`
-	Summary  []string `json:"summary"`            // the other fields in words, such as "may GET /items"
+	Summary  []string `json:"summary"`            // the other fields in words, such as "GET /items is allowed"
 	Problems []string `json:"problems,omitempty"` // the reasons why calls fail
 	Access   []Access `json:"access,omitempty"`   // has more than one element if it depends on the cluster
 	Routes   []Route  `json:"routes,omitempty"`   // in the order in which proxies try them
@@ -101,7 +101,7 @@ type CallChange struct {
 	Clusters []string    `json:"clusters"` // of the callers
 	Effect   CallEffect  `json:"effect"`
 	Aspects  []Aspect    `json:"aspects"` // in which the calls differ, if they stay possible
-	Now      []string    `json:"now"`     // the facts that hold only after the change, such as "may GET /items"
+	Now      []string    `json:"now"`     // the facts that hold only after the change, such as "GET /items is allowed"
 	Before   []string    `json:"before"`  // the facts that held only before it, or why the calls are impossible now
 	Text     string      `json:"text"`    // the change in one sentence
 }

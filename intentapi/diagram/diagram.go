@@ -99,7 +99,7 @@ func (a *arrow) add(c *response.Call, from, to box) {
 		isPossible = isPossible || w.Possible
 		for _, access := range w.Access {
 			for _, p := range access.Allow {
-				if text := strings.TrimPrefix(traffic.DescribePermission(&p), "call "); text != "everything" && !slices.Contains(lines, text) {
+				if text := traffic.DescribePermission(&p); text != "" && !slices.Contains(lines, text) {
 					lines = append(lines, text)
 				}
 			}

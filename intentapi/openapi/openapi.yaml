@@ -2122,7 +2122,7 @@ components:
       properties:
         clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers.' }
         possible: { type: boolean, description: 'Whether any call succeeds.' }
-        summary: { $ref: '#/components/schemas/Strings', description: 'The rest in words, such as "may GET /items".' }
+        summary: { $ref: '#/components/schemas/Strings', description: 'The rest in words, such as "GET /items is allowed".' }
         problems: { $ref: '#/components/schemas/Strings', description: 'Why calls are not possible.' }
         access:
           type: array

@@ -48,7 +48,10 @@ type accessKey struct {
 func (c *serviceCalls) accessAt(r *plan.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) response.Access {
 	if !r.Service.HasSidecar() {
 		isAllowed := slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port })
-		return response.Access{Allow: make([]response.Permission, map[bool]int{true: 1}[isAllowed])}
+		if isAllowed {
+			return response.Access{Allow: []response.Permission{{}}}
+		}
+		return response.Access{Allow: []response.Permission{}}
 	}
 	key := accessKey{workload{c.inbound.Path, cluster}, port.Port, id}
 	if known, ok := c.accesses[key]; ok {

@@ -42,29 +42,50 @@ func describeString(m routing.StringMatch) string {
 	return m.Regex
 }
 
-// DescribePermission describes the calls, such as "GET /items, /items/*".
+// DescribePermission describes the calls, such as "GET /items, /items/*". It returns "" for all calls.
 func DescribePermission(p *response.Permission) string {
-	if isEverything(p) {
-		return "call everything"
+	return strings.TrimSpace(describeCalls(p) + describeConditions(p.When))
+}
+
+// describeVerdict says that calls are "allowed" or "denied", such as "DELETE is denied".
+func describeVerdict(p *response.Permission, verdict string) string {
+	subject := describeCalls(p)
+	switch {
+	case isEverything(p):
+		subject = "all calls are"
+	case len(p.Methods) > 0:
+		subject += " is"
+	case len(p.Paths) > 0:
+		subject = "calls to " + subject + " are"
+	default:
+		subject = strings.TrimSpace("calls "+subject) + " are"
 	}
-	words := []string{"call"}
+	return subject + " " + verdict + describeConditions(p.When)
+}
+
+// describeCalls lists the methods, paths and users of a permission.
+func describeCalls(p *response.Permission) string {
+	var words []string
 	if len(p.Methods) > 0 {
-		words = []string{joinOr(p.Methods)}
+		words = append(words, joinOr(p.Methods))
 	}
 	if len(p.Paths) > 0 {
 		// A path with parameters, as in /admin;x=1, is another spelling of the path itself.
 		paths := slices.DeleteFunc(slices.Clone(p.Paths), func(path string) bool { return strings.HasSuffix(path, ";*") })
 		words = append(words, strings.Join(paths, ", "))
-	} else if len(p.Methods) > 0 {
-		words = append(words, "everything")
 	}
 	if len(p.Users) > 0 {
 		words = append(words, "with a token of "+joinOr(p.Users))
 	}
-	for i, c := range p.When {
-		words = append(words, map[bool]string{true: "if", false: "and"}[i == 0], describeCondition(c))
-	}
 	return strings.Join(words, " ")
+}
+
+func describeConditions(when []intent.Condition) string {
+	text, conjunction := "", " if "
+	for _, c := range when {
+		text, conjunction = text+conjunction+describeCondition(c), " and "
+	}
+	return text
 }
 
 func describeCondition(c intent.Condition) string {
@@ -81,7 +102,7 @@ func describeCondition(c intent.Condition) string {
 // A fact is something that holds for calls, in words.
 type fact struct {
 	aspect response.Aspect
-	text   string // such as "may GET /items"
+	text   string // such as "GET /items is allowed"
 }
 
 // listFacts lists the facts about calls from a cluster, so that two ways can be compared one fact at a time.
@@ -146,14 +167,14 @@ func accessWords(w *response.Way) []string {
 			at = " on " + listClusters(a.Clusters, "")
 		}
 		if len(a.Allow) == 0 {
-			out = append(out, "may call nothing"+at)
+			out = append(out, "all calls are denied"+at)
 		}
 		for _, p := range a.Allow {
-			out = append(out, "may "+DescribePermission(&p)+at)
+			out = append(out, describeVerdict(&p, "allowed")+at)
 		}
 		for _, p := range a.Deny {
 			if len(a.Allow) > 0 {
-				out = append(out, "may not "+DescribePermission(&p)+at)
+				out = append(out, describeVerdict(&p, "denied")+at)
 			}
 		}
 	}
@@ -190,15 +211,12 @@ func routePrefix(r *response.Route) string {
 
 // sharePrefix says which part of the calls a share is.
 func sharePrefix(s *response.Share) string {
-	if s.Weight == 100 && s.Version == nil {
-		return ""
+	text, conjunction := "", "for "
+	if s.Weight != 100 {
+		text = strconv.Itoa(s.Weight) + "% "
 	}
-	text := strconv.Itoa(s.Weight) + "% "
-	if s.Weight == 100 {
-		text = ""
-	}
-	for i, key := range sortedKeys(s.Version) {
-		text += map[bool]string{true: "for ", false: "and "}[i == 0] + key + " " + s.Version[key] + " "
+	for _, key := range sortedKeys(s.Version) {
+		text, conjunction = text+conjunction+key+" "+s.Version[key]+" ", "and "
 	}
 	return text
 }
