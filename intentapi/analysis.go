@@ -14,7 +14,7 @@ import (
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
 const maxAnalyzed = 100_000
 
-// getClusterAnalysis returns what Istio's analyzers find in the objects of one cluster.
+// getClusterAnalysis returns the findings of Istio's analyzers on one cluster.
 func getClusterAnalysis(r *request) (*rest.Response, error) {
 	p, err := r.Path()
 	if err != nil {
@@ -26,7 +26,7 @@ func getClusterAnalysis(r *request) (*rest.Response, error) {
 	return r.analyze(p), nil
 }
 
-// getFleetAnalysis returns what Istio's analyzers find on all clusters.
+// getFleetAnalysis returns the findings of Istio's analyzers on all clusters.
 func getFleetAnalysis(r *request) (*rest.Response, error) {
 	var clusters []intent.Path
 	for o := range r.Set.List(intent.KindCluster, "") {
@@ -35,7 +35,7 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 	return r.analyze(clusters...), nil
 }
 
-// analyze lists what is wrong on some clusters, as far as the caller may know it.
+// analyze lists the findings on some clusters that the caller may see.
 func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 	found, leftOut := admission.Findings(r.Set, clusters, maxAnalyzed)
 	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}, LeftOut: leftOut}}

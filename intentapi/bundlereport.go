@@ -29,7 +29,7 @@ type bundleReport struct {
 	} `json:"objects"`
 }
 
-// postReport stores what an installer has applied of a bundle. The store keeps only the
+// postReport stores an installer's report about a bundle. The store keeps only the
 // objects that failed, and only changes: a report costs it little.
 func postReport(r *request) (*rest.Response, error) {
 	p, err := r.Path()

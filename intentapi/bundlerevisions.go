@@ -15,8 +15,8 @@ import (
 const maxRevisionsPerPage = 500
 
 // getBundleRevisions lists the revisions at which the bundle of a cluster changed, the
-// newest first. It goes back through the history and builds again what each change
-// concerned, so that the store has to keep nothing for it. A page may have fewer revisions
+// newest first. It goes back through the history and rebuilds the objects that each change
+// affected, so that the store has to keep nothing for it. A page may have fewer revisions
 // than its limit, even none, and still have a next one.
 func getBundleRevisions(r *request) (*rest.Response, error) {
 	p, err := r.Path()

@@ -13,7 +13,7 @@ import (
 )
 
 // commit proposes the operations of a command as one transaction. With dryRun=true it
-// commits nothing, and returns what would change.
+// commits nothing, and returns a preview.
 //
 // If it is known who manages the fields of an object, the author manages those that the
 // command changes. That depends on the current object, so it is worked out again if somebody
@@ -32,7 +32,7 @@ func (r *request) commit(command state.Command) (commitResult, error) {
 	return done, err
 }
 
-// commitOnce does what [request.commit] does, for the current objects.
+// commitOnce is one attempt of [request.commit], with the current objects.
 //
 // A write that changes nothing gets the current warnings: those of the first time are
 // not stored.

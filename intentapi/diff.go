@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 )
 
-// getDiff returns what differs between two moments: intents, calls, and the objects of clusters.
+// getDiff returns the differences between two moments: intents, calls, and the objects of clusters.
 func getDiff(r *request) (*rest.Response, error) {
 	cluster, err := r.clusterParameter()
 	if err != nil {

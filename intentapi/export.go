@@ -119,7 +119,7 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	return nil
 }
 
-// canExport reports whether the caller may read an object. What generators gave has no path
+// canExport reports whether the caller may read an object. The result of a generator has no path
 // of its own for clients: it goes with its generator.
 func (r *request) canExport(p intent.Path) bool {
 	if p.Kind() == intent.KindGeneratorResult {

@@ -13,7 +13,7 @@ func getHealth(*request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: map[string]string{"status": "alive"}}, nil
 }
 
-// getReadiness says whether this node can serve, and if not, what is missing.
+// getReadiness says whether this node can serve, and if not, why.
 func getReadiness(r *request) (*rest.Response, error) {
 	if missing := r.missingParts(); len(missing) > 0 {
 		return nil, problem.Unavailable(1, "this node is not ready", missing...)

@@ -32,7 +32,7 @@ func getHistory(r *request) (*rest.Response, error) {
 	return r.listHistory(r.Set.HistoryOf(p), true)
 }
 
-// getAudit returns who changed what, the newest change first. It leaves out the objects
+// getAudit returns the audit log, the newest change first. It leaves out the objects
 // that the caller may not read.
 func getAudit(r *request) (*rest.Response, error) {
 	since, _, err := r.RevisionParameter("sinceRevision")

@@ -117,7 +117,7 @@ func (r *request) writeObject(method intent.Method, p intent.Path, isCollection 
 	return objectResponse(done)
 }
 
-// writeGroupPart writes what EMCO's form says of a group.
+// writeGroupPart writes the fields of a group that EMCO's form has.
 func (r *request) writeGroupPart(u *update, body any, err error) (*rest.Response, error) {
 	if err != nil {
 		return nil, err

@@ -30,7 +30,7 @@ func (a *API) newUpdate(method intent.Method, path string, body any) (*update, e
 		return a.newGroupUpdate(method, path, body)
 	}
 	if (part.Name == "") != (method == intent.Create) {
-		return nil, intent.Errorf(intent.Malformed, "%s can't be sent to %s: POST to the collection, and PUT or DELETE what is in it", method, path)
+		return nil, intent.Errorf(intent.Malformed, "%s can't be sent to %s: POST to the collection, and PUT or DELETE its items", method, path)
 	}
 	u := &update{part: part}
 	if method == intent.Delete {

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// previewChanges returns what differs between two Sets, as far as canSee allows.
+// previewChanges returns the differences between two Sets, as far as canSee allows.
 func (r *request) previewChanges(old, next *state.Set, changes []state.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
 	out, err := snapshot.Preview(old, next, changes, canSee)
 	if err != nil {
@@ -18,7 +18,7 @@ func (r *request) previewChanges(old, next *state.Set, changes []state.Change, c
 	if calls, err := traffic.Compare(old, next, changes, canSee); err == nil {
 		out.Traffic = calls
 	} else {
-		out.Warnings = append(out.Warnings, "the preview does not say what the change means for calls: "+err.Error())
+		out.Warnings = append(out.Warnings, "the preview lacks the effects on calls: "+err.Error())
 	}
 	for _, c := range changes {
 		o := response.ObjectChange{Path: c.Path, Effect: c.Effect(), Before: objectBody(c.Old), After: objectBody(c.New)}

@@ -66,7 +66,7 @@ func getBlob(r *request) (*rest.Response, error) {
 	})
 }
 
-// blobResponse returns what find finds in the cluster's repository.
+// blobResponse returns the blob that find looks up in the cluster's repository.
 func (r *request) blobResponse(reference string, find func(*bundle.Repository, string) (bundle.Blob, bool)) (*rest.Response, error) {
 	_, repo, err := r.repository()
 	if err != nil {

@@ -76,7 +76,7 @@ func restoreGroup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.catchUp(); err != nil { // what this node does not know of would stay
+	if err := r.catchUp(); err != nil { // objects that this node has not seen yet would stay
 		return nil, err
 	}
 	body, err := r.ReadForm("GroupRestore")

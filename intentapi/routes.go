@@ -23,8 +23,8 @@ const clusterTemplate = "/v2/cluster-providers/{provider}/clusters/{cluster}"
 // appIntentsTemplate is the path of the placements of a group in EMCO's form.
 var appIntentsTemplate = intent.KindGroup.Template() + "/generic-placement-intents/{placementIntent}/app-intents"
 
-// impliedTemplates are the collections of EMCO whose resources need no object, and what
-// follows in the path of a resource.
+// impliedTemplates are the collections of EMCO whose resources need no object, each with
+// the suffix of a resource's path.
 var impliedTemplates = [][2]string{
 	{"/v2/projects", "/{project}"},
 	{"/v2/cluster-providers", "/{provider}"},

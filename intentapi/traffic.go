@@ -25,7 +25,7 @@ func getTraffic(r *request) (*rest.Response, error) {
 	return trafficResponse(graph, err)
 }
 
-// getOutage returns what the loss of a cluster would mean for the others.
+// getOutage returns the impact that the loss of a cluster would have on the others.
 func getOutage(r *request) (*rest.Response, error) {
 	cluster, err := r.Path()
 	if err != nil {

@@ -179,7 +179,7 @@ func decodeState(p intent.Path, value any) (*intent.ObjectState, error) {
 	return state, nil
 }
 
-// transactionView is what a transaction would make of a Set, for the updates in it.
+// transactionView is a Set with the earlier operations of a transaction applied, for the updates in it.
 type transactionView struct {
 	set     *state.Set
 	written map[intent.Path]*intent.Object // nil for a deleted object
@@ -205,7 +205,7 @@ func (v *transactionView) LabeledClusters(provider, label string) []intent.Path 
 }
 
 // resolveUpdates returns the operations of a transaction with whole objects in the place of
-// its updates. Each update sees what the operations before it have written.
+// its updates. Each update sees the writes of the operations before it.
 func (r *request) resolveUpdates(ops []intent.Op, updates map[int]*update) (resolved []intent.Op, warnings []string, err error) {
 	resolved = slices.Clone(ops)
 	view := &transactionView{set: r.Set, written: map[intent.Path]*intent.Object{}}
@@ -230,7 +230,7 @@ func (r *request) resolveUpdates(ops []intent.Op, updates map[int]*update) (reso
 // commitUpdates commits a transaction that has updates. If somebody else changes one of the
 // objects meanwhile, it makes them again.
 func (r *request) commitUpdates(body any, ops []intent.Op, updates map[int]*update) (commitResult, []intent.Op, error) {
-	if err := r.AuthorizeOps(ops); err != nil { // before a refusal can tell what an object has
+	if err := r.AuthorizeOps(ops); err != nil { // before a refusal can reveal the content of an object
 		return commitResult{}, ops, err
 	}
 	command, err := r.newUpdateCommand([]any{body})

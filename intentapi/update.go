@@ -11,9 +11,9 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// updateObject replaces an object with what update makes of the current one, which is
+// updateObject replaces an object with the result of update for the current one, which is
 // nil if there is none. If somebody else changes the object meanwhile, it calls update
-// again. Content is what the request says: an Idempotency-Key stands for that, and not
+// again. Content is the content of the request: an Idempotency-Key stands for that, and not
 // for the object that follows from it.
 func (r *request) updateObject(p intent.Path, content []any, update func(old *intent.Object) (*intent.Object, error)) (commitResult, error) {
 	ifMatch, ifNoneMatch, err := r.readConditions()

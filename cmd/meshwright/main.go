@@ -59,7 +59,7 @@ called, by whom, and how. ` + "`meshwright server`" + ` runs a node. Most other 
 func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "meshwright",
-		Short:         "Say once who may call what: every cluster's Istio gets its configuration",
+		Short:         "Generate and deliver the Istio configuration of many clusters from intents",
 		Long:          rootLong,
 		Example:       "  meshwright server                               # in one terminal\n  meshwright apply -f deploy/example/fleet.yaml   # in another\n  meshwright status",
 		SilenceUsage:  true,
@@ -76,7 +76,7 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 		commands []*cobra.Command
 	}{
 		{"Intents, clusters and roles:", intentcmd.Commands(conn)},
-		{"What clusters get:", append(clustercmd.Commands(conn), newRelay(env))},
+		{"Cluster configuration:", append(clustercmd.Commands(conn), newRelay(env))},
 		{"Nodes and their store:", append(nodecmd.Commands(conn), newServer(env), newRecover(env))},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

@@ -20,7 +20,7 @@ As long as more than half of them can be started with their data directories, st
 Otherwise stop the nodes that are left, recover the one with the highest revision, and start it. Then start the others,
 and new ones, with empty data directories and --join.
 
-Without --yes the command changes nothing, and prints the revision of the node and what may be lost.`
+Without --yes the command changes nothing, and prints the revision of the node and the possible data loss.`
 
 func newRecover(env cli.Environment) *cobra.Command {
 	config := node.DefaultConfig()
@@ -41,7 +41,7 @@ func newRecover(env cli.Environment) *cobra.Command {
 			if err := (node.Config{EncryptionKeyFile: config.EncryptionKeyFile}).CheckFiles(); err != nil {
 				return cli.Usagef("%w", err)
 			}
-			config.LogOutput = io.Discard // the answer says what matters
+			config.LogOutput = io.Discard // the command prints its own summary
 			return recoverNode(config, yes, cmd.OutOrStdout())
 		},
 	}
@@ -64,7 +64,7 @@ func recoverNode(config node.Config, yes bool, w io.Writer) error {
 	}
 	fmt.Fprintf(w, "%s has store %s up to revision %d, last changed %s.\n", config.DataDir, r.StoreID, r.Revision, changed)
 	if len(r.LostMembers) > 0 {
-		fmt.Fprintf(w, "What these members acknowledged later, without this node, is lost:\n  %s\n", strings.Join(r.LostMembers, "\n  "))
+		fmt.Fprintf(w, "Writes that these members acknowledged later, without this node, are lost:\n  %s\n", strings.Join(r.LostMembers, "\n  "))
 	}
 	if !yes {
 		return cli.Usagef("nothing was changed: give --yes to make this node the only member")

@@ -74,7 +74,7 @@ func (o *relayOptions) flags() *pflag.FlagSet {
 
 	list(&c.Clusters, "clusters", "More `clusters` (PROVIDER/CLUSTER) whose relays use this one as their hub, separated by commas. This relay needs the role edge for each.")
 	flags.IntVar(&c.MaxDeletions, "max-deletions", c.MaxDeletions, "The `percentage` of the resources of a kind that an update may delete without a permit. 100 sets no limit.")
-	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. The relay reports what they use of their configuration.")
+	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. The relay reports which objects they use.")
 	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` of a service account token, which istiod asks for unless it runs on the same host.")
 	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
 	cli.AddVariables(flags)

@@ -173,7 +173,7 @@ func TestFailedStart(t *testing.T) {
 		{"install edge/shop-1 --server hub.example", 2, `--server "hub.example": must be a URL such as http://127.0.0.1:9018`},
 		{"install edge/shop-1 --cluster-configuration text", 2, "--cluster-configuration text: yaml: line 1: did not find expected ',' or '}'"},
 		{"install edge/shop-1 --once --server http://127.0.0.1:1", 3, "no answer from http://127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused\nStart a server with `meshwright server`, or name another one with --server or MESHWRIGHT_SERVER."},
-		{"install edge/shop-1 --once", 3, "read the ConfigMap default/meshwright-installer, which says what is installed: no answer from the Kubernetes API server 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused"},
+		{"install edge/shop-1 --once", 3, "read the ConfigMap default/meshwright-installer, which lists the installed objects: no answer from the Kubernetes API server 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused"},
 		{"install edge/unknown --once", 1, "GET /v2/cluster-providers/edge/clusters/unknown/bundle: 404 Not Found: the cluster /v2/cluster-providers/edge/clusters/unknown does not exist\n(request id *)"},
 
 		{"recover --data-dir missing", 1, "recover missing: stat missing/raft.db: no such file or directory"},

@@ -18,7 +18,7 @@ type Problem struct {
 	locate  Locator
 }
 
-// Locator finds what a field of a request was made from. It returns the place in
+// Locator finds the source of a field of a request. It returns the place in
 // the user's files, "" if there is none, and the name that the field has there.
 type Locator func(field string) (place, name string)
 
@@ -65,8 +65,8 @@ func (p *Problem) IsTemporary() bool {
 	return false
 }
 
-// Error has a line for the refusal, one for each violation, and one that says
-// what to do when the outcome is unknown.
+// Error has a line for the refusal, one for each violation, and one with
+// advice when the outcome is unknown.
 func (p *Problem) Error() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %d %s", p.request, p.Status, p.Title)
@@ -92,7 +92,7 @@ func (p *Problem) Error() string {
 	return b.String()
 }
 
-// truncate keeps what a message repeats of an answer short.
+// truncate shortens a response that a message quotes.
 func truncate(s string) string {
 	if len(s) > 500 {
 		return s[:500] + "…"

@@ -20,8 +20,8 @@ var fieldAliases = map[intent.Kind]map[string]string{
 	intent.KindOutbound: {"application": "app", "appName": "app"},
 }
 
-// dropEMCOFields removes what EMCO's clients say of a group or logical cloud, and what means
-// nothing to Meshwright.
+// dropEMCOFields removes the fields of EMCO's groups and logical clouds that mean nothing
+// to Meshwright.
 func dropEMCOFields(k intent.Kind, spec map[string]any) {
 	switch {
 	case k == intent.KindGroup && spec["compositeProfile"] != nil:

@@ -21,8 +21,8 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Merger merges what several writers say of one object, and knows who has set which fields.
-// It does what server-side apply does in Kubernetes, with the same library.
+// Merger merges the fields of several writers into one object, and tracks their
+// managers. It implements Kubernetes' server-side apply, with the same library.
 type Merger struct {
 	types   typed.Parser
 	updater *merge.Updater
@@ -45,7 +45,7 @@ const (
 // so writers that take a new name each time would make it grow without end.
 const maxManagers = 64
 
-// firstManager manages what an object had before anybody used server-side apply on it.
+// firstManager manages the fields that an object had before anybody used server-side apply on it.
 const firstManager = "before-first-apply"
 
 // objectVersion is the version of all sets of fields: the schemas have only one.
@@ -155,7 +155,7 @@ func (m *Merger) readFields(p intent.Path, fields any) (*typed.TypedValue, error
 	return value, nil
 }
 
-// typedObject returns what users have written of an object.
+// typedObject returns the user-written fields of an object.
 func (m *Merger) typedObject(o *intent.Object) (*typed.TypedValue, error) {
 	written := map[string]any{"metadata": intent.Metadata{
 		Name: o.Metadata.Name, Description: o.Metadata.Description, UserData1: o.Metadata.UserData1, UserData2: o.Metadata.UserData2, Labels: o.Metadata.Labels,

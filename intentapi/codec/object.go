@@ -1,5 +1,5 @@
-// Package codec turns the bodies of requests into objects, and objects into what clients
-// see: it knows the spellings that EMCO's clients use, and hides private keys.
+// Package codec turns the bodies of requests into objects, and objects into those of
+// responses: it knows the spellings that EMCO's clients use, and hides private keys.
 package codec
 
 import (
@@ -71,7 +71,7 @@ func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool
 	return o, err
 }
 
-// dropServerFields removes what a Kubernetes API server has added to an object, and
+// dropServerFields removes the fields that a Kubernetes API server has added to an object, and
 // to the Kubernetes object inside an Istio resource.
 func dropServerFields(k intent.Kind, body any) {
 	manifest.DropServerFields(body)

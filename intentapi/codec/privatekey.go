@@ -30,7 +30,7 @@ func RedactKeys(o *intent.Object) *intent.Object {
 }
 
 // SealKeys returns an object that has, in the place of its private key, the fingerprint and
-// what seal makes of the key.
+// the key as seal encrypts it.
 func SealKeys(o *intent.Object, seal func(key string) (string, error)) (*intent.Object, error) {
 	key := privateKey(o)
 	sealed, err := seal(key)

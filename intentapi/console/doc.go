@@ -5,6 +5,6 @@
 // They use no code from elsewhere. In static, main.js chooses the page for a URL, each page
 // has a module of its own, and api.js and fleetstate.js speak to the server.
 //
-// A page can do only what the REST API lets its user do. Requests carry the token that the
+// A page has only the permissions that the REST API gives its user. Requests carry the token that the
 // user has given for the browser tab, or the browser's client certificate.
 package console

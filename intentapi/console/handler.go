@@ -27,7 +27,7 @@ var contentTypes = map[string]string{
 	".svg":  "image/svg+xml",
 }
 
-// contentSecurityPolicy allows only what this server itself serves. A script can't turn text
+// contentSecurityPolicy allows only resources of this server. A script can't turn text
 // into markup or code.
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
@@ -40,7 +40,7 @@ type file struct {
 }
 
 // Handler serves the files below [Path], and redirects / there. Paths without a file get the
-// page, which shows what belongs to the path.
+// page, which shows the view of that path.
 func Handler() (http.Handler, error) {
 	files := map[string]file{}
 	err := fs.WalkDir(static, "static", func(name string, entry fs.DirEntry, err error) error {

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// diagram has what all formats show.
+// diagram is the content of a picture, in any format.
 type diagram struct {
 	boxes  []box
 	arrows []arrow
@@ -83,7 +83,7 @@ func newBox(n *response.TrafficNode) box {
 	return b
 }
 
-// add adds what a call may do, once for all clusters on which it is the same.
+// add adds the permissions of a call, once for all clusters on which it is the same.
 func (a *arrow) add(c *response.Call, from, to box) {
 	service, _, _ := strings.Cut(c.Host, ".")
 	if from.kind == response.NodeOutside { // they use another host

@@ -202,7 +202,7 @@ func (l *layout) align(column []int) {
 		it := &l.items[i]
 		wanted[n] = l.mean(slices.Concat(it.before, it.after), it.y)
 	}
-	// Items that would overlap form a block, which is placed at the mean of what its items want.
+	// Items that would overlap form a block, which is placed at the mean of the preferred positions of its items.
 	type block struct{ start, size, sum float64 }
 	var blocks []block
 	var offsets []float64 // of each item in its block

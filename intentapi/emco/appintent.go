@@ -91,8 +91,8 @@ func (a *AppIntent) placement(clusters Clusters) (intent.Placement, []string, er
 	return out, warnings, nil
 }
 
-// WithAppIntent returns a group with the placement that an app intent stands for, and what
-// to warn of. An app has one placement: it is a conflict if another app intent has it. A
+// WithAppIntent returns a group with the placement that an app intent stands for, and
+// any warnings. An app has one placement: it is a conflict if another app intent has it. A
 // placement without a name in EMCO's form gets that of the app intent.
 func WithAppIntent(group *intent.Object, part Part, a *AppIntent, clusters Clusters) (*intent.Object, []string, error) {
 	placement, warnings, err := a.placement(clusters)

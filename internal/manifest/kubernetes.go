@@ -8,10 +8,10 @@ import (
 // serverMetadata lists the members of metadata that a Kubernetes API server sets.
 var serverMetadata = []string{"creationTimestamp", "generation", "managedFields", "ownerReferences", "resourceVersion", "selfLink", "uid"}
 
-// lastApplied is the annotation in which kubectl keeps what was applied last.
+// lastApplied is the annotation in which kubectl keeps the last applied configuration.
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
-// DropServerFields removes from an object what a Kubernetes API server and
+// DropServerFields removes from an object the fields that a Kubernetes API server and
 // kubectl have added to it, so that the output of kubectl get -o yaml can be used
 // as it is. It does the same for the items of a List, or of a VirtualServiceList and the like.
 func DropServerFields(object any) {

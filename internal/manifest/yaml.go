@@ -73,7 +73,7 @@ func notYAML(err error) error {
 	return errors.New("is not YAML: " + strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
-// normalizeYAML makes a node say only what JSON can say. It follows aliases, as
+// normalizeYAML restricts a node to JSON's data model. It follows aliases, as
 // the YAML library does, and stops once it has used up the bytes that are left: a
 // short document can stand for one that does not fit into memory.
 func normalizeYAML(n *yaml.Node, depth int, left *int64) error {

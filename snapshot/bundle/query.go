@@ -1,4 +1,4 @@
-// Package bundle writes what a cluster gets in the formats that installers take: JSON,
+// Package bundle writes the objects of a cluster in the formats that installers take: JSON,
 // YAML, a Helm chart, and the artifacts of an OCI registry.
 package bundle
 
@@ -53,7 +53,7 @@ func (q *Query) Count(snap *snapshot.Snapshot) int {
 	return n
 }
 
-// WithoutXDS is the channel of what xDS does not deliver, or is not enough for.
+// WithoutXDS is the channel of the objects that xDS does not deliver, or that must also be in the API server.
 const WithoutXDS intent.Delivery = "bundle-only"
 
 // IsDeliveredBy reports whether a channel delivers a type to a cluster.

@@ -36,7 +36,7 @@ const (
 	signatureAnnotation   = "dev.cosignproject.cosign/signature"
 )
 
-// Repository is what the registry has of one cluster. It is immutable.
+// Repository is the registry's content for one cluster. It is immutable.
 type Repository struct {
 	Version    string                   // changes with the objects
 	tags       map[string]digest.Digest // of manifests
@@ -85,14 +85,14 @@ func (repo *Repository) Signature(manifest digest.Digest) (signature oci.Descrip
 	return signature, false
 }
 
-// Keep keeps what the repository was before the bundle changed.
+// Keep keeps the version of the repository from before the bundle changed.
 func (repo *Repository) Keep(previous *Repository) {
 	kept := *previous
 	kept.previous = nil
 	repo.previous = &kept
 }
 
-// versions returns the repository, and what it was before the bundle last changed.
+// versions returns the repository, and its version from before the bundle last changed.
 func (repo *Repository) versions() []*Repository {
 	if repo.previous == nil {
 		return []*Repository{repo}

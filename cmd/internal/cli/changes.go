@@ -12,17 +12,17 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// Change is what a command did to one object.
+// Change is the effect of a command on one object.
 type Change struct {
 	Path   intent.Path `json:"path"`
 	Effect string      `json:"effect"`
 }
 
-// PartialEffect says what happens if one of several transactions fails.
+// PartialEffect explains the consequence of a failure in one of several transactions.
 const PartialEffect = "Each is applied whole or not at all. If one fails, those before it stay applied."
 
-// ExplainTransactions tells the user when objects need several transactions, and what
-// follows from it.
+// ExplainTransactions tells the user when objects need several transactions, and
+// the consequence.
 func ExplainTransactions(stderr io.Writer, objects, transactions int, consequence string) {
 	if transactions > 1 {
 		fmt.Fprintf(stderr, "The %d objects need %d transactions. %s\n", objects, transactions, consequence)
@@ -39,7 +39,7 @@ var effectNames = map[intent.Effect]string{
 // EffectName is how the command line names an effect.
 func EffectName(e intent.Effect) string { return effectNames[e] }
 
-// ChangeReport prints what a command did: a line for each object as soon as it is
+// ChangeReport prints the effects of a command: a line for each object as soon as it is
 // done, or for YAML and JSON one list at the end.
 type ChangeReport struct {
 	Out    io.Writer
@@ -59,7 +59,7 @@ func (r *ChangeReport) Add(changes ...Change) {
 	}
 }
 
-// Apply sends a transaction and reports what it did.
+// Apply sends a transaction and reports its effects.
 func (r *ChangeReport) Apply(ctx context.Context, c *client.Client, t *client.Transaction) error {
 	result, err := c.Apply(ctx, t)
 	if err != nil {

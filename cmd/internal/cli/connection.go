@@ -49,7 +49,7 @@ func (c *Connection) ReadVariables(flags *pflag.FlagSet) error {
 // Variable returns an environment variable, "" if it is not set.
 func (c *Connection) Variable(name string) string { return c.env[name] }
 
-// Config returns what the flags and the environment say.
+// Config returns the client configuration from the flags and the environment.
 func (c *Connection) Config() (client.Config, error) {
 	if err := c.ReadVariables(c.flags); err != nil {
 		return client.Config{}, err

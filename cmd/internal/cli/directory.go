@@ -57,7 +57,7 @@ func (d Directory) Written() (map[string][]byte, error) {
 }
 
 // Replace puts files, in their order, in the place of those that the command has written, and
-// prints what changes. Whenever it is interrupted, each file is a whole one. It refuses to
+// prints the changes. Each file is replaced atomically. It refuses to
 // overwrite the files of others, and leaves them alone.
 func (d Directory) Replace(written map[string][]byte, files []File, stdout, stderr io.Writer) error {
 	for _, f := range files {

@@ -25,18 +25,18 @@ const exitHelp = `Exit codes:
   3  No server answered, or it can't serve the request now. Try again.
   79 analyze has found errors.`
 
-// usageError is a mistake in what the user wrote. Nothing was sent.
+// usageError is a mistake in the command line or in a file. Nothing was sent.
 type usageError struct{ err error }
 
 func (e *usageError) Error() string { return e.err.Error() }
 func (e *usageError) Unwrap() error { return e.err }
 
-// Usagef makes an error about what the user wrote. Nothing was sent.
+// Usagef returns an error about the command line or a file. Nothing was sent.
 func Usagef(format string, args ...any) error {
 	return &usageError{fmt.Errorf(format, args...)}
 }
 
-// ErrDifferent is what a comparison found. The command has printed the rest.
+// ErrDifferent reports that a comparison has found differences. The command has printed the rest.
 var ErrDifferent = errors.New("there are differences")
 
 // FailedComparison returns the error of a comparison that failed: its exit code must not be

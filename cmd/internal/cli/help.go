@@ -15,7 +15,7 @@ const helpWidth = 110
 // ShowHelp runs a command that does nothing without a subcommand.
 func ShowHelp(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 
-// PrintUsage prints what --help says after the description of a command.
+// PrintUsage prints the part of --help that follows the description of a command.
 func PrintUsage(cmd *cobra.Command) error {
 	w := cmd.OutOrStderr()
 	fmt.Fprintln(w, "Usage:")

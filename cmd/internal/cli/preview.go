@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// trafficSigns show what calls become.
+// trafficSigns mark the effects on calls.
 var trafficSigns = map[response.CallEffect]string{response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~"}
 
 // PrintPreview prints the server's answer to a dry run.

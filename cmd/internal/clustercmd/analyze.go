@@ -15,8 +15,8 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-const analyzeLong = `Print what Istio's analyzers find wrong with Istio resources: on all clusters, on one cluster, or in files. These are
-the analyzers of istioctl analyze. They find what is wrong between objects, such as two VirtualServices for one host,
+const analyzeLong = `Print the findings of Istio's analyzers about Istio resources: on all clusters, on one cluster, or in files. These are
+the analyzers of istioctl analyze. They find conflicts between objects, such as two VirtualServices for one host,
 or a route to a host that is not there. https://istio.io/latest/docs/reference/config/analysis explains the codes.
 
 Files hold Kubernetes objects, such as kubectl get -o yaml prints them, and no server is asked. Give the Services of
@@ -29,7 +29,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:   "analyze [PROVIDER/CLUSTER | -f FILE]",
-		Short: "Print what is wrong between Istio objects",
+		Short: "Analyze Istio objects for conflicts and broken references",
 		Long:  analyzeLong,
 		Example: "  meshwright analyze                # all clusters\n" +
 			"  meshwright analyze edge/shop-1\n" +
@@ -41,7 +41,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 			var err error
 			switch {
 			case len(files.Names) > 0 && len(args) > 0:
-				return cli.Usagef("give a cluster or files, not both: apply --dry-run tells what is wrong with new objects on a cluster")
+				return cli.Usagef("give a cluster or files, not both: apply --dry-run analyzes new objects on a cluster")
 			case len(files.Names) > 0:
 				found, err = analyzeFiles(cmd, files)
 			default:
@@ -57,7 +57,7 @@ func newAnalyze(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cli.AddInputFlags(cmd, &files)
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	return conn.AddTo(cmd)
 }
 

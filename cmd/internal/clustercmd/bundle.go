@@ -21,11 +21,11 @@ import (
 const bundleLong = `Print every object that a cluster gets: as YAML for ` + "`kubectl apply -f -`" + `, as a JSON List, or as a table of names.
 
 With --out the objects go to a directory, for example of a Git repository: one file each, and a
-kustomization.yaml that lists them. The next run changes only what differs, and removes the files of
+kustomization.yaml that lists them. The next run rewrites only the files that differ, and removes the files of
 objects that are gone. It leaves other files alone.
 
 A server with a --signing-key-file signs the bundle. --verify-key refuses a bundle that it has not signed. --out writes
-the signature into the directory, for ` + "`meshwright bundle verify`" + `. --signature keeps that of what is printed, for openssl.`
+the signature into the directory, for ` + "`meshwright bundle verify`" + `. --signature saves the signature of the output, for openssl.`
 
 func newBundle(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatYAML
@@ -83,7 +83,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			return printBundle(cmd.OutOrStdout(), f, body)
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`: ServiceEntry,... A minus leaves a kind out: -Namespace.")
 	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this `revision` of the store.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")

@@ -29,8 +29,8 @@ func bundleDirectory(path, cluster string) cli.Directory {
 }
 
 // exportBundle makes the files in a directory those of a bundle in YAML, and adds its
-// signature if there is one. It prints what it changes. Whenever it is interrupted, each
-// file is a whole one, and those that kustomization.yaml lists exist.
+// signature if there is one. It prints the changes. Even after an interruption,
+// each file is complete, and those that kustomization.yaml lists exist.
 func exportBundle(stdout, stderr io.Writer, path, cluster string, bundle, signature []byte) error {
 	d := bundleDirectory(path, cluster)
 	files, err := bundleFiles(d.Mark, bundle)

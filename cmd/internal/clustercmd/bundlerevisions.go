@@ -36,7 +36,7 @@ func newBundleRevisions(conn *cli.Connection) *cobra.Command {
 			return cli.PrintChanges(cmd, conn, limit, f, list, writeBundleRevisions)
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cli.AddLimitFlag(cmd, &limit)
 	return conn.AddTo(cmd)
 }

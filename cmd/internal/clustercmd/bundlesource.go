@@ -155,8 +155,8 @@ func (s *bundleSource) readConfiguration() (string, error) {
 	return string(record), nil
 }
 
-// readBundle reads a bundle. It takes nothing for one that a proxy could have sent. With a
-// key file, it takes only what was signed with that key for the cluster.
+// readBundle reads a bundle. It rejects a response that may be a proxy's own. With a
+// key file, it accepts only a bundle signed with that key for the cluster.
 func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bundle, error) {
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {

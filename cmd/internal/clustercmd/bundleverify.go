@@ -19,7 +19,7 @@ import (
 const bundleVerifyLong = `Verify that a directory has the objects that the server has signed, all of them and no others.
 
 ` + "`meshwright bundle --out`" + ` writes the signature into the directory, as bundle.sig. It is for the objects as they were
-written: decrypt what you have encrypted since.`
+written: decrypt any file that you have encrypted since.`
 
 func newBundleVerify() *cobra.Command {
 	var verifyKey string

@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const clusterLong = `Decide about the relays of a cluster: which may join, whose certificates still count, and whether they may delete most
-of what the cluster has.`
+const clusterLong = `Decide about the relays of a cluster: which may join, whose certificates stay valid, and whether they may delete most
+of the cluster's objects.`
 
 const tokenLong = `Print a join token for a relay. The relay exchanges it for a certificate, which it renews by itself. A token is good for
 one relay. The server can't show it again.
@@ -24,7 +24,7 @@ The token alone goes to standard output, and the rest to standard error.`
 const revokeLong = `Revoke the certificates of a cluster's relays, and its join tokens. The relays lose their connection at once, and the
 cluster keeps the configuration that it has. To let a relay in again, start it with a new join token.`
 
-const permitDeletesLong = `Let the relays of a cluster apply an update that deletes most of what the cluster has. A relay takes such an update for
+const permitDeletesLong = `Let the relays of a cluster apply an update that deletes most of the cluster's objects. A relay takes such an update for
 a mistake and holds it back. The permit is for all updates up to now.`
 
 func newCluster(conn *cli.Connection) *cobra.Command {
@@ -40,7 +40,7 @@ func newCluster(conn *cli.Connection) *cobra.Command {
 		newRelayChange(conn, "revoke", (*client.Client).RevokeRelays, "Revoke the certificates of a cluster's relays", revokeLong, func(relay intent.RelaySpec) string {
 			return "revoked the certificates that were issued before " + cli.FormatTime(relay.CertificatesValidFrom)
 		}),
-		newRelayChange(conn, "permit-deletes", (*client.Client).PermitDeletions, "Let relays delete most of what a cluster has", permitDeletesLong, func(relay intent.RelaySpec) string {
+		newRelayChange(conn, "permit-deletes", (*client.Client).PermitDeletions, "Let relays delete most of a cluster's objects", permitDeletesLong, func(relay intent.RelaySpec) string {
 			return "permitted all deletions up to revision " + relay.DeletionsPermittedUntil.String()
 		}))
 	return cmd
@@ -79,8 +79,8 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 // relayChange is a method of the client that changes the relay record of a cluster.
 type relayChange func(*client.Client, context.Context, intent.Path) (intent.RelaySpec, error)
 
-// newRelayChange makes a command that changes what the server knows of a cluster's relays.
-// describe says what was done.
+// newRelayChange makes a command that changes the relay record of a cluster.
+// describe returns the confirmation to print.
 func newRelayChange(conn *cli.Connection, name string, change relayChange, short, long string, describe func(intent.RelaySpec) string) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:               name + " PROVIDER/CLUSTER",

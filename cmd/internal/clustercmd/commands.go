@@ -1,4 +1,4 @@
-// Package clustercmd has the commands about what clusters get. Each is in the file of its
+// Package clustercmd has the commands about the configuration of clusters. Each is in the file of its
 // name.
 package clustercmd
 

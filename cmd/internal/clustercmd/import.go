@@ -38,7 +38,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 		Use:   "import PROVIDER/CLUSTER",
 		Short: "Take over the Istio objects that a cluster already has",
 		Long:  importLong,
-		Example: "  meshwright import edge/shop-1 --dry-run   # show what would become of each object\n" +
+		Example: "  meshwright import edge/shop-1 --dry-run   # show the decision for each object\n" +
 			"  meshwright import edge/shop-1\n" +
 			"  kubectl get virtualservices,destinationrules -A -o yaml | meshwright import edge/shop-1 -f -",
 		Args:              cobra.ExactArgs(1),
@@ -63,8 +63,8 @@ func newImport(conn *cli.Connection) *cobra.Command {
 	cli.AddInputFlags(cmd, &files)
 	kubernetes.addTo(cmd)
 	cmd.Flags().StringVar(&i.intents, "intents", "", "Write intents to this `file` for objects that they would generate all the same, and leave these objects out. Apply the file instead.")
-	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Change nothing, and show what would become of each object.")
-	cli.AddOutputFlag(cmd, &i.format, "How to print what becomes of each object.")
+	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Change nothing, and show the decision for each object.")
+	cli.AddOutputFlag(cmd, &i.format, "The output format of the decisions.")
 	cmd.AddCommand(newHandOver(conn), newTakeBack(conn))
 	return conn.AddTo(cmd)
 }
@@ -82,7 +82,7 @@ type importCommand struct {
 	plan    importer.Plan
 }
 
-// open reads what the server knows of the cluster, and makes the plan.
+// open reads the record and the bundle of the cluster, and makes the plan.
 func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster string) error {
 	path, err := documents.ClusterPath(cluster)
 	if err != nil {
@@ -109,7 +109,7 @@ func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster s
 	return nil
 }
 
-// run stores the objects that the plan takes, and prints what has become of each.
+// run stores the objects that the plan takes, and prints the decision for each.
 func (i *importCommand) run(ctx context.Context) error {
 	if err := i.propose(); err != nil {
 		return err
@@ -253,7 +253,7 @@ func refusedItem(err error, parents int) int {
 	return n - parents
 }
 
-// describeRefusal returns what is wrong with the first operation that is refused.
+// describeRefusal returns the violations of the first rejected operation.
 func describeRefusal(p *client.Problem) string {
 	operation := func(field string) string { return strings.Join(strings.SplitN(field, "/", 4)[:3], "/") }
 	var out []string
@@ -266,7 +266,7 @@ func describeRefusal(p *client.Problem) string {
 	return strings.Join(out, "; ")
 }
 
-// importedObject is what is printed of an object.
+// importedObject is one row of the output.
 type importedObject struct {
 	Object   string            `json:"object"`
 	Decision importer.Decision `json:"decision"`

@@ -26,10 +26,10 @@ import (
 	"github.com/meshwright/meshwright/internal/logging"
 )
 
-const installLong = `Install the objects of a cluster in its Kubernetes, and keep them installed. The command waits for changes, and
-reports to the server what has become of each object. ` + "`meshwright status PROVIDER/CLUSTER`" + ` shows that.
+const installLong = `Apply a cluster's bundle to its API server, and keep it reconciled. The command waits for changes, and
+reports the state of each object to the server. ` + "`meshwright status PROVIDER/CLUSTER`" + ` shows that.
 
-It deletes only what it has created. An object that was there before loses what the command has set.`
+It deletes only objects that it has created. An object that was there before loses the fields that the command has set.`
 
 // installOptions are the flags of install.
 type installOptions struct {
@@ -54,10 +54,10 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 	flags := o.flags()
 	cmd := &cobra.Command{
 		Use:   "install PROVIDER/CLUSTER",
-		Short: "Install the objects of a cluster in its Kubernetes, and keep them installed",
+		Short: "Apply a cluster's bundle to its API server, and keep it reconciled",
 		Long:  installLong,
 		Example: "  meshwright install edge/shop-1\n" +
-			"  meshwright install edge/shop-1 --dry-run         # show what would change\n" +
+			"  meshwright install edge/shop-1 --dry-run         # preview the changes\n" +
 			"  meshwright install edge/shop-1 --once --wait 5m  # in a script or an init container",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
@@ -99,11 +99,11 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` of a public key. Install only bundles that the server has signed with the private one.")
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the Kubernetes API server. The default is that of kubectl, or in a pod its service account.")
 	flags.StringVar(&o.context, "context", "", "The `context` of the kubeconfig.")
-	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which says what is installed. The default is that of the context or the pod.")
+	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which lists the installed objects. The default is that of the context or the pod.")
 	flags.DurationVar(&o.interval, "interval", 10*time.Minute, "How often to apply everything again, which repairs changes by others.")
 	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` of /healthz and /readyz, for the probes of a pod. By default there is none, and never with --once or --dry-run.")
-	flags.BoolVar(&o.once, "once", false, "Install the objects once, and print what has changed. The exit code is 0 only if all of them are installed.")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "Print what would change, and change nothing. The API server checks each object.")
+	flags.BoolVar(&o.once, "once", false, "Install the objects once, and print the changes. The exit code is 0 only if all of them are installed.")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server checks each object.")
 	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
 	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Take over fields that others have set to something else.")
 	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Replace the bundle of another cluster, or of a store that was lost. Without it, nothing is deleted then.")
@@ -167,7 +167,7 @@ func (o *installOptions) run(ctx context.Context, i *installer.Installer) error 
 	return group.Wait()
 }
 
-// installOnce installs the bundle once, or prints what that would change.
+// installOnce installs the bundle once, or previews the changes.
 func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config) error {
 	onProgress, finish := newProgress(cmd.ErrOrStderr(), "installing")
 	defer finish()
@@ -203,7 +203,7 @@ func retryWhileUnavailable(ctx context.Context, limit time.Duration, act func(co
 	}
 }
 
-// printResults prints what has changed, or would change. The error says how many objects
+// printResults prints the changes, or those of a dry run. The error says how many objects
 // have failed.
 func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 	unchanged, failed := 0, 0
@@ -228,7 +228,7 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 		fmt.Fprintf(w, "%s %s\n", sign, r)
 		switch r.Effect {
 		case installer.Released:
-			fmt.Fprintln(w, "    stays, without what was set here")
+			fmt.Fprintln(w, "    stays, without the fields that were set here")
 		case installer.Replaced:
 			fmt.Fprintln(w, "    is deleted and created again, because a field changes that can't")
 		}
@@ -250,12 +250,12 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 }
 
 // newProgress draws a bar on stderr, if that is a terminal. finish removes it.
-func newProgress(stderr io.Writer, what string) (onProgress func(done, total int), finish func()) {
+func newProgress(stderr io.Writer, label string) (onProgress func(done, total int), finish func()) {
 	terminal, ok := stderr.(*os.File)
 	if !ok || !term.IsTerminal(int(terminal.Fd())) {
 		return func(int, int) {}, func() {}
 	}
-	bar := progressbar.NewOptions(-1, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(what),
+	bar := progressbar.NewOptions(-1, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(label),
 		progressbar.OptionShowCount(), progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
 	return func(done, total int) {
 		bar.ChangeMax(total)

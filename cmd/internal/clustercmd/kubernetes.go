@@ -34,8 +34,8 @@ func (k *kubernetesFlags) open() (*installer.APIServer, error) {
 	return installer.NewAPIServer(config)
 }
 
-// readCluster reads all objects of the kinds that configure Istio, and what they have an effect
-// on.
+// readCluster reads all objects of the kinds that configure Istio, and the objects that they
+// affect.
 func (i *importCommand) readCluster(ctx context.Context, server *installer.APIServer) error {
 	namespaces, err := server.ListAll(ctx, schema.GroupVersionKind{Version: "v1", Kind: "Namespace"})
 	if err != nil {

@@ -10,14 +10,14 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const outageLong = `Print what the loss of a cluster would mean for the others: which services still run elsewhere, and which calls fail
+const outageLong = `Print the impact that the loss of a cluster would have on the others: which services still run elsewhere, and which calls fail
 over or fail. Nothing is changed.`
 
 func newOutage(conn *cli.Connection) *cobra.Command {
 	format := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:               "outage PROVIDER/CLUSTER",
-		Short:             "Print what the loss of a cluster would mean",
+		Short:             "Print the impact of losing a cluster",
 		Long:              outageLong,
 		Example:           "  meshwright outage edge/shop-1",
 		Args:              cobra.ExactArgs(1),
@@ -34,7 +34,7 @@ func newOutage(conn *cli.Connection) *cobra.Command {
 			return cli.PrintValue(cmd.OutOrStdout(), format, outage, func(w io.Writer) { writeOutage(w, &outage) })
 		},
 	}
-	cli.AddOutputFlag(cmd, &format, "How to print.")
+	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cmd)
 }
 

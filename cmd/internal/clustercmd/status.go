@@ -41,7 +41,7 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 			return cli.PrintValue(cmd.OutOrStdout(), f, status, writeRows)
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	return conn.AddTo(cmd)
 }
 

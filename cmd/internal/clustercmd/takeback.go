@@ -55,7 +55,7 @@ func newTakeBack(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// settleTime is what istiods get to hear of new objects in the API server.
+// settleTime is the time that istiods get to notice new objects in the API server.
 const settleTime = 2 * time.Second
 
 func (i *importCommand) takeBack(ctx context.Context, server *installer.APIServer) error {

@@ -21,7 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Documents is what the files of one command describe.
+// Documents is the content of the files of one command.
 type Documents struct {
 	Objects []Document
 	Skipped []Skipped
@@ -55,13 +55,13 @@ func (d Documents) CheckComplete() error {
 type Document struct {
 	Action Action
 	Path   intent.Path
-	Part   string          // what follows Path in the path of a part of the object
+	Part   string          // the suffix of Path that names a part of the object
 	Body   json.RawMessage // metadata and spec
-	State  json.RawMessage // what the store that it was exported from knew besides, or nil
+	State  json.RawMessage // the server-assigned state of an exported object, or nil
 	Place  Place
 }
 
-// Action is what applying a document does.
+// Action is the way in which a document is applied.
 type Action int
 
 // The actions.
@@ -74,9 +74,9 @@ const (
 
 // Skipped is a document of EMCO's that Meshwright has no use for.
 type Skipped struct {
-	Place  Place
-	What   string // its anchor and name
-	Reason string
+	Place   Place
+	Subject string // its anchor and name
+	Reason  string
 
 	path intent.Path // of an object that others may be below, or ""
 }
@@ -153,7 +153,7 @@ func (d *Documents) add(place Place) error {
 		return d.addEMCO(place, fields)
 	}
 	if isEMCOConfig(fields) {
-		d.Skipped = append(d.Skipped, Skipped{Place: place, What: "emcoctl's configuration", Reason: "Meshwright has settings of its own"})
+		d.Skipped = append(d.Skipped, Skipped{Place: place, Subject: "emcoctl's configuration", Reason: "Meshwright has settings of its own"})
 		return nil
 	}
 	for key := range fields {

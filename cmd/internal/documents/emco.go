@@ -12,7 +12,7 @@ import (
 )
 
 // addEMCO adds a document of EMCO's emcoctl: resourceContext.anchor is the path of
-// the collection without /v2. It skips what Meshwright has no resource for.
+// the collection without /v2. It skips documents for which Meshwright has no resource.
 func (d *Documents) addEMCO(place Place, fields map[string]any) error {
 	if v := fields["version"]; v != "emco/v2" {
 		return fmt.Errorf("version is %v: a document with a resourceContext must have emco/v2", v)
@@ -79,7 +79,7 @@ func (d *Documents) skipBelow() {
 		d.Objects = slices.DeleteFunc(d.Objects, func(o Document) bool {
 			isBelow := o.Path.IsWithin(s.path)
 			if isBelow {
-				d.Skipped = append(d.Skipped, Skipped{Place: o.Place, What: strings.TrimPrefix(string(o.Path), "/v2/"), Reason: s.path.Name() + " is skipped, too"})
+				d.Skipped = append(d.Skipped, Skipped{Place: o.Place, Subject: strings.TrimPrefix(string(o.Path), "/v2/"), Reason: s.path.Name() + " is skipped, too"})
 			}
 			return isBelow
 		})
@@ -87,11 +87,11 @@ func (d *Documents) skipBelow() {
 }
 
 func (d *Documents) skip(place Place, anchor string, metadata map[string]any, reason string) {
-	what := strings.TrimPrefix(anchor, "/v2/")
+	subject := strings.TrimPrefix(anchor, "/v2/")
 	if name, err := nameOf(metadata); err == nil && name != "" {
-		what += " " + name
+		subject += " " + name
 	}
-	d.Skipped = append(d.Skipped, Skipped{Place: place, What: what, Reason: reason})
+	d.Skipped = append(d.Skipped, Skipped{Place: place, Subject: subject, Reason: reason})
 }
 
 // addPart adds a document that describes a part of an object.

@@ -39,7 +39,7 @@ func TestEMCODocuments(t *testing.T) {
 
 func TestSkippedEMCODocuments(t *testing.T) {
 	const kv = "none of its keys describes an Istio gateway"
-	for name, c := range map[string]struct{ anchor, rest, what, reason string }{
+	for name, c := range map[string]struct{ anchor, rest, subject, reason string }{
 		"controller":     {"controllers", "metadata: {name: rsync}\nspec: {host: h, port: 9031}", "controllers rsync", "Meshwright is the traffic controller itself, and calls none of EMCO's"},
 		"sub-controller": {"dtc-controllers", "metadata: {name: its}\nspec: {host: h, port: 9048, type: action, priority: 1}", "dtc-controllers its", "EMCO's sub-controllers can't answer Meshwright: to register an external generator, write a document with the anchor /v2/dtc-controllers"},
 		"instantiate":    {emcoGroup + "/g/instantiate", "", emcoGroup + "/g/instantiate", "Meshwright does not install apps, and traffic intents take effect as soon as they are written"},
@@ -53,7 +53,7 @@ func TestSkippedEMCODocuments(t *testing.T) {
 				t.Fatalf("%d objects, %d skipped", len(docs.Objects), len(docs.Skipped))
 			}
 			got := docs.Skipped[0]
-			if diff := cmp.Diff([]string{"in.yaml:1 (document 1)", c.what, c.reason}, []string{got.Place.String(), got.What, got.Reason}); diff != "" {
+			if diff := cmp.Diff([]string{"in.yaml:1 (document 1)", c.subject, c.reason}, []string{got.Place.String(), got.Subject, got.Reason}); diff != "" {
 				t.Error(diff)
 			}
 		})

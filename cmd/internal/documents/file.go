@@ -18,7 +18,7 @@ type file struct {
 	data []byte
 }
 
-// missingValue is what a template prints for a value that does not exist.
+// missingValue is the output of a template for a value that does not exist.
 const missingValue = "<no value>"
 
 // executeTemplates treats the files as Go templates over a YAML file of values, as

@@ -41,8 +41,8 @@ func newApply(conn *cli.Connection) *cobra.Command {
 		Short: "Create or replace the objects that files describe",
 		Long:  applyLong,
 		Example: "  meshwright apply -f deploy/example/fleet.yaml\n" +
-			"  meshwright apply -f deploy/example/fleet.yaml --dry-run   # show what would change on each cluster\n" +
-			"  meshwright apply -f intents --set shop --prune            # delete what the files no longer have",
+			"  meshwright apply -f deploy/example/fleet.yaml --dry-run   # preview the changes on each cluster\n" +
+			"  meshwright apply -f intents --set shop --prune            # delete objects that left the files",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.run(cmd, conn)
@@ -68,7 +68,7 @@ type applier struct {
 	forceConflicts bool
 }
 
-// addTo gives a command the flags that say what to apply.
+// addTo gives a command the flags that select the objects to apply.
 func (a *applier) addTo(cmd *cobra.Command) {
 	a.files.addTo(cmd)
 	cmd.Flags().StringVar(&a.set, "set", "", "The `name` of a set to which the objects will belong.")
@@ -82,7 +82,7 @@ func (a *applier) addTo(cmd *cobra.Command) {
 // run applies the documents that the command line names.
 func (a *applier) run(cmd *cobra.Command, conn *cli.Connection) error {
 	if a.prune && a.set == "" {
-		return cli.Usagef("--prune needs --set: it deletes what earlier files of the same set have described")
+		return cli.Usagef("--prune needs --set: it deletes the objects that only earlier files of the same set described")
 	}
 	docs, err := a.files.read(cmd)
 	if err != nil {

@@ -21,7 +21,7 @@ func newAudit(conn *cli.Connection) *cobra.Command {
 	var since uint64
 	cmd := &cobra.Command{
 		Use:   "audit [PATH]",
-		Short: "Print who changed which objects",
+		Short: "Print the audit log",
 		Long:  auditLong,
 		Example: "  meshwright audit\n" +
 			"  meshwright audit --by ann /v2/projects/shop",
@@ -39,7 +39,7 @@ func newAudit(conn *cli.Connection) *cobra.Command {
 			return cli.PrintChanges(cmd, conn, limit, f, list, writeAudit)
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cli.AddLimitFlag(cmd, &limit)
 	cmd.Flags().StringVar(&by, "by", "", "Print only changes by this `user`.")
 	cmd.Flags().Uint64Var(&since, "since-revision", 0, "Print only changes after this `revision`.")

@@ -27,7 +27,7 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 		Short: "Delete objects",
 		Long:  deleteLong,
 		Example: "  meshwright delete -f deploy/example/fleet.yaml\n" +
-			"  meshwright delete -f deploy/example/fleet.yaml --dry-run   # show what each cluster would lose\n" +
+			"  meshwright delete -f deploy/example/fleet.yaml --dry-run   # preview the losses of each cluster\n" +
 			"  meshwright delete --cascade /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod",
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -18,9 +18,9 @@ import (
 const diffLong = `Print how the objects that files describe differ from those in the store, as a unified diff. The server compares
 them, so that defaults and other spellings make no difference. Nothing is changed.
 
-` + "`meshwright apply --dry-run`" + ` shows what would change for each cluster.
+` + "`meshwright apply --dry-run`" + ` shows the changes for each cluster.
 
-With --from it compares two moments of the store instead: the intents, the calls, and what each cluster was given. A
+With --from it compares two moments of the store instead: the intents, the calls, and the objects of each cluster. A
 moment is a revision, or a time such as 2026-03-01T14:00:00Z.
 
 The exit code is 0 if there is no difference, 1 if there is one, and higher if the command failed.`
@@ -30,7 +30,7 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 	var m moments
 	cmd := &cobra.Command{
 		Use:     "diff -f FILE | --from MOMENT",
-		Short:   "Print how objects in files differ from the store, or two moments from each other",
+		Short:   "Compare files with the store, or two revisions with each other",
 		Long:    diffLong,
 		Example: "  meshwright diff -f deploy/example/fleet.yaml",
 		Args:    cobra.NoArgs,
@@ -87,8 +87,8 @@ func (m moments) compare(cmd *cobra.Command, conn *cli.Connection) error {
 	return cli.FailedComparison(err)
 }
 
-// printDifferences prints what a dry run would change in the store, and reports whether that
-// is anything.
+// printDifferences prints the changes of stored objects in a preview, and reports whether there
+// are any.
 func printDifferences(w io.Writer, preview *response.Preview, oldName, newName string) (differs bool, err error) {
 	for _, o := range preview.Objects {
 		before, after := writeDocument(o.Path, o.Before), writeDocument(o.Path, o.After)

@@ -153,7 +153,7 @@ func (e *editor) write(ctx context.Context, text string) error {
 	return report.Apply(ctx, e.client, t)
 }
 
-// explain returns what to tell the user about a refusal. If somebody else has changed the
+// explain returns the message for the user about a refusal. If somebody else has changed the
 // object, that is the change, and the next write replaces it.
 func (e *editor) explain(ctx context.Context, refusal error) (string, error) {
 	var p *client.Problem

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/openapi"
 )
 
-const explainLong = `Print what a field means, its type, and the values that it takes. Without FIELD, print the kinds of objects.
+const explainLong = `Print the description of a field, its type, and the values that it takes. Without FIELD, print the kinds of objects.
 
 No server is needed: this is the documentation of the release that the command belongs to.`
 
@@ -23,7 +23,7 @@ func newExplain() *cobra.Command {
 	var isRecursive bool
 	cmd := &cobra.Command{
 		Use:   "explain [KIND[.FIELD]...]",
-		Short: "Print what the fields of an object mean",
+		Short: "Describe the fields of an object",
 		Long:  explainLong,
 		Example: "  meshwright explain inbound.spec.trafficPolicy\n" +
 			"  meshwright explain cluster --recursive",

@@ -21,7 +21,7 @@ import (
 const exportLong = `Write objects as documents that ` + "`meshwright apply`" + ` takes: all objects, or those at and below PATH. If an empty
 store gets all of them, each cluster has the same bundle there.
 
-For that, each document has a state: what the server has decided itself, such as virtual addresses. The state counts
+For that, each document has a state: the values that the server has assigned, such as virtual addresses. The state counts
 only when the document creates an object, and giving it takes the role admin.
 
 The server never shows private keys. With --seal-to it encrypts them for the owner of an age key, who can apply the
@@ -62,8 +62,8 @@ func newExport(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "", "Export only objects that have these `labels`, and what is below them: key=value,...")
-	cmd.Flags().StringVar(&directory, "out", "", "Write a file for each group into this `directory`, for example of a Git repository. Later runs change only what differs.")
+	cmd.Flags().StringVarP(&options.Selector, "selector", "l", "", "Export only objects that have these `labels`, and the objects below them: key=value,...")
+	cmd.Flags().StringVar(&directory, "out", "", "Write a file for each group into this `directory`, for example of a Git repository. Later runs rewrite only the files that differ.")
 	cmd.Flags().StringVar(&options.SealTo, "seal-to", "", "The age `recipient` for whom private keys are encrypted. It takes the role admin.")
 	return conn.AddTo(cmd)
 }

@@ -34,7 +34,7 @@ func (f *fileFlags) read(cmd *cobra.Command) (documents.Documents, error) {
 	}
 	cli.PrintOmissions(cmd.ErrOrStderr(), docs.Omissions)
 	for _, s := range docs.Skipped {
-		fmt.Fprintf(cmd.ErrOrStderr(), "skipped %s: %s: %s\n", s.Place, s.What, s.Reason)
+		fmt.Fprintf(cmd.ErrOrStderr(), "skipped %s: %s: %s\n", s.Place, s.Subject, s.Reason)
 	}
 	if n := len(docs.Skipped); n > 0 {
 		fmt.Fprintf(cmd.ErrOrStderr(), "skipped %d of %d documents\n", n, n+docs.Implied+len(docs.Objects))

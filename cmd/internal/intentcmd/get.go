@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const getLong = `Print an object as YAML, or the objects of a collection as a table. With -o yaml or -o json, what is printed can be
+const getLong = `Print an object as YAML, or the objects of a collection as a table. With -o yaml or -o json, the output can be
 applied again.`
 
 func newGet(conn *cli.Connection) *cobra.Command {
@@ -45,7 +45,7 @@ func newGet(conn *cli.Connection) *cobra.Command {
 			return getCollection(cmd.Context(), c, cmd.OutOrStdout(), path, selector, showManagers, f)
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print. The default is yaml for an object and table for a collection.")
+	cli.AddOutputFlag(cmd, &f, "The output format. The default is yaml for an object and table for a collection.")
 	cmd.Flags().StringVarP(&selector, "selector", "l", "", "Print only the objects of a collection that have these `labels`: key=value,...")
 	cmd.Flags().BoolVar(&showManagers, "show-managed-fields", false, "Also print who has set which fields by server-side apply.")
 	return conn.AddTo(cmd)

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/diagram"
 )
 
-const graphLong = `Draw who may call whom. Each box is an app, and each arrow has what the caller may do, and the gateways on the way.
+const graphLong = `Draw who may call whom. Each box is an app, and each arrow has the caller's permissions, and the gateways on the way.
 
 With a path, only the calls from and to the apps of that group, or of all groups below the path, are drawn. Mermaid can
 be pasted into Markdown, and dot is for Graphviz. The API has the same graph as JSON, with more details: /v2/traffic.`

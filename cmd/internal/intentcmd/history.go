@@ -18,14 +18,14 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const historyLong = `Print who changed an object, when, and what changed, newest first. It also works for an object that was deleted. With
+const historyLong = `Print who changed an object, when, and how, newest first. It also works for an object that was deleted. With
 -o yaml or -o json each change has the whole object before and after it. The server keeps a limited number of changes.`
 
 func newHistory(conn *cli.Connection) *cobra.Command {
 	f, limit := cli.FormatTable, 0
 	cmd := &cobra.Command{
 		Use:               "history PATH",
-		Short:             "Print who changed an object, and what changed",
+		Short:             "Print the change history of an object",
 		Long:              historyLong,
 		Example:           "  meshwright history /v2/cluster-providers/edge/clusters/shop-1",
 		Args:              cobra.ExactArgs(1),
@@ -39,7 +39,7 @@ func newHistory(conn *cli.Connection) *cobra.Command {
 			return cli.PrintChanges(cmd, conn, limit, f, list, writeHistory)
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cli.AddLimitFlag(cmd, &limit)
 	return conn.AddTo(cmd)
 }

@@ -11,18 +11,18 @@ import (
 
 const rollbackLong = `Write an object again as it was at an earlier version. ` + "`meshwright history PATH`" + ` lists the versions.
 
-The server checks the object like any other write, so it refuses what is no longer legal. An object that was deleted
+The server checks the object like any other write, so it refuses content that is no longer valid. An object that was deleted
 comes back without the objects that were below it.
 
-With --cascade, a deployment intent group and everything below it become what they were at a revision or a time, in one
-transaction. What was added since is deleted.`
+With --cascade, a deployment intent group and everything below it return to their state at a revision or a time, in one
+transaction. Objects that were added since are deleted.`
 
 func newRollback(conn *cli.Connection) *cobra.Command {
 	f, dryRun, cascade := cli.FormatTable, false, false
 	var rollout strategyFlag
 	cmd := &cobra.Command{
 		Use:   "rollback PATH VERSION",
-		Short: "Bring an object back to an earlier version",
+		Short: "Roll an object back to an earlier version",
 		Long:  rollbackLong,
 		Example: "  meshwright rollback /v2/cluster-providers/edge/clusters/shop-1 1 --dry-run\n" +
 			"  meshwright rollback /v2/cluster-providers/edge/clusters/shop-1 1",
@@ -59,6 +59,6 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 	rollout.addTo(cmd)
 	cmd.Flags().BoolVar(&cascade, "cascade", false, "Bring back a whole group. VERSION is then any revision, or a time such as 2026-03-01T14:00:00Z.")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
-	cli.AddOutputFlag(cmd, &f, "How to print what changed.")
+	cli.AddOutputFlag(cmd, &f, "The output format of the changes.")
 	return conn.AddTo(cmd)
 }

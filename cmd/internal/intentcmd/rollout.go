@@ -90,7 +90,7 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 			})
 		},
 	}
-	cli.AddOutputFlag(cmd, &format, "How to print.")
+	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cmd)
 }
 
@@ -115,7 +115,7 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout ends, and fail unless it has succeeded.")
-	cli.AddOutputFlag(cmd, &format, "How to print.")
+	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cmd)
 }
 

@@ -16,8 +16,8 @@ import (
 )
 
 // openKeys decrypts the private keys in documents of an export with the age identities in a
-// file. Without a file it leaves the fingerprints of the keys, which an object takes that
-// has the same key already.
+// file. Without a file it keeps the fingerprints; the server accepts one that
+// matches the stored key.
 func openKeys(docs []documents.Document, file string) error {
 	var identities []age.Identity
 	if file != "" {

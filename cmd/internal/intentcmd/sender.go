@@ -27,7 +27,7 @@ func (s *sender) addTo(cmd *cobra.Command) {
 	}
 	s.rollout.addTo(cmd)
 	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
-	cli.AddOutputFlag(cmd, &s.report.Format, "How to print what changed.")
+	cli.AddOutputFlag(cmd, &s.report.Format, "The output format of the changes.")
 }
 
 // open prepares the client and the outputs.

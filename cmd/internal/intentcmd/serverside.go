@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-// applyFields merges the fields of each object into what the server has. It returns the
+// applyFields merges the fields of each object into the stored object. It returns the
 // operations that are left: those that delete something.
 func (a *applier) applyFields(ctx context.Context, ops []client.Operation) (left []client.Operation, err error) {
 	for _, op := range ops {

@@ -28,7 +28,7 @@ func newBackup(conn *cli.Connection) *cobra.Command {
 	var file string
 	cmd := &cobra.Command{
 		Use:   "backup",
-		Short: "Write everything that is stored to a file",
+		Short: "Write a backup of the store to a file",
 		Long:  backupLong,
 		Example: "  meshwright backup -o monday.backup\n" +
 			"  meshwright backup -o - | ssh vault 'cat > monday.backup'",

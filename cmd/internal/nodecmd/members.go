@@ -40,7 +40,7 @@ func newMembers(conn *cli.Connection) *cobra.Command {
 			return cli.PrintValue(cmd.OutOrStdout(), f, members, func(w io.Writer) { writeMembers(w, members) })
 		},
 	}
-	cli.AddOutputFlag(cmd, &f, "How to print.")
+	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cmd.AddCommand(
 		conn.AddTo(newMemberChange(conn, "remove", (*client.Client).RemoveMember, "Remove a member for good",
 			"Its node stops, and its data directory is of no more use. If it is the leader, it hands over first.")),

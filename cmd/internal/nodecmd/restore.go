@@ -28,7 +28,7 @@ func newRestore(conn *cli.Connection) *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
-		Short: "Replace everything that is stored by a backup",
+		Short: "Restore the store from a backup",
 		Long:  restoreLong,
 		Example: "  meshwright restore --dry-run monday.backup\n" +
 			"  meshwright restore --store 0f1e2d3c4b5a69788796a5b4c3d2e1f0 monday.backup",

@@ -27,7 +27,7 @@ type Etcd struct {
 	Credentials        lifecycle.Credentials
 }
 
-// appContext is what an app context says of a deployment intent group.
+// appContext is the content of an app context about a deployment intent group.
 type appContext struct {
 	group      intent.GroupRef
 	namespace  string
@@ -44,7 +44,7 @@ var contextID = regexp.MustCompile(`^[0-9]{1,20}$`)
 const maxKeys = 10_000
 
 // etcdTimeout bounds the time to read an app context. It is shorter than the 10 s for
-// which EMCO waits, so that the orchestrator hears what is wrong.
+// which EMCO waits, so that the orchestrator gets the reason.
 const etcdTimeout = 5 * time.Second
 
 // readAppContext reads an app context. Calls are rare, so each has a client of its own:
@@ -95,7 +95,7 @@ func (e *Etcd) readAppContext(ctx context.Context, id string) (*appContext, erro
 	return out, nil
 }
 
-// addKey adds what a key below app/ says. APP/cluster/PROVIDER+CLUSTER/ means that the
+// addKey adds the information of a key below app/. APP/cluster/PROVIDER+CLUSTER/ means that the
 // app runs on the cluster. Keys come in order.
 func (a *appContext) addKey(key string) {
 	parts := strings.Split(key, "/")

@@ -28,8 +28,8 @@ type placementChange struct {
 	group    group // as it is now
 }
 
-// planPlacements returns the change that makes a group's placements what an app context
-// says. There is none if they are the same.
+// planPlacements returns the change that makes a group's placements match an app
+// context. There is none if they are the same.
 func (a *api) planPlacements(ctx context.Context, app *appContext) ([]*placementChange, error) {
 	path := app.group.Path()
 	var g group

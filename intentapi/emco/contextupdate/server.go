@@ -25,7 +25,7 @@ type Config struct {
 	Registerer prometheus.Registerer
 }
 
-// Limits on what callers may send.
+// Limits on requests.
 const (
 	maxMessage = 16 << 10 // bytes; a call has three short fields
 	maxCalls   = 32       // at the same time
@@ -90,8 +90,8 @@ func (s *Server) TerminateAppContext(ctx context.Context, req *contextupdatepb.T
 	return &contextupdatepb.TerminateResponse{AppContextTerminated: done, AppContextTerminatedMessage: text}, err
 }
 
-// PostEvent says how far the delivery has come. Before that it makes the placements what
-// the app context says: after a rollback, it is the only call.
+// PostEvent says how far the delivery has come. Before that it makes the placements match
+// the app context: after a rollback, it is the only call.
 func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRequest) (*contextupdatepb.PostEventResponse, error) {
 	var text string
 	var err error
@@ -104,9 +104,9 @@ func (s *Server) PostEvent(ctx context.Context, req *contextupdatepb.PostEventRe
 	return &contextupdatepb.PostEventResponse{Success: done, PostEventMessage: text}, err
 }
 
-// finish counts and logs a call, and returns what the answer says. EMCO's orchestrator
-// shows its user the text of a refusal without the decoration of a gRPC error, so only
-// what is wrong with the caller or the moment is such an error.
+// finish counts and logs a call, and returns the fields of the response. EMCO's orchestrator
+// shows its user the text of a refusal without the decoration of a gRPC error, so
+// only authentication failures and temporary failures are gRPC errors.
 func (s *Server) finish(ctx context.Context, method, id, text string, err error) (done bool, message string, failure error) {
 	if err == nil {
 		s.calls.WithLabelValues(method, "done").Inc()

@@ -40,7 +40,7 @@ func (r *Request) needsStoredRole() bool {
 	return !r.Route.Public && r.Caller.Authorization(r.routeRequirement()) != nil
 }
 
-// Authorization returns what the store checks again when it applies a write of the caller.
+// Authorization returns the roles that the store checks again when it applies a write of the caller.
 func (r *Request) Authorization() *state.Authorization {
 	return r.Caller.Authorization(r.required...)
 }
@@ -111,7 +111,7 @@ func (r *Request) CanRead(p intent.Path) bool {
 	return p.Kind() != intent.KindRollout && r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
 }
 
-// CanSee reports whether the caller may know what some intents produce for a
+// CanSee reports whether the caller may see the objects that some intents produce for a
 // cluster: it may read all of them, or the cluster's whole bundle.
 func (r *Request) CanSee(cluster intent.Path, intents ...intent.Path) bool {
 	bundle := r.server.document.Operation("GET", intent.KindCluster.Template()+"/bundle").Roles

@@ -22,7 +22,7 @@ func (r *Request) Propose(command state.Command) (state.Result, error) {
 	return result, r.RecordOutcome(command.Ops, result.Revision, err)
 }
 
-// RecordOutcome keeps for the audit log what a proposal has changed, and returns its
+// RecordOutcome keeps the changes of a proposal for the audit log, and returns its
 // error. An error that does not say that nothing was changed becomes
 // [intent.ErrUnknownOutcome].
 func (r *Request) RecordOutcome(ops []intent.Op, revision intent.Revision, err error) error {

@@ -31,7 +31,7 @@ type Request struct {
 	server   *Server
 	required []intent.RoleRequirement // the roles that the request takes
 
-	// What the audit log needs to know of a write.
+	// The outcome of a write, for the audit log.
 	hasWritten      bool            // it changed something, or may have
 	written         []intent.Op     // the operations, if it changed objects
 	writtenRevision intent.Revision // 0: unknown, or the change has no revision

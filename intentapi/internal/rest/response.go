@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 )
 
-// Response is what a handler returns.
+// Response is the result of a handler.
 type Response struct {
 	Status      int    // 0: stream sets it
 	Body        any    // is written as JSON, unless raw is set

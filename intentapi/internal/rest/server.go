@@ -1,4 +1,4 @@
-// Package rest does what all requests of the REST API have in common.
+// Package rest handles the steps that all requests of the REST API have in common.
 //
 // [Server.Serve] authenticates the caller, checks the roles, chooses the Set to answer
 // from, calls the route's handler, turns an error into a problem, and records metrics, a
@@ -24,7 +24,7 @@ type Store interface {
 	Set() *state.Set
 	// Propose returns the result of a command once it is committed, and applied on
 	// this node. An *[intent.Error] says that the command was refused, and an error
-	// that wraps one of package intent says what is known of its outcome. After any
+	// that wraps one of package intent describes its outcome. After any
 	// other error the outcome is unknown.
 	Propose(context.Context, state.Command) (state.Result, error)
 	// Barrier waits until this node has everything that was committed before the
@@ -36,7 +36,7 @@ type Store interface {
 	// it no longer has all of them.
 	Since(intent.Revision) ([]state.Transaction, bool)
 	// Ready returns nil once the Set has everything that was committed before the
-	// start, else what is missing.
+	// start, else the reason.
 	Ready() error
 	// Available returns nil while callers should use this node, else why they should
 	// use another one: it is not ready, or can't take writes.

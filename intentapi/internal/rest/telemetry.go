@@ -113,7 +113,7 @@ func (s *Server) recordRequest(r *Request, status int, took time.Duration, err e
 // store's history has all of them, under the revision.
 const maxAuditedChanges = 20
 
-// auditAttributes returns what the audit log says of a change. It returns false if the
+// auditAttributes returns the audit log's attributes of a change. It returns false if the
 // request has changed nothing and was not refused for want of a role.
 func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 	if !r.hasWritten {
