@@ -41,7 +41,7 @@ type Config struct {
 	Metrics   http.Handler   // serves /metrics
 	LogLevel  *slog.LevelVar // of all loggers of this node; admins may change it
 
-	// Orchestrators returns what orchestrators know of this node. nil: there are none.
+	// Orchestrators returns the reports of this node to orchestrators. nil: there are none.
 	Orchestrators func() []response.OrchestratorStatus
 
 	// SigningKey signs bundles. nil: they are not signed.

@@ -12,7 +12,7 @@ info:
 
     **Errors.** A 400 lists everything that is wrong with the form of a request: wrong types, unknown fields, and missing
     fields. If the form is right, a 422 lists every value that is out of range, breaks a rule, or makes a configuration
-    that Istio refuses. A 409 names what in the store prevents the request. Unless a 422 says otherwise, a list or map has
+    that Istio refuses. A 409 names the stored object that prevents the request. Unless a 422 says otherwise, a list or map has
     at most 256 entries, and a text at most 1,024 bytes.
 
     **Versions.** The ETag of an object is its `metadata.resourceVersion`. The store checks `If-Match` and
@@ -35,7 +35,7 @@ info:
 
     **Access.** A 401 says that the caller is not authenticated, and a 403 that it has no role that allows the request.
     `x-roles` lists for each operation the roles that allow it, for the project or cluster in the path. A transaction needs
-    the roles of all its operations. Watches, previews and the audit leave out what the caller may not read. A server that
+    the roles of all its operations. Watches, previews and the audit leave out objects that the caller may not read. A server that
     does not authenticate callers answers only requests for `localhost` or an IP address, and others with 403.
 
     **Losing a role** ends writes at once, whichever node the caller asks: the store checks the roles again when it
@@ -53,7 +53,7 @@ info:
     **Every response** has the headers `Meshwright-Revision`, the store revision that it shows, and `X-Request-Id`. Every
     path answers 405 to a method that it does not have, and supports `HEAD` if it supports `GET`.
 tags:
-  - { name: clusters, description: 'The clusters of the fleet, and what each gets.' }
+  - { name: clusters, description: 'The clusters of the fleet, and their configuration.' }
   - { name: relays, description: 'Relays, which bring clusters their configuration: how they join, and how they are revoked.' }
   - { name: intents, description: 'Traffic intents.' }
   - { name: rollouts, description: 'Changes that clusters get in waves. A write with the query parameter `rollout` starts one.' }
@@ -134,7 +134,7 @@ components:
     consistency:
       name: consistency
       in: query
-      description: 'With linearizable, the response shows everything that was committed before the request. The default is local: what this node has.'
+      description: 'With linearizable, the response shows everything that was committed before the request. The default is local: the state of this node.'
       schema: { type: string, enum: [local, linearizable], default: local }
     rollout:
       name: rollout
@@ -418,7 +418,7 @@ components:
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     Gone:
-      description: 'The store no longer has what was requested.'
+      description: 'The store no longer keeps the requested revision or object.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -615,7 +615,7 @@ components:
             body: { metadata: { name: edge-9 }, spec: { network: net-9, region: eu-west } }
           - { method: DELETE, path: /v2/cluster-providers/acme/clusters/edge-9 }
   schemas:
-    # ---- what all objects share
+    # ---- shared by all objects
     Name:
       type: string
       description: Letters, digits, '-', '_' and '.', starting and ending with a letter or digit.
@@ -687,8 +687,8 @@ components:
       items: { type: string }
       readOnly: true
       description: >-
-        Warnings about what the write affects, at most 100. Only responses to writes have them. They name intents that
-        are legal but unwise, objects that some clusters can't get, and what Istio's analyzers find that they did not
+        Warnings about the objects that the write affects, at most 100. Only responses to writes have them. They name intents that
+        are legal but unwise, objects that some clusters can't get, and problems that Istio's analyzers find and did not
         find before the write. If a write changes nothing, they are the current warnings about the objects that it
         names. The status of an intent always has all its warnings, and the analysis of a cluster all that Istio's
         analyzers find. Ignored in a write.
@@ -904,7 +904,7 @@ components:
           additionalProperties: false
           description: >-
             EMCO's clients also send `compositeProfile`, `version` and `overrideValues`. They mean nothing to Meshwright. A
-            `PUT` with a `compositeProfile` changes only what EMCO's form says, so the group keeps its placements.
+            `PUT` with a `compositeProfile` changes only the fields of EMCO's form, so the group keeps its placements.
           properties:
             namespace: { type: string, description: 'A DNS-1123 label. It may be left out if logicalCloud names a logical cloud: the group then has the namespace of that.' }
             logicalCloud: { type: string, description: 'If a logical cloud of this name exists in the project, the group must have its namespace.' }
@@ -929,10 +929,10 @@ components:
               default: false
               description: >-
                 Generate a Sidecar for the namespace on each cluster where the group's apps run. The sidecars then get
-                only the configuration of Istio's root namespace, and of what intents let the namespace call there:
+                only the configuration of Istio's root namespace, and of the services that intents let the namespace call there:
                 services, outbound services, and ServiceEntries in Istio resources. The Sidecar is for the whole
-                namespace, so it includes what clients of other groups call from there, and the namespace can't have
-                another Sidecar without a workloadSelector. It limits what the sidecars know, not what the apps may
+                namespace, so it includes the services that clients of other groups call from there, and the namespace can't have
+                another Sidecar without a workloadSelector. It limits the configuration of the sidecars, not the services that the apps may
                 call.
             gatewayApi:
               type: boolean
@@ -995,7 +995,7 @@ components:
 
         With `management.sidecarProxy: no`, the service is called without mutual TLS and only within its cluster,
         because nothing terminates the mutual TLS of calls between clusters. Nobody checks the identity of callers. If
-        the intent limits what clients may call, the status says that this has no effect, and the bundle has a
+        the intent limits the calls of clients, the status says that this has no effect, and the bundle has a
         NetworkPolicy as above.
 
         Several inbound intents of a group may describe one service: those with the same `app` and `serviceName`. They
@@ -1103,8 +1103,8 @@ components:
             Who may call the service from inside the mesh.
 
             With `clients`, everybody may call until a client is declared. Then only declared clients may, and a
-            client with ALLOW access points only what these allow. With `access-points`, everybody may call until an
-            access point is declared. Then only declared clients may, and only what their access points allow. With
+            client with ALLOW access points only the requests that these allow. With `access-points`, everybody may call until an
+            access point is declared. Then only declared clients may, and only as their access points allow. With
             `open`, everybody may call.
 
             A deletion never allows more callers than before. When the last client is deleted, nobody may call until
@@ -1593,7 +1593,7 @@ components:
       description: |
         Registers an external generator: a gRPC server that gives clusters objects of its own. The server asks it for the
         objects of each cluster, and asks again when an intent changes that concerns the cluster. While the generator
-        fails, the clusters keep what it gave them last. There can be 32 of them.
+        fails, the clusters keep its last objects. There can be 32 of them.
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1690,7 +1690,7 @@ components:
       type: object
       additionalProperties: false
       description: >-
-        What a store knows of an object besides what users write, as far as the configuration of clusters depends on it.
+        The server-assigned state of an object, as far as the configuration of clusters depends on it.
         It counts only in a write that creates the object, which then takes the role admin.
       properties:
         createdAt: { type: string, format: date-time, description: 'When the object was created. Istio prefers the older of two objects that conflict.' }
@@ -1705,7 +1705,7 @@ components:
         restrictions:
           type: array
           items: { type: string }
-          description: 'What objects restrict that have been deleted since, by the collections that they were in.'
+          description: 'The restrictions that deleted objects have left, by the collections that these were in.'
         lastGateways:
           type: array
           items: { $ref: '#/components/schemas/Gateway' }
@@ -1735,7 +1735,7 @@ components:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'What a generator gave a cluster last. Clients write it only with the state from an export.'
+      description: 'The last objects that a generator gave a cluster. Clients write it only with the state from an export.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         spec:
@@ -1780,7 +1780,7 @@ components:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The authority that issues the certificates of relays, and signs what they keep on their disks.'
+      description: 'The authority that issues the certificates of relays, and signs the configuration that they keep on their disks.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1798,7 +1798,7 @@ components:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'What the store knows of the relays of a cluster.'
+      description: 'The join tokens, revocations and permits of the relays of a cluster.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         spec:
@@ -1816,7 +1816,7 @@ components:
                   usedAt: { type: string, format: date-time, description: 'When a relay joined with it.' }
                   usedBy: { type: string, description: 'The SHA-256 of the public key with which the relay joined.' }
             certificatesValidFrom: { type: string, format: date-time, description: 'Certificates that were issued earlier are revoked.' }
-            deletionsPermittedUntil: { type: integer, description: 'Up to this revision, relays may delete most of what the cluster has.' }
+            deletionsPermittedUntil: { type: integer, description: 'Up to this revision, relays may delete most objects of the cluster.' }
     JoinTokenRequest:
       type: object
       additionalProperties: false
@@ -1881,7 +1881,7 @@ components:
       type: object
       required: [waves]
       additionalProperties: false
-      description: 'In which waves clusters get a change, and what must hold before the next wave.'
+      description: 'In which waves clusters get a change, and the conditions for the next wave.'
       properties:
         waves:
           type: array
@@ -1894,18 +1894,18 @@ components:
               clusters: { $ref: '#/components/schemas/Strings', description: 'Clusters by name: provider/cluster.' }
               matchLabels: { type: object, additionalProperties: { type: string }, description: 'Clusters that have all of these labels.' }
         soak: { type: string, description: 'How long each wave is watched after it has confirmed the change, such as 10m.' }
-        description: { type: string, description: 'What the change is for.' }
+        description: { type: string, description: 'The purpose of the change.' }
         require:
           type: string
           enum: [acknowledged, accepted, proxies-in-sync]
           default: accepted
-          description: 'What confirms the change: istiod has received it, uses it (if a relay can tell), or has passed it to all proxies (needs a relay).'
+          description: 'The evidence that confirms the change: istiod has received it, uses it (if a relay can tell), or has passed it to all proxies (needs a relay).'
         timeout: { type: string, default: 10m, description: 'A connected cluster that has not confirmed after this time has failed.' }
         maxFailures: { type: integer, default: 0, description: 'How many clusters may fail without a rollback.' }
         absent:
           type: object
           additionalProperties: false
-          description: 'What it means that a cluster is not connected.'
+          description: 'The policy for clusters that are not connected.'
           properties:
             policy: { type: string, enum: [wait, skip, late], default: wait, description: 'The wave waits for it, goes on without it, or counts it as failed after the timeout.' }
             waitFor: { type: integer, description: 'With the policy wait, a wave goes on without absent clusters once so many have confirmed.' }
@@ -1950,7 +1950,7 @@ components:
             properties:
               method: { type: string, enum: [POST, PUT, DELETE] }
               path: { type: string }
-              object: { type: object, description: 'What is written, until the rollout ends.' }
+              object: { type: object, description: 'The object to write, until the rollout ends.' }
         strategy: { $ref: '#/components/schemas/RolloutStrategy' }
         phase: { type: string, enum: [Progressing, Soaking, Paused, RollingBack, Succeeded, RolledBack, Superseded] }
         since: { type: string, format: date-time, description: 'The time of the last event.' }
@@ -1970,7 +1970,7 @@ components:
               at: { type: string, format: date-time }
               by: { type: string }
               reason: { type: string }
-        message: { type: string, description: 'What an active rollout waits for. Lists leave it out.' }
+        message: { type: string, description: 'The reason why an active rollout waits. Lists leave it out.' }
         clusters:
           type: object
           description: 'The clusters that have got the change of an active rollout, by provider/cluster. Lists leave them out.'
@@ -2033,7 +2033,7 @@ components:
       type: object
       required: [revision, clusters, objects, traffic, warnings]
       additionalProperties: false
-      description: 'What a write would change for each cluster.'
+      description: 'The changes that a write would make for each cluster.'
       properties:
         objects:
           type: array
@@ -2049,7 +2049,7 @@ components:
               after: { type: object, description: 'The object after the write, unless it deletes the object.' }
         traffic:
           type: array
-          description: 'What the write would mean for calls. It is empty if nobody calls differently.'
+          description: 'The effects of the write on calls. It is empty if nobody calls differently.'
           items: { $ref: '#/components/schemas/TrafficChange' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' }, description: 'The steps of the rollout that the write would start.' }
         revision: { type: integer, description: 'The revision on which the preview is based.' }
@@ -2126,7 +2126,7 @@ components:
         problems: { $ref: '#/components/schemas/Strings', description: 'Why calls are not possible.' }
         access:
           type: array
-          description: 'What callers may do. There are several elements if this depends on the cluster of the service.'
+          description: 'The permissions of callers. There are several elements if this depends on the cluster of the service.'
           items:
             type: object
             required: [allow]
@@ -2190,10 +2190,10 @@ components:
         host: { type: string }
         port: { type: integer }
         clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers.' }
-        effect: { type: string, enum: [possible, impossible, different], description: 'What the calls become.' }
-        aspects: { type: array, description: 'In what the calls differ, if they stay possible.', items: { type: string, enum: [access, routes, security] } }
-        now: { $ref: '#/components/schemas/Strings', description: 'What holds only after the change.' }
-        before: { $ref: '#/components/schemas/Strings', description: 'What held only before the change, or why the calls become impossible.' }
+        effect: { type: string, enum: [possible, impossible, different], description: 'The effect on the calls.' }
+        aspects: { type: array, description: 'The respects in which the calls differ, if they stay possible.', items: { type: string, enum: [access, routes, security] } }
+        now: { $ref: '#/components/schemas/Strings', description: 'The facts that hold only after the change.' }
+        before: { $ref: '#/components/schemas/Strings', description: 'The facts that held only before the change, or why the calls become impossible.' }
         text: { type: string, description: 'The change in one sentence.' }
     Outage:
       type: object
@@ -2215,7 +2215,7 @@ components:
               text: { type: string, description: 'The loss in one sentence.' }
         calls:
           type: array
-          description: 'What happens to calls from other clusters that this one answers.'
+          description: 'The impact on calls from other clusters that this one answers.'
           items:
             type: object
             required: [from, host, port, clusters, effect, to, text]
@@ -2280,7 +2280,7 @@ components:
       type: object
       required: [state, revision, at, failed, objects]
       additionalProperties: false
-      description: 'What the installer of the bundle has reported last. It is missing if none has.'
+      description: 'The last report of the installer of the bundle. It is missing if there is none.'
       properties:
         state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since.' }
         revision: { type: integer, description: 'The store revision of the bundle.' }
@@ -2303,8 +2303,8 @@ components:
       required: [version, revision, at, istiods, objects, used, unused]
       additionalProperties: false
       description: |
-        What the cluster's relay has reported last: what its istiods really use of their configuration. An istiod
-        acknowledges everything, even what it drops. The report is missing if the cluster has no relay.
+        The last report of the cluster's relay: the objects that its istiods really use. An istiod
+        acknowledges everything, even objects that it drops. The report is missing if the cluster has no relay.
       properties:
         version: { type: string, description: 'The version of the relay.' }
         revision: { type: integer, description: 'The store revision of the configuration that the report is about.' }
@@ -2340,11 +2340,11 @@ components:
                 description: >-
                   Dropped: istiod ignores the object, or a part of it. Shadowed: it uses an object of the same name
                   from another source, such as the cluster's own API server.
-              message: { type: string, description: 'Why, and what to do about it.' }
+              message: { type: string, description: 'The reason, and the fix.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
         heldBack: { type: string, description: 'Why the relay keeps an older configuration. It is missing if the relay has the current one.' }
         ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the relay. It is missing if they have.' }
-        readError: { type: string, description: 'Why the relay could not ask an istiod what it uses. It is missing if it could ask all, or is not told to ask any.' }
+        readError: { type: string, description: 'Why the relay could not ask an istiod which objects it uses. It is missing if it could ask all, or is not told to ask any.' }
     Event:
       type: object
       required: [revision, path, type]
@@ -2449,13 +2449,13 @@ components:
         delivery: { type: string, enum: [xds, bundle, both] }
         connectivity: { $ref: '#/components/schemas/Connectivity' }
         since: { type: string, format: date-time }
-        viaRelay: { type: boolean, description: "Whether a relay is connected. The acknowledgments in types are then the relay's, and its report says what istiod has." }
+        viaRelay: { type: boolean, description: "Whether a relay is connected. The acknowledgments in types are then the relay's, and its report has the state of istiod." }
         connections:
           type: array
           items:
             type: object
             required: [since, types]
-            description: 'One open connection. The client itself reports what it is.'
+            description: 'One open connection. The client itself reports its identity.'
             properties:
               member: { type: string, description: 'The node that the client is connected to, by its address in the list of members.' }
               since: { type: string, format: date-time }
@@ -2485,7 +2485,7 @@ components:
         sameService:
           type: array
           items: { type: string }
-          description: 'The paths of the other inbound intents that describe the same service. What the service has once is generated from all of them.'
+          description: 'The paths of the other inbound intents that describe the same service. Objects that the service has only once are generated from all of them.'
         clusters:
           type: array
           items:
@@ -2536,7 +2536,7 @@ components:
           description: |
             Published: the name server has the records. Pending: they are on their way, or the name server can't be
             reached. Failed: the name server refuses them, or somebody else has made records of this name.
-        message: { type: string, description: 'What is wrong, and what to do about it.' }
+        message: { type: string, description: 'The problem, and its fix.' }
         since: { type: string, format: date-time }
     RestoreResult:
       type: object
@@ -2645,7 +2645,7 @@ components:
       additionalProperties: false
       properties:
         name: { type: string, description: 'The URL of the orchestrator, or of the registration at EMCO.' }
-        event: { type: string, enum: [ready, stopping], description: 'What the node reported last. It is absent before the node was ready.' }
+        event: { type: string, enum: [ready, stopping], description: 'The last event that the node reported. It is absent before the node was ready.' }
         taken: { type: boolean, description: 'Whether the orchestrator has taken the event.' }
         attempts: { type: integer, description: 'The number of attempts to report the event.' }
         at: { type: string, format: date-time, description: 'The time of the last attempt.' }
