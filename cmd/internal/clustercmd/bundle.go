@@ -25,7 +25,7 @@ kustomization.yaml that lists them. The next run rewrites only the files that di
 objects that are gone. It leaves other files alone.
 
 A server with a --signing-key-file signs the bundle. --verify-key refuses a bundle that it has not signed. --out writes
-the signature into the directory, for ` + "`meshwright bundle verify`" + `. --signature saves the signature of the output, for openssl.`
+the signature into the directory, for ` + "`meshwright bundle verify`" + `. --signature saves it to a file, for openssl.`
 
 func newBundle(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatYAML

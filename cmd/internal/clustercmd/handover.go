@@ -17,7 +17,7 @@ creates them again if not. You can stop it at any time and run it again.
 
 It first writes the objects to the file --backup, from which ` + "`meshwright import take-back`" + ` creates them again.
 
-istiod 1.30 or later is needed. It shows its configuration at its monitoring port, to callers on its own host: forward the
+istiod 1.30 or later is needed. Its monitoring port shows its configuration to callers on its own host: forward the
 port of each pod with kubectl port-forward.`
 
 func newHandOver(conn *cli.Connection) *cobra.Command {

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-const outageLong = `Print the impact that the loss of a cluster would have on the others: which services still run elsewhere, and which calls fail
+const outageLong = `Print the impact of losing a cluster on the others: which services still run elsewhere, and which calls fail
 over or fail. Nothing is changed.`
 
 func newOutage(conn *cli.Connection) *cobra.Command {

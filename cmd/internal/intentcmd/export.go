@@ -21,7 +21,7 @@ import (
 const exportLong = `Write objects as documents that ` + "`meshwright apply`" + ` takes: all objects, or those at and below PATH. If an empty
 store gets all of them, each cluster has the same bundle there.
 
-For that, each document has a state: the values that the server has assigned, such as virtual addresses. The state counts
+For that, each document has a state: values that the server assigned, such as virtual addresses. The state counts
 only when the document creates an object, and giving it takes the role admin.
 
 The server never shows private keys. With --seal-to it encrypts them for the owner of an age key, who can apply the

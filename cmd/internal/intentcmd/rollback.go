@@ -11,7 +11,7 @@ import (
 
 const rollbackLong = `Write an object again as it was at an earlier version. ` + "`meshwright history PATH`" + ` lists the versions.
 
-The server checks the object like any other write, so it refuses content that is no longer valid. An object that was deleted
+The server checks the object like any other write, and refuses it if it is no longer valid. An object that was deleted
 comes back without the objects that were below it.
 
 With --cascade, a deployment intent group and everything below it return to their state at a revision or a time, in one
