@@ -19,8 +19,7 @@ import (
 // deployFile reads a file below deploy.
 func deployFile(t *testing.T, name string) string {
 	t.Helper()
-	text := testfile.Read(t, filepath.Join("../../deploy", name))
-	return text
+	return testfile.Read(t, filepath.Join("../../deploy", name))
 }
 
 // TestSystemdUnits checks that the commands of the units are ones that the server and the

@@ -41,8 +41,7 @@ func TestPack(t *testing.T) {
 		if _, err := pack(program, "localhost/program:1", filepath.Join(dir, file)); err != nil {
 			t.Fatal(err)
 		}
-		content := testfile.Read(t, filepath.Join(dir, file))
-		archives = append(archives, content)
+		archives = append(archives, testfile.Read(t, filepath.Join(dir, file)))
 	}
 	if archives[0] != archives[1] {
 		t.Error("the same program gives two different archives")

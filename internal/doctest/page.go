@@ -39,8 +39,7 @@ const (
 // ReadPage reads a Markdown file, whose path is relative to the repository.
 func ReadPage(t *testing.T, file string) *Page {
 	t.Helper()
-	text := testfile.Read(t, repository.Path(t, file))
-	p, err := parsePage(file, text)
+	p, err := parsePage(file, testfile.Read(t, repository.Path(t, file)))
 	if err != nil {
 		t.Fatalf("%s:%v", file, err)
 	}

@@ -151,8 +151,7 @@ func readGoldens(t *testing.T, dir string) map[string]string {
 	}
 	files := map[string]string{}
 	for _, name := range names {
-		text := testfile.Read(t, name)
-		files[name] = text
+		files[name] = testfile.Read(t, name)
 	}
 	return files
 }

@@ -86,8 +86,7 @@ func (s CRDs) read(t testing.TB) (documents []string) {
 		t.Fatalf("%s has no files %s", s.Module, s.Files)
 	}
 	for _, file := range files {
-		text := testfile.Read(t, file)
-		documents = append(documents, strings.Split(text, "\n---\n")...)
+		documents = append(documents, strings.Split(testfile.Read(t, file), "\n---\n")...)
 	}
 	return documents
 }

@@ -46,8 +46,7 @@ func TestFlux(t *testing.T) {
 // documentedFlux returns the objects that docs/gitops.md gives Flux.
 func documentedFlux(t *testing.T) string {
 	t.Helper()
-	page := testfile.Read(t, deployFile(t, "../docs/gitops.md"))
-	_, text, _ := strings.Cut(page, "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
+	_, text, _ := strings.Cut(testfile.Read(t, deployFile(t, "../docs/gitops.md")), "```yaml\napiVersion: source.toolkit.fluxcd.io/v1\n")
 	text, _, isBlock := strings.Cut("apiVersion: source.toolkit.fluxcd.io/v1\n"+text, "```")
 	if !isBlock {
 		t.Fatal("docs/gitops.md has no objects for Flux")

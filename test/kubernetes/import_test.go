@@ -32,8 +32,7 @@ import (
 // bookinfo returns the objects of Bookinfo. The pods of reviews listen on a port.
 func bookinfo(t *testing.T, port uint32) string {
 	t.Helper()
-	text := testfile.Read(t, "testdata/bookinfo.yaml")
-	return strings.ReplaceAll(text, "PORT", fmt.Sprint(port))
+	return strings.ReplaceAll(testfile.Read(t, "testdata/bookinfo.yaml"), "PORT", fmt.Sprint(port))
 }
 
 const meshServices = 50

@@ -20,7 +20,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	mcp "istio.io/api/mcp/v1alpha1"
 
-	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -188,12 +188,10 @@ func findText(t *testing.T, dir string, texts ...string) []string {
 // directory, backups and log. Without an EncryptionKeyFile it must be there: this shows
 // that the search finds keys.
 func TestPrivateKeyIsEncrypted(t *testing.T) {
-	certificate, key := fleettest.KeyPair().ServiceCertificate, fleettest.KeyPair().ServicePrivateKey
-	text, err := base64.StdEncoding.DecodeString(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	secrets := []string{key[100:140], strings.Split(string(text), "\n")[1]} // as it is sent, and as it is in the file
+	certFile, privateKeyFile := accesstest.NewAuthority(t).ServerFiles() // a random key, which compression does not hide
+	text := testfile.Read(t, privateKeyFile)
+	certificate, key := base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, certFile))), base64.StdEncoding.EncodeToString([]byte(text))
+	secrets := []string{key[100:140], strings.Split(text, "\n")[1]} // as it is sent, and as it is in the file
 	secret := make([]byte, 32)
 	rand.Read(secret)
 	keyFile := filepath.Join(t.TempDir(), "encryption-keys")
