@@ -16,12 +16,9 @@ const maxAnalyzed = 100_000
 
 // getClusterAnalysis returns the findings of Istio's analyzers on one cluster.
 func getClusterAnalysis(r *request) (*rest.Response, error) {
-	p, err := r.Path()
+	p, err := r.existingPath()
 	if err != nil {
 		return nil, err
-	}
-	if r.Set.Get(p) == nil {
-		return nil, objectNotFound(p)
 	}
 	return r.analyze(p), nil
 }

@@ -46,12 +46,9 @@ func (r *request) bundleQuery() (bundle.Query, error) {
 
 // getBundle returns the objects that a cluster gets, or got at an earlier revision.
 func getBundle(r *request) (*rest.Response, error) {
-	p, err := r.Path()
+	p, err := r.existingPath()
 	if err != nil {
 		return nil, err
-	}
-	if r.Set.Get(p) == nil {
-		return nil, objectNotFound(p)
 	}
 	q, err := r.bundleQuery()
 	if err != nil {

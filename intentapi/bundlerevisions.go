@@ -27,12 +27,9 @@ func getBundleRevisions(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	limit, err := r.pageLimit()
+	limit, err := r.pageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
-	}
-	if limit == 0 {
-		limit = r.MaxPage
 	}
 	set, err := r.continuedSet(p)
 	if err != nil {

@@ -58,12 +58,9 @@ func getAudit(r *request) (*rest.Response, error) {
 // listHistory returns one page of entries. Unlike a list of
 // objects, a page has a limit even if the request sets none.
 func (r *request) listHistory(entries iter.Seq2[*state.HistoryEntry, *intent.Object], withObjects bool) (*rest.Response, error) {
-	limit, err := r.pageLimit()
+	limit, err := r.pageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
-	}
-	if limit == 0 {
-		limit = r.MaxPage
 	}
 	revision, nth := intent.Revision(math.MaxUint64), 0 // of the last entry of the page before
 	if token := r.Gin.Query("continue"); token != "" {

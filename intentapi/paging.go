@@ -28,7 +28,7 @@ func (r *request) pageQuery(collection intent.Path) (pageQuery, error) {
 			return q, rest.InvalidParameter("labelSelector", "can't be read: "+err.Error())
 		}
 	}
-	if q.limit, err = r.pageLimit(); err != nil {
+	if q.limit, err = r.pageLimit(0); err != nil {
 		return q, err
 	}
 	if token := r.Gin.Query("continue"); token != "" {
@@ -41,11 +41,11 @@ func (r *request) pageQuery(collection intent.Path) (pageQuery, error) {
 	return q, nil
 }
 
-// pageLimit returns the largest number of items on a page, 0 if the request sets none.
-func (r *request) pageLimit() (int, error) {
+// pageLimit returns the largest number of items on a page, or byDefault if the request sets none.
+func (r *request) pageLimit(byDefault int) (int, error) {
 	text, ok := r.Gin.GetQuery("limit")
 	if !ok {
-		return 0, nil
+		return byDefault, nil
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {

@@ -100,12 +100,9 @@ func listReferrers(r *request) (*rest.Response, error) {
 
 // repository returns the repository of the cluster in the request's path.
 func (r *request) repository() (intent.Path, *bundle.Repository, error) {
-	p, err := r.Path()
+	p, err := r.existingPath()
 	if err != nil {
 		return "", nil, err
-	}
-	if r.Set.Get(p) == nil {
-		return "", nil, objectNotFound(p)
 	}
 	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return "", nil, err

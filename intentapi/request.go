@@ -45,3 +45,12 @@ func (r *request) clusterParameter() (intent.Path, error) {
 	}
 	return cluster, nil
 }
+
+// existingPath returns the path of the request's object, or a 404 if there is no such object.
+func (r *request) existingPath() (intent.Path, error) {
+	p, err := r.Path()
+	if err == nil && r.Set.Get(p) == nil {
+		err = objectNotFound(p)
+	}
+	return p, err
+}

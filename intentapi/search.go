@@ -13,12 +13,9 @@ import (
 // searchObjects finds objects by the words in their paths. It returns the first ones, kind by
 // kind in path order.
 func searchObjects(r *request) (*rest.Response, error) {
-	limit, err := r.pageLimit()
+	limit, err := r.pageLimit(r.MaxPage)
 	if err != nil {
 		return nil, err
-	}
-	if limit == 0 {
-		limit = r.MaxPage
 	}
 	top, words := canonicalPrefix(r.Gin.Query("path")), strings.Fields(strings.ToLower(r.Gin.Query("search")))
 	found := []response.FoundObject{}

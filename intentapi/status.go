@@ -28,12 +28,9 @@ func getFleetStatus(r *request) (*rest.Response, error) {
 
 // getClusterStatus returns the status of one cluster.
 func getClusterStatus(r *request) (*rest.Response, error) {
-	p, err := r.Path()
+	p, err := r.existingPath()
 	if err != nil {
 		return nil, err
-	}
-	if r.Set.Get(p) == nil {
-		return nil, objectNotFound(p)
 	}
 	out := r.Delivery.Cluster(r.Context, r.Set, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
 	out.DNSNames = r.clusterDNSNames(r.Set.Get(p))

@@ -27,12 +27,9 @@ func getTraffic(r *request) (*rest.Response, error) {
 
 // getOutage returns the impact that the loss of a cluster would have on the others.
 func getOutage(r *request) (*rest.Response, error) {
-	cluster, err := r.Path()
+	cluster, err := r.existingPath()
 	if err != nil {
 		return nil, err
-	}
-	if r.Set.Get(cluster) == nil {
-		return nil, objectNotFound(cluster)
 	}
 	outage, err := traffic.NewOutage(r.Set, cluster, r.CanSee)
 	return trafficResponse(outage, err)

@@ -84,14 +84,11 @@ type importCommand struct {
 
 // open reads the record and the bundle of the cluster, and makes the plan.
 func (i *importCommand) open(cmd *cobra.Command, conn *cli.Connection, cluster string) error {
-	path, err := documents.ClusterPath(cluster)
+	c, path, err := openCluster(conn, cluster)
 	if err != nil {
-		return cli.Usagef("%w", err)
-	}
-	if i.client, err = conn.Open(); err != nil {
 		return err
 	}
-	i.out, i.stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
+	i.client, i.out, i.stderr = c, cmd.OutOrStdout(), cmd.ErrOrStderr()
 	record, err := i.client.GetObject(cmd.Context(), path)
 	if err != nil {
 		return err
