@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/problem"
+	"github.com/meshwright/meshwright/api/problem"
 )
 
 // maxRepeated bounds how many repeated members an error lists.
