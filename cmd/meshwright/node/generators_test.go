@@ -182,6 +182,7 @@ func TestGeneratorNotAnswered(t *testing.T) {
 	empty := entries()
 	g.answer.Store(&empty)
 	waitForStatus(t, n, generatorURL, `"clusters":[]`)
+	mustCall(t, n, 200, "GET", generatorURL+"/status?wait=true", "") // as `meshwright wait` asks
 	waitForStatus(t, n, "/v2", `"needsAttention":[]`)
 }
 
