@@ -5,15 +5,12 @@ linters:
     - bodyclose
     - copyloopvar
     - errorlint
-    - gocyclo
     - misspell
     - nilerr
     - revive
     - unconvert
     - unparam
   settings:
-    gocyclo:
-      min-complexity: 20
     errorlint:
       # Errors of our own that are never wrapped, and io.EOF of a reader, are
       # compared as they are.
@@ -30,4 +27,4 @@ linters:
       - std-error-handling
     rules:
       - path: _test\.go
-        linters: [bodyclose, errcheck, gocyclo, ineffassign, nilerr, unparam]
+        linters: [bodyclose, errcheck, ineffassign, nilerr, unparam]

@@ -91,8 +91,8 @@ check-tidy:
 
 .PHONY: check-generated
 check-generated:
-	rm -rf $(BIN)/generated && $(BUF) --output $(BIN)/generated
-	@cd $(BIN)/generated && for file in $$(find . -type f); do diff -u $(CURDIR)/$$file $$file || { echo 'run make generate'; exit 1; }; done
+	rm -rf $(BIN)/_generated && $(BUF) --output $(BIN)/_generated
+	@cd $(BIN)/_generated && for file in $$(find . -type f); do diff -u $(CURDIR)/$$file $$file || { echo 'run make generate'; exit 1; }; done
 
 .PHONY: generate
 generate: ## Generate the Go code of the .proto files. The first build of the tools takes minutes.

@@ -60,7 +60,7 @@ func (a *API) newUpdate(method intent.Method, path string, body any) (*update, e
 		if err := u.setName("/clusterLabel", label.ClusterLabel, field.CheckLabelKey(label.ClusterLabel)); err != nil {
 			return nil, err
 		}
-		write = func(old *intent.Object, _ emco.Clusters) (*intent.Object, []string, error) {
+		write = func(old *intent.Object, _ emco.Clusters) (*intent.Object, []string, error) { //nolint:unparam // A label has no warnings.
 			next, err := emco.WithLabel(old, u.part.Name)
 			return next, nil, err
 		}
@@ -109,7 +109,7 @@ func (u *update) setName(pointer, name, message string) error {
 func (a *API) newGroupUpdate(method intent.Method, path string, body any) (*update, error) {
 	p, kind, err := intent.ParsePath(path)
 	if err != nil || kind != intent.KindGroup || method != intent.Put || !codec.IsEMCOGroup(body) {
-		return nil, nil // whatever else is wrong with the path is found later
+		return nil, nil //nolint:nilerr // The ordinary write reports a wrong path.
 	}
 	o, err := a.decoder.DecodeObject(kind, p, false, body)
 	if err != nil {

@@ -82,7 +82,7 @@ func TestRolloutConflicts(t *testing.T) {
 func TestRolloutReverted(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	old, client := s.bundles(""), string(s.must(200, "GET", clientPath, "").body)
+	old, client := s.bundles(""), s.must(200, "GET", clientPath, "").body
 	s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "")
 	s.must(409, "POST", groupPath+"/restore", `{"to":`+s.currentRevision()+`}`)
 	s.must(409, "PUT", clientPath+serverFirst, client)

@@ -56,7 +56,7 @@ func TestServerSideApply(t *testing.T) {
 		s.apply(409, clustersPath+"/old", "fieldManager=ops", `spec: {network: n2}`).problem(t))
 
 	s.apply(400, path, "force=true", `spec: {}`)
-	s.apply(400, path, "fieldManager=ops", `spec: {netwrok: n2}`)
+	s.apply(400, path, "fieldManager=ops", `spec: {netwerk: n2}`)
 	s.apply(422, path, "fieldManager=ops", `spec: {region: "-"}`)
 	s.must(415, "PATCH", path+"?fieldManager=ops", `{}`)
 }

@@ -61,7 +61,7 @@ const degradedAfter = 30 * time.Second
 // The error says since when: other members may have gone on without this one.
 func (s *Store) Degraded() error {
 	if _, leader := s.raft.LeaderWithID(); leader != "" || s.Ready() != nil {
-		return nil
+		return nil //nolint:nilerr // A node that is not ready serves nothing that could be old.
 	}
 	if since := s.raft.LastContact(); time.Since(since) > degradedAfter {
 		return fmt.Errorf("no leader since %s: this node takes no writes, and what it shows may be old", since.UTC().Format(time.RFC3339))

@@ -165,7 +165,7 @@ func (s *Store) resolveOutcome(ctx context.Context, term uint64, results <-chan 
 	default:
 	}
 	if err != nil {
-		return applyResult{}, fmt.Errorf("%w: %v", cause, err) // not %w: the class of err is the barrier's
+		return applyResult{}, fmt.Errorf("%w: %v", cause, err) //nolint:errorlint // The class of err is the barrier's, and not the write's.
 	}
 	return applyResult{}, fmt.Errorf("%w: %w", intent.ErrUnavailable, errTermEnded)
 }

@@ -91,7 +91,7 @@ func TestRelayCertificates(t *testing.T) {
 	relay, foreign := relays.certificate("edge/a", now), accesstest.NewAuthority(t).EdgeCertificate("edge/a")
 	check := func(what, want string, pairs ...tls.Certificate) {
 		t.Helper()
-		diff(t, what, [2]string{want, want}, firstRoutes(t, t.Context(), g.over("b.example", pairs...)))
+		diff(t, what, [2]string{want, want}, firstRoutes(t.Context(), t, g.over("b.example", pairs...)))
 	}
 	unauthenticated := codes.Unauthenticated.String()
 	check("without an authority, the dialed name counts", "shop/rb", relay)
@@ -99,7 +99,7 @@ func TestRelayCertificates(t *testing.T) {
 	check("the certificate of a relay", "shop/ra", relay)
 	check("no certificate", "shop/rb")
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer x")
-	diff(t, "a token that nobody can check", [2]string{"shop/rb", "shop/rb"}, firstRoutes(t, ctx, g.over("b.example")))
+	diff(t, "a token that nobody can check", [2]string{"shop/rb", "shop/rb"}, firstRoutes(ctx, t, g.over("b.example")))
 	check("the certificate of another authority", unauthenticated, foreign)
 	check("an expired certificate", unauthenticated, relays.certificate("edge/a", now.Add(-91*24*time.Hour)))
 	check("a certificate for an unknown cluster", unauthenticated, relays.certificate("edge/new", now))
@@ -184,7 +184,7 @@ type dialer func(*testing.T) discovery.AggregatedDiscoveryServiceClient
 
 // firstRoutes returns, for each protocol, the name of the first route that a client
 // receives, or the status that ends its stream.
-func firstRoutes(t *testing.T, ctx context.Context, dial dialer) [2]string {
+func firstRoutes(ctx context.Context, t *testing.T, dial dialer) [2]string {
 	t.Helper()
 	client, node := dial(t), &core.Node{Id: "relay"}
 	whole := func() (string, error) {
@@ -259,7 +259,7 @@ func TestCredentialDecidesCluster(t *testing.T) {
 		"certificate of another authority":     {t.Context(), g.over("a.example", foreign), codes.Unauthenticated.String()},
 	} {
 		t.Run(name, func(t *testing.T) {
-			diff(t, "by either protocol", [2]string{test.want, test.want}, firstRoutes(t, test.ctx, test.dial))
+			diff(t, "by either protocol", [2]string{test.want, test.want}, firstRoutes(test.ctx, t, test.dial))
 		})
 	}
 }
@@ -271,11 +271,11 @@ func TestClientCAReload(t *testing.T) {
 	next := accesstest.NewAuthority(t)
 	old, renewed := g.over("a.example", g.authority.EdgeCertificate("edge/a")), g.over("a.example", next.EdgeCertificate("edge/a"))
 	served, refused := [2]string{"shop/ra", "shop/ra"}, [2]string{codes.Unauthenticated.String(), codes.Unauthenticated.String()}
-	diff(t, "the old one's", served, firstRoutes(t, t.Context(), old))
-	diff(t, "the new one's", refused, firstRoutes(t, t.Context(), renewed))
+	diff(t, "the old one's", served, firstRoutes(t.Context(), t, old))
+	diff(t, "the new one's", refused, firstRoutes(t.Context(), t, renewed))
 	testfile.Write(t, g.authority.CAFile, testfile.Read(t, next.CAFile))
-	wait.True(t, "the new one's is served", func() bool { return firstRoutes(t, t.Context(), renewed) == served })
-	diff(t, "the old one's, afterwards", refused, firstRoutes(t, t.Context(), old))
+	wait.True(t, "the new one's is served", func() bool { return firstRoutes(t.Context(), t, renewed) == served })
+	diff(t, "the old one's, afterwards", refused, firstRoutes(t.Context(), t, old))
 }
 
 // TestStreamEndsWithRole checks that a stream ends when its client loses the role

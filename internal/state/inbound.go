@@ -61,11 +61,6 @@ func defaultAuthorization(o *intent.Object) {
 	o.Spec = &filled
 }
 
-// IsSameService reports whether two inbounds describe the same service.
-func (s *Set) IsSameService(a, b *intent.Object) bool {
-	return intent.IsSameService(a, b)
-}
-
 // InboundsOfService returns the inbounds that describe the same service as the given
 // one, and that one itself, in path order.
 func (s *Set) InboundsOfService(inbound *intent.Object) []*intent.Object {

@@ -40,7 +40,7 @@ func (l *link) run(ctx context.Context) error {
 		wasServed, err := l.follow(ctx, conn)
 		if ctx.Err() != nil {
 			l.upstream.release(conn)
-			return nil
+			return nil //nolint:nilerr // The relay was asked to stop.
 		}
 		l.status.disconnected(err)
 		if errors.Is(err, errUnknownAuthority) {

@@ -54,7 +54,7 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []plan.
 		}
 		limits, limited := set.RestrictsCallers(inbound), set.RestrictsCallers(other)
 		shared := plan.CommonPorts(plan.TargetPorts(spec.AllPorts()), other)
-		if set.IsSameService(inbound, other) {
+		if intent.IsSameService(inbound, other) {
 			if spec.TLSMode() == intent.TLSNone && !spec.ExternalSupport && theirs.TLSMode() == intent.TLSMutual && len(shared) > 0 {
 				out = append(out, plan.NewProblem(inbound.Path, "management.tlsType %s has no effect on ports %s: %s describes the same service and requires mutual TLS there", intent.TLSNone, strings.Join(shared, ", "), other.Path))
 			}

@@ -211,7 +211,7 @@ func findNameConflict(p *service, out *report) {
 		return
 	}
 	for other := range p.set.InboundsWithSameService(p.inbound) {
-		if !p.set.IsSameService(p.inbound, other) && Concerns(p.set, other, p.cluster) {
+		if !intent.IsSameService(p.inbound, other) && Concerns(p.set, other, p.cluster) {
 			p.NameConflict = other.Path
 			if !p.spec.IsInMesh() {
 				out.problem(p.inbound.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", other.Path, p.Namespace, p.spec.ServiceName)

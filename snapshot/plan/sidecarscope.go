@@ -108,7 +108,7 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 // may belong to another service (see [findNameConflict]).
 func (s *sidecarHosts) hasNameConflict(inbound *intent.Object) bool {
 	for other := range s.set.InboundsWithSameService(inbound) {
-		if !s.set.IsSameService(inbound, other) && Concerns(s.set, other, s.cluster) {
+		if !intent.IsSameService(inbound, other) && Concerns(s.set, other, s.cluster) {
 			return true
 		}
 	}

@@ -17,6 +17,7 @@ import (
 // Format is the value of -o.
 type Format string
 
+// These are the formats.
 const (
 	FormatYAML  Format = "yaml"
 	FormatJSON  Format = "json"

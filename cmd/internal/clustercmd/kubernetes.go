@@ -72,7 +72,7 @@ func (i *importCommand) readWorkloads(ctx context.Context, server *installer.API
 	if err == nil {
 		i.cluster.Services = append([]unstructured.Unstructured{}, services...)
 	}
-	if podsErr != nil {
+	if apierrors.IsForbidden(podsErr) {
 		return nil
 	}
 	i.cluster.Workloads = []importer.Workload{}

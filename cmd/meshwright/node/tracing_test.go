@@ -123,7 +123,7 @@ func TestTraces(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	request := "PUT " + string(intent.KindIstioResource.Template())
+	request := "PUT " + intent.KindIstioResource.Template()
 	want := []string{
 		request,
 		request + " > propose",

@@ -13,5 +13,5 @@ func FreeSpace(dir string) (uint64, error) {
 	if err := syscall.Statfs(dir, &fs); err != nil {
 		return 0, &os.PathError{Op: "statfs", Path: dir, Err: err}
 	}
-	return uint64(fs.Bavail) * uint64(fs.Bsize), nil
+	return uint64(fs.Bavail) * uint64(fs.Bsize), nil //nolint:unconvert // The types differ between systems.
 }

@@ -52,7 +52,7 @@ func requestStream(conn net.Conn, r *http.Request) error {
 	}
 	// The reader can't buffer more than the response: raft's server side sends
 	// nothing before it is asked.
-	resp, err := http.ReadResponse(bufio.NewReader(conn), r)
+	resp, err := http.ReadResponse(bufio.NewReader(conn), r) //nolint:bodyclose // The caller owns the connection.
 	if err != nil {
 		return err
 	}
