@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 const module = "github.com/meshwright/meshwright"
@@ -156,16 +158,13 @@ func TestLinks(t *testing.T) {
 	link, goFile := regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`), regexp.MustCompile("`([a-z/]+\\.go)`")
 	exists := func(path string) bool { _, err := os.Stat(path); return err == nil }
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
+		text := testfile.Read(t, file)
+		for _, m := range link.FindAllStringSubmatch(text, -1) {
 			if !exists(filepath.Join(filepath.Dir(file), m[1])) {
 				t.Errorf("%s has a link to %s, which does not exist", file, m[1])
 			}
 		}
-		for _, m := range goFile.FindAllStringSubmatch(string(text), -1) {
+		for _, m := range goFile.FindAllStringSubmatch(text, -1) {
 			if !exists(m[1]) && !exists(filepath.Join(filepath.Dir(file), m[1])) {
 				t.Errorf("%s names %s, which does not exist", file, m[1])
 			}

@@ -42,13 +42,13 @@ func TestExportAccess(t *testing.T) {
 		t.Errorf("the group was created at %v", created)
 	}
 	for state, want := range map[string]any{
-		`{"createdAt":"soon"}`:                              problemJSON(t, 400, shapeDetail, "/operations/0/state", "has a time or an address that can't be read"),
-		`{"created":"soon"}`:                                problemJSON(t, 400, shapeDetail, "/operations/0/state/created", "is not a known field"),
-		`{"restrictions":["clients"]}`:                      problemJSON(t, 422, "the transaction has invalid objects", "/operations/0/state/restrictions/0", `"clients" is not a restriction that a deployment intent group can have`),
-		`{"lastGateways":[{"name":"a","role":"eastwest"}]}`: problemJSON(t, 422, "the transaction has invalid objects", "/operations/0/state/lastGateways", "only a cluster has gateways"),
+		`{"createdAt":"soon"}`:                              problemJSON(400, shapeDetail, "/operations/0/state", "has a time or an address that can't be read"),
+		`{"created":"soon"}`:                                problemJSON(400, shapeDetail, "/operations/0/state/created", "is not a known field"),
+		`{"restrictions":["clients"]}`:                      problemJSON(422, "the transaction has invalid objects", "/operations/0/state/restrictions/0", `"clients" is not a restriction that a deployment intent group can have`),
+		`{"lastGateways":[{"name":"a","role":"eastwest"}]}`: problemJSON(422, "the transaction has invalid objects", "/operations/0/state/lastGateways", "only a cluster has gateways"),
 	} {
 		diff(t, state, want, root.do("POST", "/v2/transactions", tx(op("PUT", bankGroups+"/older", body, `,"state":`, state))).problem(t))
 	}
-	diff(t, "delete", problemJSON(t, 400, shapeDetail, "/operations/0/state", "must be absent for a DELETE"),
+	diff(t, "delete", problemJSON(400, shapeDetail, "/operations/0/state", "must be absent for a DELETE"),
 		root.do("POST", "/v2/transactions", tx(op("DELETE", bankGroups+"/older", `,"state":{}`))).problem(t))
 }

@@ -9,7 +9,7 @@ import (
 
 // problemJSON returns the problem of a status. The errors are pairs of field and
 // message.
-func problemJSON(t testing.TB, status int, detail string, errors ...string) any {
+func problemJSON(status int, detail string, errors ...string) any {
 	kinds := map[int][2]string{
 		400: {"malformed", "Bad Request"}, 404: {"not-found", "Not Found"}, 409: {"conflict", "Conflict"},
 		412: {"precondition-failed", "Precondition Failed"}, 413: {"too-large", "Request Entity Too Large"},
@@ -46,32 +46,32 @@ func TestInvalidInput(t *testing.T) {
 		headers                  []string
 		want                     any
 	}{
-		{"empty", "POST", inboundsPath, " ", nil, problemJSON(t, 400, "the body is empty")},
-		{"not JSON", "POST", inboundsPath, "{", nil, problemJSON(t, 400, "the body is not JSON: it ends too early")},
-		{"more after it", "POST", inboundsPath, "{} {}", nil, problemJSON(t, 400, "the body is not JSON: there is more after the value")},
-		{"not UTF-8", "POST", inboundsPath, "\"\xff\"", nil, problemJSON(t, 400, "the body is not UTF-8")},
-		{"deep", "POST", inboundsPath, strings.Repeat("[", 100), nil, problemJSON(t, 400, "the body is not JSON: it nests more than 64 levels")},
-		{"no object", "POST", inboundsPath, "[]", nil, problemJSON(t, 400, shapeDetail, "", "must be an object, is an array")},
-		{"null", "POST", inboundsPath, "null", nil, problemJSON(t, 400, shapeDetail, "", "must be an object, is null")},
+		{"empty", "POST", inboundsPath, " ", nil, problemJSON(400, "the body is empty")},
+		{"not JSON", "POST", inboundsPath, "{", nil, problemJSON(400, "the body is not JSON: it ends too early")},
+		{"more after it", "POST", inboundsPath, "{} {}", nil, problemJSON(400, "the body is not JSON: there is more after the value")},
+		{"not UTF-8", "POST", inboundsPath, "\"\xff\"", nil, problemJSON(400, "the body is not UTF-8")},
+		{"deep", "POST", inboundsPath, strings.Repeat("[", 100), nil, problemJSON(400, "the body is not JSON: it nests more than 64 levels")},
+		{"no object", "POST", inboundsPath, "[]", nil, problemJSON(400, shapeDetail, "", "must be an object, is an array")},
+		{"null", "POST", inboundsPath, "null", nil, problemJSON(400, shapeDetail, "", "must be an object, is null")},
 		{
 			"wrong content type", "POST", inboundsPath, inboundBody,
 			[]string{"Content-Type: application/x-www-form-urlencoded"},
-			problemJSON(t, 415, "the body must be application/json or application/yaml, in UTF-8"),
+			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
 		{
 			"wrong charset", "POST", inboundsPath, inboundBody,
 			[]string{"Content-Type: application/json; charset=latin1"},
-			problemJSON(t, 415, "the body must be application/json or application/yaml, in UTF-8"),
+			problemJSON(415, "the body must be application/json or application/yaml, in UTF-8"),
 		},
-		{"too large", "POST", inboundsPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(t, 413, "the body has more than 1048576 bytes: split the request")},
-		{"too large transaction", "POST", "/v2/transactions", strings.Repeat(" ", 1<<20+1), nil, problemJSON(t, 413, "the body has more than 1048576 bytes: split the request")},
+		{"too large", "POST", inboundsPath, `{"metadata":{"name":"` + strings.Repeat("x", 1<<20) + `"}}`, nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
+		{"too large transaction", "POST", "/v2/transactions", strings.Repeat(" ", 1<<20+1), nil, problemJSON(413, "the body has more than 1048576 bytes: split the request")},
 		{
 			"repeated members", "POST", inboundsPath, `{"metadata":{"name":"a","name":"b"},"spec":{"a/b":1,"a/b":2}}`, nil,
-			problemJSON(t, 400, shapeDetail, "/metadata/name", "is given more than once", "/spec/a~1b", "is given more than once"),
+			problemJSON(400, shapeDetail, "/metadata/name", "is given more than once", "/spec/a~1b", "is given more than once"),
 		},
 		{
 			"every violation of shape", "POST", inboundsPath, `{"metadata":{"labels":{"a":1},"color":"red"},"spec":{"app":7,"port":"http","ports":[{"port":1.5}],"Protocol":"HTTP","headless":"no"},"state":{}}`, nil,
-			problemJSON(t, 400, shapeDetail,
+			problemJSON(400, shapeDetail,
 				"/metadata/color", "is not a known field",
 				"/metadata/labels/a", "must be a string, is a number",
 				"/metadata/name", "is missing",
@@ -88,19 +88,19 @@ func TestInvalidInput(t *testing.T) {
 		},
 		{
 			"a number too large", "POST", inboundsPath, spec(`{"app":"a","appLabel":"a=b","serviceName":"s","port":1e30,"protocol":"TCP"}`), nil,
-			problemJSON(t, 400, shapeDetail, "/spec/port", "must be a whole number, and not so large"),
+			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, and not so large"),
 		},
 		{
 			"null field", "PUT", inboundPath, strings.Replace(inboundBody, "8080", "null", 1), nil,
-			problemJSON(t, 400, shapeDetail, "/spec/port", "must be a whole number, is null"),
+			problemJSON(400, shapeDetail, "/spec/port", "must be a whole number, is null"),
 		},
 		{
 			"no name in a PUT", "PUT", inboundPath, strings.Replace(inboundBody, `"name":"basket"`, "", 1), nil,
-			problemJSON(t, 400, shapeDetail, "/metadata/name", "is missing"),
+			problemJSON(400, shapeDetail, "/metadata/name", "is missing"),
 		},
 		{
 			"every violation of value", "POST", inboundsPath, `{"metadata":{"name":"-x","labels":{"a b":"c"}},"spec":{"app":"","appLabel":"x","serviceName":"A","port":70000,"protocol":"SMTP"}}`, nil,
-			problemJSON(t, 422, "the inbound intent is invalid",
+			problemJSON(422, "the inbound intent is invalid",
 				"/metadata/name", `"-x" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
 				"/metadata/labels/a b", `label key "a b": must be 1 to 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit`,
 				"/spec/app", "must not be empty",
@@ -111,44 +111,44 @@ func TestInvalidInput(t *testing.T) {
 		},
 		{
 			"another name than in the path", "PUT", inboundPath, strings.Replace(inboundBody, `"name":"basket"`, `"name":"x"`, 1), nil,
-			problemJSON(t, 422, "the inbound intent is invalid", "/metadata/name", `"x" is not the name in the path, "basket"`),
+			problemJSON(422, "the inbound intent is invalid", "/metadata/name", `"x" is not the name in the path, "basket"`),
 		},
 		{
 			"a name in the path that is none", "PUT", inboundsPath + "/a%2Fb", inboundBody, nil,
-			problemJSON(t, 400, `path segment {inbound}: "a/b" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`),
+			problemJSON(400, `path segment {inbound}: "a/b" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`),
 		},
 		{
 			"unknown cluster in a placement", "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"},{"clusterProvider":"acme","cluster":"nowhere"}]}]}}`, nil,
-			problemJSON(t, 409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere does not exist"),
+			problemJSON(409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere does not exist"),
 		},
 		{
 			"host conflict", "POST", inboundsPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.global"}}`, nil,
-			problemJSON(t, 409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.global" is claimed by `+inboundPath+`: choose another globalName, or add the port to that intent's ports`),
+			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.global" is claimed by `+inboundPath+`: choose another globalName, or add the port to that intent's ports`),
 		},
-		{"no If-None-Match of a write", "PUT", inboundPath, inboundBody, []string{`If-None-Match: "3"`}, problemJSON(t, 400, "If-None-Match: must be * for a write")},
+		{"no If-None-Match of a write", "PUT", inboundPath, inboundBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
 		{
 			"deletion with children", "DELETE", inboundPath, "", nil,
-			problemJSON(t, 409, "it still has children, "+clientPath+" for one: delete them first, or all at once with ?cascade=true"),
+			problemJSON(409, "it still has children, "+clientPath+" for one: delete them first, or all at once with ?cascade=true"),
 		},
 		{
 			"a cluster that is named", "DELETE", clustersPath + "/edge-1", "", nil,
-			problemJSON(t, 409, "the deployment intent group "+groupPath+" names this cluster: take it out there first"),
+			problemJSON(409, "the deployment intent group "+groupPath+" names this cluster: take it out there first"),
 		},
 		{
 			"unknown key of EMCO's", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.7"},{"color":"red"}]}}`, nil,
-			problemJSON(t, 422, "the key-value pairs are invalid", "/spec/kv/1/color", "is not a key that Meshwright supports: it supports istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"),
+			problemJSON(422, "the key-value pairs are invalid", "/spec/kv/1/color", "is not a key that Meshwright supports: it supports istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"),
 		},
 		{
 			"key twice", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":"1"},{"istioIngressGatewayPort":2}]}}`, nil,
-			problemJSON(t, 400, shapeDetail, "/spec/kv/1/istioIngressGatewayPort", "is given more than once"),
+			problemJSON(400, shapeDetail, "/spec/kv/1/istioIngressGatewayPort", "is given more than once"),
 		},
 		{
 			"shape of pairs", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayPort":true}]}}`, nil,
-			problemJSON(t, 400, shapeDetail, "/spec/kv/0/istioIngressGatewayPort", "must be a whole number or a string, is a boolean"),
+			problemJSON(400, shapeDetail, "/spec/kv/0/istioIngressGatewayPort", "must be a whole number or a string, is a boolean"),
 		},
 		{
 			"no API version", "POST", resources, raw(`{"apiVersion":"x","kind":"VirtualService","metadata":{"name":"a"}}`), nil,
-			problemJSON(t, 422, "the Istio resource is invalid", "/spec/resource/apiVersion", `"x" is not an API version such as networking.istio.io/v1`),
+			problemJSON(422, "the Istio resource is invalid", "/spec/resource/apiVersion", `"x" is not an API version such as networking.istio.io/v1`),
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -247,6 +247,6 @@ spec:
 	stored := s.must(200, "GET", tgPath+"/istio-resources/reviews", "").decoded(t).(map[string]any)["spec"].(map[string]any)["resource"].(map[string]any)
 	diff(t, "metadata", map[string]any{"name": "reviews"}, stored["metadata"])
 	unknown := strings.Replace(body, "uid:", "finalizers:", 1)
-	diff(t, "unknown field", problemJSON(t, 400, shapeDetail, "/spec/resource/metadata/finalizers", "is not a known field"),
+	diff(t, "unknown field", problemJSON(400, shapeDetail, "/spec/resource/metadata/finalizers", "is not a known field"),
 		s.must(400, "PUT", tgPath+"/istio-resources/reviews", unknown, "Content-Type: application/yaml").problem(t))
 }

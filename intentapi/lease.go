@@ -2,6 +2,7 @@ package intentapi
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,10 +20,7 @@ const leaseHeader = "Meshwright-Lease"
 
 // listLeases returns all leases, also those that have expired.
 func listLeases(r *request) (*rest.Response, error) {
-	leases := []intent.Lease{}
-	for l := range r.Set.Leases() {
-		leases = append(leases, l)
-	}
+	leases := slices.AppendSeq([]intent.Lease{}, r.Set.Leases())
 	return &rest.Response{Status: http.StatusOK, Body: leases}, nil
 }
 

@@ -22,7 +22,7 @@ func TestLease(t *testing.T) {
 	diff(t, "granted", []any{"deploy", "pod-1", "1h", 1.0, `"1"`, deployLease},
 		[]any{lease["name"], lease["holder"], lease["duration"], lease["token"], granted.header.Get("ETag"), granted.header.Get("Location")})
 	diff(t, "read", granted.body, s.must(200, "GET", deployLease, "").body)
-	diff(t, "held", problemJSON(t, 409, "the lease deploy is held by pod-1 until "+lease["expiresAt"].(string)),
+	diff(t, "held", problemJSON(409, "the lease deploy is held by pod-1 until "+lease["expiresAt"].(string)),
 		s.must(409, "PUT", deployLease, asksFor("pod-2", "1h")).problem(t))
 
 	// The lease can be sent back as it was read, which renews it and causes no event.
@@ -42,7 +42,7 @@ func TestLease(t *testing.T) {
 	s.must(204, "DELETE", "/v2/leases/backup", "")
 	s.must(410, "PUT", "/v2/leases/backup", asksFor("pod-2", "1h"), "Idempotency-Key: k")
 
-	diff(t, "values", problemJSON(t, 422, "the lease is invalid", "/holder", "must not be empty", "/duration", `"soon" is not a duration from 1s to 24h`),
+	diff(t, "values", problemJSON(422, "the lease is invalid", "/holder", "must not be empty", "/duration", `"soon" is not a duration from 1s to 24h`),
 		s.must(422, "PUT", deployLease, asksFor("", "soon")).problem(t))
 	s.must(400, "PUT", deployLease, `{"holder":1}`)
 	s.must(400, "PUT", "/v2/leases/-", asksFor("pod-1", "1h"))

@@ -32,7 +32,7 @@ func TestRollback(t *testing.T) {
 	diff(t, "unknown version", parse(t, `{"type":"urn:meshwright:problem:not-found","title":"Not Found","status":404,
 		"detail":"version \"5\" of the cluster does not exist, or is no longer kept: see the object's history for its versions"}`),
 		s.must(404, "POST", rollback, `{"resourceVersion":"5"}`).problem(t))
-	diff(t, "shape", problemJSON(t, 400, shapeDetail, "/resourceVersion", "is missing", "/version", "is not a known field"),
+	diff(t, "shape", problemJSON(400, shapeDetail, "/resourceVersion", "is missing", "/version", "is not a known field"),
 		s.must(400, "POST", rollback, `{"version":1}`).problem(t))
 }
 
@@ -47,12 +47,12 @@ func TestRollbackValidatesAgain(t *testing.T) {
 	old.Spec = &spec
 	s.as("", intent.Op{Method: intent.Put, Path: inboundPath, Object: &old})
 	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"basket.example","port"`, 1))
-	diff(t, "illegal by now", problemJSON(t, 422, `version 8 can't be written again: the inbound intent is invalid`,
+	diff(t, "illegal by now", problemJSON(422, `version 8 can't be written again: the inbound intent is invalid`,
 		"/resourceVersion", "/spec/port: must be from 1 to 65535, is 0"),
 		s.must(422, "POST", inboundPath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
 
 	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.global","port":8080,"protocol":"HTTP"}}`)
-	diff(t, "taken by now", problemJSON(t, 409, `version 5 can't be written again: it conflicts with another intent`,
+	diff(t, "taken by now", problemJSON(409, `version 5 can't be written again: it conflicts with another intent`,
 		"/resourceVersion", `/spec/serviceName: host "basket.shop.global" is claimed by `+inboundsPath+`/cart: choose another globalName, or add the port to that intent's ports`),
 		s.must(409, "POST", inboundPath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
 }

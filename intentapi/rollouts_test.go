@@ -64,8 +64,8 @@ func TestRollout(t *testing.T) {
 func TestRolloutConflicts(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	diff(t, "form", problemJSON(t, 400, shapeDetail, "?rollout/soke", "is not a known field"), s.do("PUT", canaryPath+withStrategy(`{"waves":[],"soke":"1m"}`), canary).problem(t))
-	diff(t, "values", problemJSON(t, 422, "the strategy of the rollout is invalid",
+	diff(t, "form", problemJSON(400, shapeDetail, "?rollout/soke", "is not a known field"), s.do("PUT", canaryPath+withStrategy(`{"waves":[],"soke":"1m"}`), canary).problem(t))
+	diff(t, "values", problemJSON(422, "the strategy of the rollout is invalid",
 		"?rollout/waves/1/percent", "must be more than 50 and at most 100: it includes the waves before",
 		"?rollout/metric", "needs a Prometheus: start the nodes with --prometheus-url"),
 		s.do("PUT", canaryPath+withStrategy(`{"waves":[{"percent":50},{"percent":10}],"metric":{"query":"up","min":1}}`), canary).problem(t))

@@ -35,7 +35,7 @@ func TestServerSideApply(t *testing.T) {
 	}
 
 	const conflict = "others have set these fields to something else: leave them out, or take them over with force=true"
-	diff(t, "conflict", problemJSON(t, 409, conflict, "/spec/gateways", `spec.gateways[name="ew"].addresses is managed by "net"`, "/spec/network", `spec.network is managed by "net"`),
+	diff(t, "conflict", problemJSON(409, conflict, "/spec/gateways", `spec.gateways[name="ew"].addresses is managed by "net"`, "/spec/network", `spec.network is managed by "net"`),
 		s.apply(409, path, "fieldManager=ops", `spec: {network: n2, region: eu, gateways: [{name: ew, role: eastwest, addresses: [192.0.2.2]}]}`).problem(t))
 	s.apply(200, path, "fieldManager=ops&force=true", `spec: {network: n2}`)
 	diff(t, "after a take-over", parse(t, `{"network":"n2","zone":"z1","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"],`+gateway("ew")+`}],`+defaults+`}`), spec())
@@ -52,7 +52,7 @@ func TestServerSideApply(t *testing.T) {
 
 	// What was there before the first apply has a manager, too.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"old"},"spec":{"network":"n1"}}`)
-	diff(t, "an older object", problemJSON(t, 409, conflict, "/spec/network", `spec.network is managed by "before-first-apply"`),
+	diff(t, "an older object", problemJSON(409, conflict, "/spec/network", `spec.network is managed by "before-first-apply"`),
 		s.apply(409, clustersPath+"/old", "fieldManager=ops", `spec: {network: n2}`).problem(t))
 
 	s.apply(400, path, "force=true", `spec: {}`)
@@ -92,6 +92,6 @@ func TestManyManagers(t *testing.T) {
 		s.apply(200, path, fmt.Sprintf("fieldManager=job-%d", i+1), `spec: {network: n1}`)
 	}
 	const detail = "the object has 64 field managers already, which is the limit: a writer must use the same fieldManager each time"
-	diff(t, "one more", problemJSON(t, 409, detail), s.apply(409, path, "fieldManager=job-64", `spec: {network: n1}`).problem(t))
+	diff(t, "one more", problemJSON(409, detail), s.apply(409, path, "fieldManager=job-64", `spec: {network: n1}`).problem(t))
 	s.apply(200, path, "fieldManager=job-1", `spec: {network: n1}`)
 }

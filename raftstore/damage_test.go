@@ -132,10 +132,7 @@ func flipBits(t *testing.T, dir string, bits int) string {
 	if rand.IntN(2) == 0 {
 		path = filepath.Join(dir, logstore.FileName) // has the most ways to go wrong
 	}
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := []byte(testfile.Read(t, path))
 	where := path
 	used := len(bytes.TrimRight(data, "\x00")) // a log's file has room for more
 	for range bits {

@@ -28,9 +28,7 @@ func newKey() string {
 // keyFile writes a file of keys and returns its path.
 func keyFile(t testing.TB, keys ...string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "keys")
-	testfile.Write(t, path, strings.Join(keys, "\n")+"\n")
-	return path
+	return testfile.Temp(t, strings.Join(keys, "\n")+"\n")
 }
 
 // filesWith lists the files below a directory that contain a text.

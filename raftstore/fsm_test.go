@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -139,10 +138,7 @@ func damageNewestSnapshot(t *testing.T, dir string) uint64 {
 		t.Fatalf("snapshots %v, %v; want %d", metas, err, kept)
 	}
 	path := filepath.Join(dir, "snapshots", metas[0].ID, "state.bin")
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	data := []byte(testfile.Read(t, path))
 	data[len(data)/2] ^= 1
 	testfile.Write(t, path, data)
 	return metas[0].Index

@@ -109,10 +109,7 @@ func writeRelease(t *testing.T, dir string) {
 // other kind. Add new kinds here if they leave something in the Set.
 func fleet(t *testing.T) []state.Command {
 	t.Helper()
-	text, err := os.ReadFile("testdata/fleet.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	var out []state.Command
 	add := func(c state.Command) {

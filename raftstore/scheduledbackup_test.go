@@ -1,14 +1,12 @@
 package raftstore
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -16,27 +14,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
-
-// lines is a log that may be read while it is written.
-type lines struct {
-	mu   sync.Mutex // guards text
-	text bytes.Buffer
-}
-
-func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *lines) has(text string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Contains(l.text.String(), text)
-}
 
 // runBackups runs a schedule until the test ends or stop is called.
 func runBackups(t *testing.T, s *Store, plan BackupSchedule) (stop func()) {
@@ -56,7 +37,7 @@ func runBackups(t *testing.T, s *Store, plan BackupSchedule) (stop func()) {
 
 func TestScheduledBackups(t *testing.T) {
 	config := testConfig(t.TempDir())
-	log := &lines{}
+	log := &process.Log{}
 	config.Logger = slog.New(slog.NewTextHandler(log, nil))
 	reg := prometheus.NewPedanticRegistry()
 	config.Registerer = reg
@@ -83,7 +64,7 @@ func TestScheduledBackups(t *testing.T) {
 		t.Fatal(err)
 	}
 	stop = runBackups(t, s, plan)
-	wait.True(t, "a failure is told", func() bool { return log.has("backup failed") })
+	wait.True(t, "a failure is told", func() bool { return log.Contains("backup failed") })
 	stop()
 	metrics := gather(t, reg)
 	if metrics["meshwright_raftstore_backup_failures_total"] == 0 || metrics["meshwright_raftstore_backup_bytes"] == 0 ||

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -146,10 +147,7 @@ func (r *randomResources) specs() map[string]string {
 		docs["Sidecar/"+r.sidecar] = fmt.Sprintf(`{"egress":[{"hosts":["%s"]}]}`, strings.Join(slices.Compact(seen), `","`))
 	}
 	for name, to := range r.routes {
-		gate := to[2]
-		if gate == "" {
-			gate = "mesh"
-		}
+		gate := cmp.Or(to[2], "mesh")
 		docs["VirtualService/"+name] = fmt.Sprintf(`{"hosts":["%s.y"],"gateways":[%q],"http":[{"route":[{"destination":{"host":%q,"subset":%q}}]}]}`, name, gate, to[0], to[1])
 	}
 	return docs

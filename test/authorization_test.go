@@ -2,6 +2,7 @@ package test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -195,9 +196,7 @@ spec:
 	}
 	partner := func(sub string, more map[string]any) map[string]any {
 		claims := map[string]any{"iss": "partner", "sub": sub}
-		for k, v := range more {
-			claims[k] = v
-		}
+		maps.Copy(claims, more)
 		return claims
 	}
 	staff := map[string]any{"groups": []string{"guest", "staff"}, "realm": map[string]any{"role": "shop"}}

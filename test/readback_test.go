@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -60,10 +59,7 @@ func TestReadBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &relaypb.ReportRequest{}
-	text, err := os.ReadFile(readbackData + "report.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := []byte(testfile.Read(t, readbackData+"report.json"))
 	if err := protojson.Unmarshal(text, want); err != nil {
 		t.Fatal(err)
 	}

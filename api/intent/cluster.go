@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -88,15 +89,9 @@ func (c *ClusterSpec) normalize() {
 	for i, a := range c.Authorities {
 		c.Authorities[i] = field.NormalizeAuthority(a)
 	}
-	if c.TrustDomain == "" {
-		c.TrustDomain = "cluster.local"
-	}
-	if c.ClusterDomain == "" {
-		c.ClusterDomain = "cluster.local"
-	}
-	if c.Delivery == "" {
-		c.Delivery = DeliverBoth
-	}
+	c.TrustDomain = cmp.Or(c.TrustDomain, "cluster.local")
+	c.ClusterDomain = cmp.Or(c.ClusterDomain, "cluster.local")
+	c.Delivery = cmp.Or(c.Delivery, DeliverBoth)
 	if c.DNS != nil && strings.EqualFold(c.DNS.Provider, ProviderRFC2136) {
 		c.DNS.Provider = ProviderRFC2136
 	}

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 
@@ -38,9 +39,7 @@ type GatewayPorts struct {
 }
 
 func (g *Gateway) normalize() {
-	if g.Namespace == "" {
-		g.Namespace = "istio-system"
-	}
+	g.Namespace = cmp.Or(g.Namespace, "istio-system")
 	if len(g.Selector) == 0 && g.Name != "" {
 		g.Selector = map[string]string{"istio": g.Name}
 	}

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -45,18 +46,10 @@ type GeneratedObject struct {
 
 func (g *GeneratorSpec) normalize() {
 	g.Host, g.Type = strings.ToLower(g.Host), strings.ToLower(g.Type)
-	if g.Type == "" {
-		g.Type = "action"
-	}
-	if g.Priority == 0 {
-		g.Priority = 1
-	}
-	if g.Timeout == "" {
-		g.Timeout = "10s"
-	}
-	if g.RefreshInterval == "" {
-		g.RefreshInterval = "10m"
-	}
+	g.Type = cmp.Or(g.Type, "action")
+	g.Priority = cmp.Or(g.Priority, 1)
+	g.Timeout = cmp.Or(g.Timeout, "10s")
+	g.RefreshInterval = cmp.Or(g.RefreshInterval, "10m")
 }
 
 func (g *GeneratorSpec) validate(v *field.Violations) {

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -122,10 +123,7 @@ func (s *InboundSpec) normalize() {
 	}
 	s.GlobalName = strings.ToLower(s.GlobalName)
 	s.ExternalName = strings.ToLower(s.ExternalName)
-	s.ServiceMesh = strings.ToLower(s.ServiceMesh)
-	if s.ServiceMesh == "" {
-		s.ServiceMesh = "istio"
-	}
+	s.ServiceMesh = cmp.Or(strings.ToLower(s.ServiceMesh), "istio")
 	s.Istio.moveTo(s)
 	if m := s.Management; m != nil {
 		m.TLSType = strings.ToUpper(m.TLSType)
@@ -289,12 +287,8 @@ func (l *LegacyIstio) moveTo(s *InboundSpec) {
 	if s.Management == nil {
 		s.Management = &Management{}
 	}
-	if s.Management.TLSType == "" {
-		s.Management.TLSType = l.MutualTLS
-	}
-	if s.Management.SidecarProxy == "" {
-		s.Management.SidecarProxy = l.SidecarProxy
-	}
+	s.Management.TLSType = cmp.Or(s.Management.TLSType, l.MutualTLS)
+	s.Management.SidecarProxy = cmp.Or(s.Management.SidecarProxy, l.SidecarProxy)
 }
 
 // SplitLabel splits an appLabel, key=value.

@@ -1,6 +1,8 @@
 package intent
 
 import (
+	"cmp"
+
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
@@ -11,9 +13,7 @@ type LogicalCloudSpec struct {
 }
 
 func (l *LogicalCloudSpec) normalize() {
-	if l.Namespace == "" {
-		l.Namespace = "default"
-	}
+	l.Namespace = cmp.Or(l.Namespace, "default")
 }
 
 func (l *LogicalCloudSpec) validate(v *field.Violations) {

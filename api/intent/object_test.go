@@ -3,7 +3,6 @@ package intent
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -28,14 +27,10 @@ func TestValidate(t *testing.T) {
 		t.Fatalf("there are no test files: %v", err)
 	}
 	for _, file := range files {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
 		var path Path
 		var base []byte
 		var out strings.Builder
-		for line := range strings.Lines(string(data)) {
+		for line := range strings.Lines(testfile.Read(t, file)) {
 			switch {
 			case strings.HasPrefix(line, "\t"):
 				continue // the expected violations
@@ -216,12 +211,8 @@ func FuzzDecodeObjectValidate(f *testing.F) {
 		f.Fatal(err)
 	}
 	for _, file := range files {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			f.Fatal(err)
-		}
 		kind := 0
-		for line := range strings.Lines(string(data)) {
+		for line := range strings.Lines(testfile.Read(f, file)) {
 			if p, ok := strings.CutPrefix(line, "path "); ok {
 				for i, k := range Kinds {
 					if Path(strings.TrimSpace(p)).Kind() == k {

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -37,15 +38,9 @@ type OutboundTLS struct {
 func (o *OutboundSpec) normalize() {
 	o.Protocol = Protocol(strings.ToUpper(string(o.Protocol)))
 	o.ExternalServiceName = strings.ToLower(o.ExternalServiceName)
-	o.Resolution = strings.ToUpper(o.Resolution)
-	if o.Resolution == "" {
-		o.Resolution = "DNS"
-	}
+	o.Resolution = cmp.Or(strings.ToUpper(o.Resolution), "DNS")
 	if t := o.TLS; t != nil {
-		t.Mode = strings.ToUpper(t.Mode)
-		if t.Mode == "" {
-			t.Mode = TLSSimple
-		}
+		t.Mode = cmp.Or(strings.ToUpper(t.Mode), TLSSimple)
 		t.SNI = strings.ToLower(t.SNI)
 	}
 }

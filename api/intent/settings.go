@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 
@@ -26,9 +27,7 @@ func DefaultSettings() Settings {
 
 // WithDefaults returns s with its empty fields filled in from other.
 func (s Settings) WithDefaults(other Settings) Settings {
-	if s.HostSuffix == "" {
-		s.HostSuffix = other.HostSuffix
-	}
+	s.HostSuffix = cmp.Or(s.HostSuffix, other.HostSuffix)
 	if !s.VIPv4.IsValid() {
 		s.VIPv4 = other.VIPv4
 	}

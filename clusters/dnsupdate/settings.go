@@ -2,6 +2,7 @@ package dnsupdate
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -76,12 +77,8 @@ func (z *ZoneSettings) setDefaults(dir string) {
 	if z.KeyFile != "" && !filepath.IsAbs(z.KeyFile) {
 		z.KeyFile = filepath.Join(dir, z.KeyFile)
 	}
-	if z.TTL == 0 {
-		z.TTL = defaultTTL
-	}
-	if z.CheckInterval == 0 {
-		z.CheckInterval = defaultCheckInterval
-	}
+	z.TTL = cmp.Or(z.TTL, defaultTTL)
+	z.CheckInterval = cmp.Or(z.CheckInterval, defaultCheckInterval)
 }
 
 var ownerRE = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`)

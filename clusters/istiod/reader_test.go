@@ -1,9 +1,9 @@
 package istiod_test
 
 import (
+	"maps"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -31,11 +31,7 @@ func recordedPages(t *testing.T, snap *snapshot.Snapshot) pages {
 	t.Helper()
 	p := pages{}
 	for _, path := range []string{"/version", "/debug/syncz", "/debug/configz", "/debug/resourcesz"} {
-		text, err := os.ReadFile(filepath.Join("testdata", filepath.Base(path)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		p[path] = string(text)
+		p[path] = testfile.Read(t, filepath.Join("testdata", filepath.Base(path)))
 	}
 	// The versions may have been others when the pages were recorded.
 	for _, typ := range resource.XDSTypes {
@@ -49,10 +45,7 @@ func recordedPages(t *testing.T, snap *snapshot.Snapshot) pages {
 
 // with returns the pages with a text replaced in one of them.
 func (p pages) with(path, old, replacement string) pages {
-	out := pages{}
-	for k, v := range p {
-		out[k] = v
-	}
+	out := maps.Clone(p)
 	if !strings.Contains(out[path], old) {
 		panic(path + " does not contain " + old)
 	}
@@ -106,10 +99,7 @@ func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config),
 
 func readReport(t *testing.T) *relaypb.ReportRequest {
 	t.Helper()
-	text, err := os.ReadFile("testdata/report.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := []byte(testfile.Read(t, "testdata/report.json"))
 	report := &relaypb.ReportRequest{}
 	if err := protojson.Unmarshal(text, report); err != nil {
 		t.Fatal(err)

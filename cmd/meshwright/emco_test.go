@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // emcoFiles are the files of a folder in the order in which EMCO's examples send them.
@@ -140,10 +141,7 @@ func TestEMCOFolders(t *testing.T) {
 				t.Errorf("the second time: %+v", got)
 			}
 
-			data, err := os.ReadFile(filepath.Join(files, "values.yaml"))
-			if err != nil {
-				t.Fatal(err)
-			}
+			data := []byte(testfile.Read(t, filepath.Join(files, "values.yaml")))
 			var values any
 			if err := yaml.Unmarshal(data, &values); err != nil {
 				t.Fatal(err)

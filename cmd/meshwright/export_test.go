@@ -155,11 +155,7 @@ func readAll(t *testing.T, dir string) string {
 	}
 	var all bytes.Buffer
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all.Write(text)
+		all.WriteString(testfile.Read(t, file))
 	}
 	return all.String()
 }

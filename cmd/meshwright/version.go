@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"runtime/debug"
 
@@ -28,9 +29,7 @@ func newVersion() *cobra.Command {
 func describeVersion() string {
 	release, commit, goVersion := version, "", ""
 	if info, ok := debug.ReadBuildInfo(); ok {
-		if release == "" {
-			release = info.Main.Version
-		}
+		release = cmp.Or(release, info.Main.Version)
 		goVersion = info.GoVersion
 		for _, s := range info.Settings {
 			switch {
@@ -41,8 +40,5 @@ func describeVersion() string {
 			}
 		}
 	}
-	if release == "" {
-		release = "(devel)"
-	}
-	return fmt.Sprintf("meshwright %s%s %s", release, commit, goVersion)
+	return fmt.Sprintf("meshwright %s%s %s", cmp.Or(release, "(devel)"), commit, goVersion)
 }

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -30,9 +31,7 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 func withOp(err error, i int, p intent.Path) error {
 	if e, ok := err.(*intent.Error); ok {
 		e.Op = i
-		if e.Path == "" {
-			e.Path = p
-		}
+		e.Path = cmp.Or(e.Path, p)
 	}
 	return err
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"io"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -17,9 +16,7 @@ import (
 // keyFile writes a file of keys and returns its path.
 func keyFile(t testing.TB, keys ...string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "keys")
-	testfile.Write(t, path, strings.Join(keys, "\n")+"\n")
-	return path
+	return testfile.Temp(t, strings.Join(keys, "\n")+"\n")
 }
 
 func newKey() string {

@@ -83,9 +83,7 @@ type hub struct {
 // startHub starts a hub. Without an address it chooses one.
 func (f *fleet) startHub(addr string) *hub {
 	f.t.Helper()
-	if addr == "" {
-		addr = "127.0.0.1:0"
-	}
+	addr = cmp.Or(addr, "127.0.0.1:0")
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
 	cache := snapshot.DefaultConfig()
 	cache.Source, cache.Logger = f.store, log

@@ -56,13 +56,7 @@ func TestStoredConfiguration(t *testing.T) {
 	h := f.startHub("")
 	c, other := f.config(fleettest.ClusterPath(1), h), f.config(fleettest.ClusterPath(0), h)
 	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
-	read := func(path string) []byte {
-		data, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return data
-	}
+	read := func(path string) []byte { return []byte(testfile.Read(t, path)) }
 	run := func(c Config) {
 		r := startRelay(t, c)
 		f.waitInSync(r, h)

@@ -1,6 +1,7 @@
 package generate_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -127,9 +128,7 @@ func ingressRouteTypes(t *testing.T, release, protocol string, rules []string) [
 		inbound = group + "/traffic-group-intents/t/inbound-intents/"
 	)
 	version, port, _ := strings.Cut(release, " ")
-	if port == "" {
-		port = "80"
-	}
+	port = cmp.Or(port, "80")
 	set := state.NewSet()
 	for i, o := range []struct{ anchor, spec string }{
 		{cluster, `{"gateways":[{"name":"in","role":"ingress","namespace":"edge","addresses":["192.0.2.1"],"ports":{"http":` + port + `}}],"istio":{"version":"` + version + `"}}`},

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -175,10 +176,7 @@ func clientTLS(o *plan.Outbound) *networking.ClientTLSSettings {
 	if !o.Spec.OriginatesTLS() {
 		return &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_DISABLE}
 	}
-	name := t.SNI
-	if name == "" {
-		name = o.Spec.ExternalServiceName
-	}
+	name := cmp.Or(t.SNI, o.Spec.ExternalServiceName)
 	tls := &networking.ClientTLSSettings{
 		Mode: networking.ClientTLSSettings_SIMPLE, Sni: name, SubjectAltNames: []string{name}, CredentialName: t.CredentialName,
 	}

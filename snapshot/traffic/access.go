@@ -71,14 +71,9 @@ func (c *serviceCalls) policiesAt(cluster intent.Path) []policy {
 		return known
 	}
 	namespace := c.set.Namespace(c.inbound.Path)
-	units := []*intent.Object{c.inbound}
-	for other := range c.set.InboundsWithSamePods(c.inbound) {
-		units = append(units, other)
-	}
+	units := slices.AppendSeq([]*intent.Object{c.inbound}, c.set.InboundsWithSamePods(c.inbound))
 	t := resource.Types[resource.AuthorizationPolicy]
-	for written := range c.set.ResourcesIn(t.Group, t.Kind, namespace) {
-		units = append(units, written)
-	}
+	units = slices.AppendSeq(units, c.set.ResourcesIn(t.Group, t.Kind, namespace))
 	key, value := intent.SplitLabel(c.inbound.Spec.(*intent.InboundSpec).AppLabel)
 	out := []policy{}
 	for _, unit := range units {

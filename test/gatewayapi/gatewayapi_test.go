@@ -2,7 +2,6 @@ package gatewayapi
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -11,6 +10,7 @@ import (
 	"istio.io/istio/pilot/test/xds"
 	"istio.io/istio/pkg/config/schema/gatewayapi"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
@@ -98,11 +98,7 @@ func TestGatewayAPI(t *testing.T) {
 func gatewayOf(t *testing.T, golden, name, namespace string) *proxy.Config {
 	t.Helper()
 	clear(gatewayapi.MinimumCRDVersions) // the CRDs of this test have no versions
-	bundle, err := os.ReadFile("../../snapshot/generate/testdata/" + golden + "/out.edge." + name + ".yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	kubernetes, istio := split(string(bundle))
+	kubernetes, istio := split(testfile.Read(t, "../../snapshot/generate/testdata/"+golden+"/out.edge."+name+".yaml"))
 	s := xds.NewFakeDiscoveryServer(t, xds.FakeOptions{
 		KubernetesObjectString: fmt.Sprintf(cluster, namespace) + "---\n" + kubernetes,
 		ConfigString:           istio,

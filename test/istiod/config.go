@@ -1,7 +1,9 @@
 package istiod
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"net"
 	"strconv"
 	"time"
@@ -90,9 +92,7 @@ func (c Config) withDefaults() Config {
 	def(&c.PodName, "istiod-0")
 	def(&c.HTTPAddr, "127.0.0.1:0")
 	def(&c.XDSAddr, "127.0.0.1:0")
-	if c.DebounceAfter == 0 {
-		c.DebounceAfter = 5 * time.Millisecond
-	}
+	c.DebounceAfter = cmp.Or(c.DebounceAfter, 5*time.Millisecond)
 	return c
 }
 
@@ -106,9 +106,7 @@ func (c Config) mesh() ([]byte, error) {
 	if err := yaml.Unmarshal([]byte(c.MeshConfig), &extra); err != nil {
 		return nil, fmt.Errorf("reading MeshConfig: %w", err)
 	}
-	for k, v := range extra {
-		mesh[k] = v
-	}
+	maps.Copy(mesh, extra)
 	return yaml.Marshal(mesh)
 }
 

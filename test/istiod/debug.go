@@ -54,14 +54,6 @@ func (i *Istiod) Object(t testing.TB, kind, namespace, name string) *Object {
 	return nil
 }
 
-// Registryz returns the services that istiod knows.
-func (i *Istiod) Registryz(t testing.TB) []map[string]any {
-	t.Helper()
-	var services []map[string]any
-	i.Debug(t, "registryz", &services)
-	return services
-}
-
 // Debug reads /debug/page ("syncz", "push_status", "endpointShardz", …) into a
 // pointer.
 func (i *Istiod) Debug(t testing.TB, page string, into any) {

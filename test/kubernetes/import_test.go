@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -195,12 +194,8 @@ func TestImport(t *testing.T) {
 // same of both.
 func checkProposal(t *testing.T, node *meshwright.Node, c *Cluster, i *istiod.Istiod, cluster string) {
 	t.Helper()
-	text, err := os.ReadFile("testdata/service.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
 	c.Kubectl(t, "", "create", "namespace", "shop")
-	c.Kubectl(t, string(text), "apply", "-f", "-")
+	c.Kubectl(t, testfile.Read(t, "testdata/service.yaml"), "apply", "-f", "-")
 	wait.Until(t, "istiod to have the service", func() error {
 		if i.Object(t, "AuthorizationPolicy", "shop", "reviews-readers") == nil {
 			return errors.New("it lacks an object")

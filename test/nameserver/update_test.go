@@ -2,7 +2,6 @@ package nameserver
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -228,11 +227,7 @@ func TestWrongKey(t *testing.T) {
 		return nil
 	})
 
-	right, err := os.ReadFile(b.KeyFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	testfile.Write(t, keyFile, right)
+	testfile.Write(t, keyFile, testfile.Read(t, b.KeyFile))
 	waitForRecords(t, b, "web.example.com", "A", "203.0.113.10")
 	waitForState(t, node, "web", "Published", "")
 	limit := 10 + int(time.Since(started)/time.Second)

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
 	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
@@ -175,15 +174,4 @@ func formatEndpoint(e *endpointv3.LbEndpoint) string {
 		return fmt.Sprintf("%s x %d", addr, w)
 	}
 	return addr
-}
-
-// Discovery returns how a cluster discovers its endpoints: EDS, STRICT_DNS, …
-func (c *Config) Discovery(cluster string) string {
-	if found := c.Clusters[cluster]; found != nil && found.GetClusterDiscoveryType() != nil {
-		if _, custom := found.GetClusterDiscoveryType().(*clusterv3.Cluster_ClusterType); custom {
-			return found.GetClusterType().GetName()
-		}
-		return found.GetType().String()
-	}
-	return ""
 }

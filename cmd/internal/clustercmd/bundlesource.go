@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -203,10 +204,7 @@ func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results 
 	states := map[installer.Effect]string{installer.Failed: "Failed", installer.Deleted: "Deleted", installer.Released: "Deleted"}
 	objects := []reported{}
 	for _, r := range results {
-		o := reported{r.Kind, r.Namespace, r.Name, states[r.Effect], r.Message}
-		if o.State == "" {
-			o.State = "Applied"
-		}
+		o := reported{r.Kind, r.Namespace, r.Name, cmp.Or(states[r.Effect], "Applied"), r.Message}
 		if len(o.Message) > 300 {
 			o.Message = strings.ToValidUTF8(o.Message[:300], "")
 		}

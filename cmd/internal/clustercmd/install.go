@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -222,10 +223,7 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 			continue
 		}
 		sign := map[installer.Effect]string{installer.Created: "+", installer.Deleted: "-"}[r.Effect]
-		if sign == "" {
-			sign = "~"
-		}
-		fmt.Fprintf(w, "%s %s\n", sign, r)
+		fmt.Fprintf(w, "%s %s\n", cmp.Or(sign, "~"), r)
 		switch r.Effect {
 		case installer.Released:
 			fmt.Fprintln(w, "    stays, without the fields that were set here")

@@ -1,6 +1,7 @@
 package intentcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -58,10 +59,7 @@ func getObject(ctx context.Context, c *client.Client, w io.Writer, path string, 
 	}
 	object["anchor"] = path
 	hideManagers(object, showManagers)
-	if f == "" {
-		f = cli.FormatYAML
-	}
-	return cli.PrintValue(w, f, object, func(w io.Writer) { writeObjects(w, []map[string]any{object}) })
+	return cli.PrintValue(w, cmp.Or(f, cli.FormatYAML), object, func(w io.Writer) { writeObjects(w, []map[string]any{object}) })
 }
 
 func getCollection(ctx context.Context, c *client.Client, w io.Writer, path, selector string, showManagers bool, f cli.Format) error {
@@ -78,10 +76,7 @@ func getCollection(ctx context.Context, c *client.Client, w io.Writer, path, sel
 		o["anchor"] = fmt.Sprintf("%s/%v", path, metadata["name"])
 		hideManagers(o, showManagers)
 	}
-	if f == "" {
-		f = cli.FormatTable
-	}
-	return cli.PrintValue(w, f, objects, func(w io.Writer) { writeObjects(w, objects) })
+	return cli.PrintValue(w, cmp.Or(f, cli.FormatTable), objects, func(w io.Writer) { writeObjects(w, objects) })
 }
 
 // hideManagers removes from an object who has set which fields, unless that is asked for.

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"net/http"
 	"strconv"
 	"time"
@@ -46,9 +47,7 @@ func (r *Request) writeResponse(resp *Response) error {
 			raw, _ = manifest.EncodeJSON(resp.Body)
 		}
 		resp.Raw = raw
-		if resp.ContentType == "" {
-			resp.ContentType = "application/json"
-		}
+		resp.ContentType = cmp.Or(resp.ContentType, "application/json")
 	}
 	r.writeHeader(resp)
 	w := &deadlineWriter{r.Gin.Writer, r.server.WriteTimeout}

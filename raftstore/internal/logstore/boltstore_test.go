@@ -147,10 +147,7 @@ func TestFlippedBytes(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, FileName)
-	sound, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	sound := []byte(testfile.Read(t, path))
 	opened := 0
 	for range 300 {
 		data := slices.Clone(sound)
@@ -194,10 +191,7 @@ func TestOtherFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, FileName)
-	sound, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	sound := []byte(testfile.Read(t, path))
 	for name, data := range map[string][]byte{
 		"empty":              nil,
 		"a text":             []byte(strings.Repeat("notes\n", 5000)),

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptrace"
@@ -55,9 +56,7 @@ func (t *Transport) Call(ctx context.Context, method string, to raft.ServerAddre
 	if err != nil {
 		return fmt.Errorf("%w: %w", intent.ErrUnavailable, err)
 	}
-	for name, values := range header {
-		r.Header[name] = values
-	}
+	maps.Copy(r.Header, header)
 	resp, err := t.client.RoundTrip(r)
 	if err != nil && !sent {
 		t.ForgetAddress(to)

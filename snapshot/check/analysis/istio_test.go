@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -141,10 +140,7 @@ func analyzerName(e ast.Expr) string {
 // readObjects reads the objects of a YAML file, those in lists included.
 func readObjects(t testing.TB, file string) []resource.Config {
 	t.Helper()
-	stream, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	stream := []byte(testfile.Read(t, file))
 	var out []resource.Config
 	for _, document := range bytes.Split(stream, []byte("\n---")) {
 		var object map[string]any
