@@ -10,9 +10,6 @@ import (
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
-	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/anypb"
 )
 
@@ -20,17 +17,12 @@ import (
 func FetchGRPC(ctx context.Context, istiodXDSAddr, target string, node Node) (*Config, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	conn, err := grpc.NewClient(istiodXDSAddr, grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		return nil, err
-	}
-	defer conn.Close()
-	ads, err := discoveryv3.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
-	if err != nil {
-		return nil, err
-	}
 	node.Metadata = map[string]any{"GENERATOR": "grpc"}
-	s, c := &stream{ads: ads, node: node.Proto()}, NewConfig()
+	s, err := connect(ctx, istiodXDSAddr, node)
+	if err != nil {
+		return nil, err
+	}
+	c := NewConfig()
 	fetch := func(typeURL string, names []string, keep func(*anypb.Any) error) error {
 		if len(names) == 0 {
 			return nil

@@ -3,9 +3,6 @@ package proxy
 import (
 	"context"
 
-	discoveryv3 "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	dns "istio.io/istio/pkg/dns/proto"
 )
 
@@ -16,16 +13,11 @@ const nameTableType = "type.googleapis.com/istio.networking.nds.v1.NameTable"
 func FetchNames(ctx context.Context, istiodXDSAddr string, node Node) (map[string][]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	conn, err := grpc.NewClient(istiodXDSAddr, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	s, err := connect(ctx, istiodXDSAddr, node)
 	if err != nil {
 		return nil, err
 	}
-	defer conn.Close()
-	ads, err := discoveryv3.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
-	if err != nil {
-		return nil, err
-	}
-	resources, err := (&stream{ads: ads, node: node.Proto()}).subscribe(nameTableType, nil)
+	resources, err := s.subscribe(nameTableType, nil)
 	if err != nil {
 		return nil, err
 	}

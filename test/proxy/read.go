@@ -46,18 +46,10 @@ func Read(t testing.TB, istiodXDSAddr string, node Node) *Config {
 func Fetch(ctx context.Context, istiodXDSAddr string, node Node) (*Config, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	conn, err := grpc.NewClient(istiodXDSAddr,
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage)))
+	s, err := connect(ctx, istiodXDSAddr, node)
 	if err != nil {
 		return nil, err
 	}
-	defer conn.Close()
-	ads, err := discoveryv3.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
-	if err != nil {
-		return nil, err
-	}
-	s := &stream{ads: ads, node: node.Proto()}
 	c := NewConfig()
 	// Envoy's order: endpoints need the clusters' names, routes the listeners'.
 	steps := []struct {
@@ -109,6 +101,19 @@ func decodeInto[M any, P interface {
 type stream struct {
 	ads  discoveryv3.AggregatedDiscoveryService_StreamAggregatedResourcesClient
 	node *corev3.Node // nil once sent
+}
+
+// connect opens the stream of a proxy. The connection closes when ctx ends.
+func connect(ctx context.Context, istiodXDSAddr string, node Node) (*stream, error) {
+	conn, err := grpc.NewClient(istiodXDSAddr,
+		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage)))
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { conn.Close() })
+	ads, err := discoveryv3.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
+	return &stream{ads: ads, node: node.Proto()}, err
 }
 
 // subscribe subscribes to a type, acknowledges the first response and returns its
