@@ -300,3 +300,13 @@ func TestKeyboard(t *testing.T) {
 	p.run(chromedp.KeyEvent(kb.Enter))
 	p.see("Delivery")
 }
+
+// reservedPort is a port that the edges of the tests refuse.
+const reservedPort = 8666
+
+// connectEdge connects the edge of a cluster, which the node knows by the authority.
+func connectEdge(t testing.TB, addr, authority string) (disconnect func()) {
+	e := &meshwright.Edge{Authority: authority, Addrs: []string{addr}, ReservedPort: reservedPort}
+	e.Connect(t)
+	return e.Disconnect
+}
