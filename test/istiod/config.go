@@ -35,9 +35,6 @@ type Config struct {
 	Namespace string
 	// RootNamespace is the namespace of mesh-wide policies. The default is Namespace.
 	RootNamespace string
-	// PodName is the name in the node id that istiod sends to the source. The default is
-	// istiod-0.
-	PodName string
 	// Revision is sent to the source as ISTIO_REVISION, unless it is empty.
 	Revision string
 
@@ -47,8 +44,6 @@ type Config struct {
 
 	// MeshConfig is YAML whose top level is added to the mesh configuration.
 	MeshConfig string
-	// MeshNetworks is the YAML of istiod's networks file, if it has one.
-	MeshNetworks string
 	// Env is added to istiod's environment, as NAME=value.
 	Env []string
 
@@ -81,17 +76,11 @@ func At(n int, hostport string) string {
 
 // withDefaults fills in the defaults.
 func (c Config) withDefaults() Config {
-	def := func(s *string, value string) {
-		if *s == "" {
-			*s = value
-		}
-	}
-	def(&c.ClusterID, "Kubernetes")
-	def(&c.Namespace, "istio-system")
-	def(&c.RootNamespace, c.Namespace)
-	def(&c.PodName, "istiod-0")
-	def(&c.HTTPAddr, "127.0.0.1:0")
-	def(&c.XDSAddr, "127.0.0.1:0")
+	c.ClusterID = cmp.Or(c.ClusterID, "Kubernetes")
+	c.Namespace = cmp.Or(c.Namespace, "istio-system")
+	c.RootNamespace = cmp.Or(c.RootNamespace, c.Namespace)
+	c.HTTPAddr = cmp.Or(c.HTTPAddr, "127.0.0.1:0")
+	c.XDSAddr = cmp.Or(c.XDSAddr, "127.0.0.1:0")
 	c.DebounceAfter = cmp.Or(c.DebounceAfter, 5*time.Millisecond)
 	return c
 }
@@ -154,7 +143,7 @@ func (c Config) flags(mesh, networks string) []string {
 // env is istiod's whole environment: nothing is inherited.
 func (c Config) env() []string {
 	env := []string{
-		"POD_NAME=" + c.PodName,
+		"POD_NAME=istiod-0",
 		"POD_NAMESPACE=" + c.Namespace,
 		"ENABLE_CA_SERVER=false",
 		"PILOT_CERT_PROVIDER=none",

@@ -42,9 +42,6 @@ func Launch(t testing.TB, config Config) *Istiod {
 		t.Fatalf("preparing istiod: %v", err)
 	}
 	networks := filepath.Join(dir, "nonexistent")
-	if config.MeshNetworks != "" {
-		networks = testfile.Write(t, filepath.Join(dir, "networks.yaml"), config.MeshNetworks)
-	}
 	if config.Kubeconfig == "" {
 		config.Kubeconfig = testfile.Write(t, filepath.Join(dir, "kubeconfig"), startKube(t, config.Objects))
 	}
