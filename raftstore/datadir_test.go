@@ -30,7 +30,8 @@ func setNodeID(t *testing.T, dir, id string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(log.Set([]byte(logstore.NodeIDKey), []byte(id)), log.Close()); err != nil {
+	formatErr := log.Set([]byte(logstore.FormatKey), []byte{byte(state.OldestFormat)})
+	if err := errors.Join(formatErr, log.Set([]byte(logstore.NodeIDKey), []byte(id)), log.Close()); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -84,7 +84,7 @@ func TestBarrierSeesWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.raft.Apply(entry, 0)
+	s.raft.ApplyLog(newLogEntry([]proposal{{proposalID{term: s.raft.CurrentTerm()}, entry}}), 0)
 	if err := s.Barrier(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -71,7 +71,7 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	r := &record{namespace: namespace, kinds: map[schema.GroupKind]bool{}, namespaces: map[string]bool{}}
 	live, err := api.get(ctx, r.object())
 	if err != nil {
-		return nil, fmt.Errorf("read the ConfigMap %s/%s, which says what is installed: %w", namespace, RecordName, err)
+		return nil, fmt.Errorf("read the ConfigMap %s/%s, which lists the installed objects: %w", namespace, RecordName, err)
 	}
 	if live == nil {
 		return r, nil
@@ -122,7 +122,7 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	}
 	o.SetAnnotations(annotations)
 	if _, _, err := api.apply(ctx, o, applyOptions{force: true}); err != nil {
-		return fmt.Errorf("write the ConfigMap %s/%s, which says what is installed: %w", r.namespace, RecordName, err)
+		return fmt.Errorf("write the ConfigMap %s/%s, which lists the installed objects: %w", r.namespace, RecordName, err)
 	}
 	r.saved = annotations
 	return nil

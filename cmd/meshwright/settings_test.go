@@ -117,10 +117,10 @@ func TestInvalidSettings(t *testing.T) {
 	}{
 		"unknown key":  {"data-dri: x\n", nil, "unknown setting data-dri; the settings are admin, advertise-addr, backup-dir,"},
 		"the file":     {"config: x\n", nil, "unknown setting config"},
-		"no YAML":      {"a: [\n", nil, "settings.yaml: "},
-		"twice":        {"data-dir: a\ndata-dir: b\n", nil, "settings.yaml: "},
-		"object":       {"data-dir: {a: b}\n", nil, "settings.yaml: data-dir: must be text"},
-		"bad boolean":  {"insecure: maybe\n", nil, "settings.yaml: insecure: "},
+		"no YAML":      {"a: [\n", nil, "file.yaml: "},
+		"twice":        {"data-dir: a\ndata-dir: b\n", nil, "file.yaml: "},
+		"object":       {"data-dir: {a: b}\n", nil, "file.yaml: data-dir: must be text"},
+		"bad boolean":  {"insecure: maybe\n", nil, "file.yaml: insecure: "},
 		"bad variable": {"", cli.Environment{"MESHWRIGHT_INSECURE": "maybe"}, "environment variable MESHWRIGHT_INSECURE: "},
 	} {
 		t.Run(name, func(t *testing.T) {
