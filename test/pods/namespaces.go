@@ -70,7 +70,7 @@ func findNetworkPlugins() string {
 	return ""
 }
 
-// runInNamespaces runs this program again in new namespaces, and removes what it leaves.
+// runInNamespaces runs this program again in new namespaces, and removes its files and cgroups.
 func runInNamespaces() (err error) {
 	dir, err := os.MkdirTemp("", "pods-")
 	if err != nil {

@@ -33,7 +33,7 @@ function memberRow(member) {
     h('td', h(`span.badge.${state}`, icon({ InSync: 'check', Pending: 'clock', Disconnected: 'away' }[state]), label)));
 }
 
-/** Puts into an element what a request answers, or why it was refused. */
+/** Fills an element with the response to a request, or with its error. */
 async function load(element, path, signal, show) {
   try {
     fill(element, show(await get(path, signal)));

@@ -4,7 +4,7 @@ import { h, fill } from './dom.js';
 
 const tokenKey = 'meshwright-token';
 
-/** A response that says what went wrong, as problem details (RFC 9457). */
+/** An error response, as problem details (RFC 9457). */
 export class Problem extends Error {
   constructor(status, body) {
     super(body.detail ?? `the server answered ${status}`);

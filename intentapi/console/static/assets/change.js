@@ -1,4 +1,4 @@
-// The page Change: finds an object, edits it, shows what the change would do, and applies it.
+// The page Change: finds an object, edits it, shows the effect of the change, and applies it.
 
 import { get, Problem, request } from './api.js';
 import { failure, fill, h, icon, panel, sentence } from './dom.js';
@@ -153,7 +153,7 @@ async function renderEditor({ main, signal, go }, path) {
 
   const content = () => (form ? { body: JSON.stringify(form.read()), type: 'application/json' } : { body: text.value, type: 'application/yaml' });
 
-  /** Shows what is wrong: at its field, or with its line. */
+  /** Shows a violation: at its field, or with its line. */
   const showErrors = (error) => {
     let others = error.errors ?? [];
     if (form && others.length) {

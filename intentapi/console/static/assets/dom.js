@@ -24,7 +24,7 @@ function setAttributes(element, attributes) {
   }
 }
 
-/** Replaces what an element contains. */
+/** Replaces the content of an element. */
 export function fill(element, ...children) {
   element.replaceChildren(...children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false));
   return element;

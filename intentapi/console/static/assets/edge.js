@@ -1,4 +1,4 @@
-// The page of one edge: what is wrong with it, how far its configuration has come, and what
+// The page of one edge: its problems, the delivery of its configuration, and which objects
 // it gets.
 
 import { clusterPath, get, request } from './api.js';
@@ -130,7 +130,7 @@ function describeOutage({ services, calls }) {
   ]) || h('p.faint', 'No service runs on this edge.');
 }
 
-/** Shows one revision of an edge, and what it has changed there. */
+/** Shows one revision of an edge, with its changes there. */
 function revisionItem(name, { revision, at, objects }, earlier, signal) {
   const summary = [ago(at), h('span.faint', `revision ${revision}, ${count(objects, 'object')}`)];
   if (!earlier) return h('li.first', summary);

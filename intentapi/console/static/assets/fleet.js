@@ -1,4 +1,4 @@
-// The page Fleet: what is wrong, where, and with which edges.
+// The page Fleet: the problems, and the clusters that have them.
 
 import { ago, count, failure, fill, h, icon } from './dom.js';
 import { fleet, onFleetChange, stateNames, states } from './fleetstate.js';
@@ -18,7 +18,7 @@ function groupOf(cluster, by) {
   return (by.startsWith('label:') ? cluster.labels?.[by.slice(6)] : cluster[by]) ?? '';
 }
 
-/** The headline: the answer to "what is wrong?". */
+/** The headline: a summary of the problems. */
 function headline(counts, total) {
   const wrong = total - (counts.InSync ?? 0);
   if (!total) return 'No edge is registered yet';
@@ -43,7 +43,7 @@ export function badge(state) {
   return h(`span.badge.${look}`, icon(states[look].icon), states[state]?.label ?? state);
 }
 
-/** What a row says about an edge, beside its state. */
+/** The details in the row of a cluster, beside its state. */
 function detail(cluster) {
   if (cluster.state === 'Disconnected') return h('span', 'last seen ', ago(cluster.since), cluster.message && `; ${cluster.message}`);
   if (cluster.message) return h('span', { title: cluster.message }, cluster.message);

@@ -16,7 +16,7 @@ export const states = {
 
 export const stateNames = Object.keys(states);
 
-/** What is known of the fleet. */
+/** The known state of the fleet. */
 export const fleet = {
   clusters: new Map(), // by provider/cluster
   revision: 0, // of the store

@@ -11,7 +11,7 @@ const label = (name) => sentence(name.replaceAll(/([a-z])([A-Z])(?![A-Z])/g, (_,
 
 const longHint = 160;
 
-/** Shows what a field means. Of a long text only the first sentence is shown at once. */
+/** Shows the description of a field. Of a long text only the first sentence is shown at once. */
 function hint(description) {
   const text = description?.replaceAll('`', '').trim();
   if (!text || text.length <= longHint) return text && h('p.hint', text);
@@ -21,7 +21,7 @@ function hint(description) {
 }
 const isText = (schema) => schema.type === 'string' || schema.type === 'integer' || schema.type === 'number';
 const escape = (name) => name.replaceAll('~', '~0').replaceAll('/', '~1');
-const parseNumber = (text) => (/^-?\d+(\.\d+)?$/.test(text.trim()) ? Number(text) : text); // the server says what is wrong with others
+const parseNumber = (text) => (/^-?\d+(\.\d+)?$/.test(text.trim()) ? Number(text) : text); // the server reports other texts
 const splitLines = (text) => text.split('\n').map((line) => line.trim()).filter(Boolean);
 
 /**
@@ -159,7 +159,7 @@ export class SchemaForm {
       element.append(details);
     }
     const read = () => {
-      const out = { ...value }; // keeps what the form has not shown
+      const out = { ...value }; // keeps the fields that the form has not shown
       for (const [name, node] of Object.entries(nodes)) {
         const now = node.read();
         if (now === undefined) delete out[name];

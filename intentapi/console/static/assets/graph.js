@@ -1,4 +1,4 @@
-// Draws who calls whom: callers on the left, what they call to the right of them.
+// Draws who calls whom: callers on the left, their services to the right of them.
 
 const boxWidth = 160;
 const textWidth = 196; // on an arrow, before it bends
@@ -57,7 +57,7 @@ function drawNode({ node, x, y, height }) {
     svg('text', { x: 13, y: height / 2 + 14 }, clip(below, 22)));
 }
 
-/** The text on an arrow: what may be called, and how it is secured. */
+/** The text on an arrow: the allowed calls, and their security. */
 function describe(calls) {
   const way = calls[0].ways[0];
   const [first, ...others] = way.possible ? way.summary : ['calls fail', ...(way.problems ?? [])];

@@ -17,7 +17,7 @@ const nouns = {
   generators: 'generator',
 };
 
-/** Returns what an object is, its name, and the names of what it belongs to. */
+/** Returns the kind of an object, its name, and the names of its parents. */
 export function describePath(path) {
   const segments = path.split('/').slice(2);
   const name = segments.at(-1);

@@ -1,4 +1,4 @@
-// What a change does, or did: to calls, and to the objects of each cluster.
+// The effect of a change on calls, and on the objects of each cluster.
 
 import { count, fill, h, icon } from './dom.js';
 import { toYAML } from './yaml.js';
