@@ -188,3 +188,14 @@ func TestWorstClustersFirst(t *testing.T) {
 	s.connect("edge-2", "sotw")
 	diff(t, "the page", map[string]string{"acme/edge-2": "Pending "}, s.attention())
 }
+
+// TestTypeStateBehindRelay checks that a lagging type is no evidence for the others.
+func TestTypeStateBehindRelay(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.acknowledgeAll(s.connect("edge-1", clusters.RelayProtocol), "edge-1")
+	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
+	if status := s.must(200, "GET", edge1+"/status", "").body; strings.Contains(status, `"InSync"`) {
+		t.Errorf("a type is in sync, and the relay has never reported: %s", status)
+	}
+}

@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -13,7 +14,8 @@ import (
 )
 
 // commit proposes the operations of a command as one transaction. With dryRun=true it
-// commits nothing, and returns a preview.
+// commits nothing, and returns a preview. Raft's part begins in raftstore/propose.go, and each
+// node then applies the command in internal/state/apply.go.
 //
 // If it is known who manages the fields of an object, the author manages those that the
 // command changes. That depends on the current object, so it is worked out again if somebody
@@ -21,15 +23,20 @@ import (
 func (r *request) commit(command state.Command) (commitResult, error) {
 	command.Kind = state.Transact
 	var done commitResult
+	var refusal error // of the caller's own conditions, which another attempt would not meet either
 	err := conflict.Retry(r.Store, func(set *state.Set) error {
 		r.Set = set
-		managed, err := r.setManagers(command)
-		if err == nil {
-			done, err = r.commitOnce(managed)
+		managed, isConditional, err := r.setManagers(command)
+		if err != nil {
+			return err
 		}
-		return err
+		if done, err = r.commitOnce(managed); isConditional {
+			return err
+		}
+		refusal = err
+		return nil
 	})
-	return done, err
+	return done, cmp.Or(err, refusal)
 }
 
 // commitOnce is one attempt of [request.commit], with the current objects.

@@ -53,10 +53,10 @@ func applyFields(r *request) (*rest.Response, error) {
 }
 
 // setManagers returns a command with the managers of the fields that it changes. It then holds
-// only for the current versions of these objects.
-func (r *request) setManagers(command state.Command) (managed state.Command, err error) {
+// only for the current versions of these objects. isConditional says whether that has added a condition.
+func (r *request) setManagers(command state.Command) (managed state.Command, isConditional bool, err error) {
 	if r.knowsManagers {
-		return command, nil
+		return command, false, nil
 	}
 	seen := map[intent.Path]bool{}
 	for i, op := range command.Ops {
@@ -66,19 +66,20 @@ func (r *request) setManagers(command state.Command) (managed state.Command, err
 		}
 		if len(seen) == 0 { // an idempotency key stands for the command without the managers
 			if command, err = command.WithDigest(); err != nil {
-				return command, err
+				return command, false, err
 			}
 			command.Ops = slices.Clone(command.Ops)
 		}
 		seen[op.Path] = true
 		o := *op.Object
 		if o.Metadata.ManagedFields, err = r.merger.Update(old, op.Object, cmp.Or(r.Caller.Name, "unknown")); err != nil {
-			return command, err
+			return command, false, err
 		}
 		command.Ops[i].Object = &o
 		if len(op.IfMatch) == 0 && !op.IfNoneMatch {
 			command.Ops[i].IfMatch = []string{old.Metadata.ResourceVersion}
+			isConditional = true
 		}
 	}
-	return command, nil
+	return command, isConditional, nil
 }

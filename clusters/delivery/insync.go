@@ -108,7 +108,12 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 		return response.StateRejected
 	}
 	state, _ := xdsState(t)
-	if state == response.StateInSync {
+	switch {
+	case state != response.StateInSync:
+	case t.Acknowledged != nil:
+		isReported := e.isRelayReportCurrent() || e.relay != nil && e.relay.Revision >= t.Acknowledged.Revision
+		state, _ = e.istiodState(isReported, t.Acknowledged.At)
+	default:
 		state, _ = e.istiodStateOfCluster()
 	}
 	return state

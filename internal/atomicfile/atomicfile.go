@@ -66,6 +66,9 @@ func SyncDir(dir string) error {
 		return nil
 	}
 	d, err := os.Open(dir)
+	if errors.Is(err, fs.ErrPermission) { // A directory may be writable and not readable.
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -130,7 +130,8 @@ func planWaypoint(p *service) {
 }
 
 // waypointAccess gives the waypoint the access of all inbounds of the pods, as a sidecar has it.
-// Otherwise an open service would be a way around a closed one with the same pods.
+// Otherwise an open service would be a way around a closed one with the same pods. access.go
+// makes that access of the clients and their access points.
 func waypointAccess(p *service) (all []Access) {
 	ports := servicePorts{}
 	for _, port := range p.Ports {

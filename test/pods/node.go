@@ -73,7 +73,7 @@ func StartNode(t *testing.T, pauseImage string, aliases map[string]string) *Node
 	n.Await(t, "ctr --namespace k8s.io images import "+pauseImage)
 	n.Await(t, "kubectl get --raw /readyz")
 
-	n.start(t, `kube-controller-manager --kubeconfig kubeconfig.yaml --leader-elect=false --secure-port 0
+	n.start(t, `kube-controller-manager --kubeconfig kubeconfig.yaml --leader-elect=false --secure-port 0 --flex-volume-plugin-dir plugins
 		--root-ca-file certificates/apiserver.crt --service-account-private-key-file service-accounts.key`)
 	n.start(t, "kube-scheduler --kubeconfig kubeconfig.yaml --leader-elect=false --secure-port 0")
 	n.start(t, "kubelet --kubeconfig kubeconfig.yaml --config kubelet.yaml --node-ip "+nodeIP)
