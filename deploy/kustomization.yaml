@@ -1,6 +1,6 @@
 # A Kustomize base for the nodes. It renders the Helm chart, so it needs Helm:
 #
-#   kubectl kustomize --enable-helm deploy
+#   kustomize build --enable-helm deploy
 #
 # An overlay lists this directory in its resources, and changes the objects with patches.
 apiVersion: kustomize.config.k8s.io/v1beta1

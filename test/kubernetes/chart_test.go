@@ -112,7 +112,7 @@ func TestCharts(t *testing.T) {
 		}
 		c.Helm(t, "uninstall", name, "--namespace", name)
 	}
-	base := c.Kubectl(t, "", "kustomize", "--enable-helm", "--helm-command", binary(t, "helm"), deployFile(t, ""))
+	base := run(t, c.Command(t, "kustomize", "build", "--enable-helm", deployFile(t, "")), "")
 	got := strings.Fields(c.Kubectl(t, base, "apply", "--server-side", "-f", "-", "-o", `go-template={{range .items}}{{.kind}}/{{.metadata.name}} {{end}}`))
 	slices.Sort(got)
 	if diff := cmp.Diff(strings.Fields(chartInstallations["meshwright"][0].want), got); diff != "" {
