@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
@@ -48,9 +46,7 @@ func TestChangeAddresses(t *testing.T) {
 		}
 		for _, s := range again {
 			waitReady(t, s)
-			if diff := cmp.Diff([]string{"a", "b"}, names(s.Set())); diff != "" {
-				t.Errorf("set (-want +got):\n%s", diff)
-			}
+			checkClusters(t, s, "a", "b")
 		}
 		wait.True(t, "the new addresses are known", func() bool { return voters(t, again[0]) == "x y z" })
 	})
@@ -114,10 +110,7 @@ func TestReuseAddress(t *testing.T) {
 			c := hostConfig(t, w, "b", "a")
 			c.ReadReplica = true
 			mustBeReady(t, c)
-			next := all[leads].transport
-			if err := all[0].raft.LeadershipTransferToServer(next.NodeID, next.Address).Error(); err != nil {
-				t.Fatal(err)
-			}
+			mustHandOver(t, all[0], all[leads])
 			for i, s := range all {
 				mustPropose(t, s, cluster(fmt.Sprint("c", i)))
 			}

@@ -100,11 +100,7 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 	stop()
 	writers.Wait()
-	want := records(t, s.Set())
-	mustClose(t, s)
-	if diff := cmp.Diff(want, records(t, mustBeReady(t, c).Set())); diff != "" {
-		t.Errorf("after a restart (-before +after):\n%s", diff)
-	}
+	checkRestart(t, s, c)
 }
 
 // TestRestoreInParts cancels a restore of many parts, with snapshots in between, and
@@ -155,11 +151,7 @@ func TestRestoreInParts(t *testing.T) {
 	if diff := cmp.Diff(names(backup), names(s.Set())); diff != "" {
 		t.Errorf("after a restore (-backup +store):\n%s", diff)
 	}
-	want := records(t, s.Set())
-	mustClose(t, s)
-	if diff := cmp.Diff(want, records(t, mustBeReady(t, c).Set())); diff != "" {
-		t.Errorf("after a restart (-before +after):\n%s", diff)
-	}
+	checkRestart(t, s, c)
 }
 
 // TestRestoreByFollower restores an object of the largest size, by way of a follower.
@@ -174,9 +166,7 @@ func TestRestoreByFollower(t *testing.T) {
 	if _, err := b.Restore(t.Context(), backup, "", nil); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.Barrier(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	mustCatchUp(t, a)
 	for _, s := range []*Store{a, b} {
 		if o := s.Set().Get(clusterPath("large")); o == nil || o.Metadata.Description != large.Ops[0].Object.Metadata.Description {
 			t.Errorf("after the restore it is %v", o)

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -28,16 +29,11 @@ func TestProposerWithWrongClock(t *testing.T) {
 		t.Errorf("made at %s, held at %s, it is %s", made, held, now)
 	}
 	wait.True(t, "the leader has applied both", func() bool { return a.Set().Revision() == b.Set().Revision() })
-	want := records(t, a.Set())
-	if diff := cmp.Diff(want, records(t, b.Set())); diff != "" {
+	if diff := cmp.Diff(records(t, a.Set()), records(t, b.Set())); diff != "" {
 		t.Errorf("two members differ (-leader +follower):\n%s", diff)
 	}
-	mustClose(t, b)
 	config.Addr = b.Address() // one that changes makes raft race with itself: see DESIGN.md
-	b = mustBeReady(t, config)
-	if diff := cmp.Diff(want, records(t, b.Set())); diff != "" {
-		t.Errorf("a restart made a difference (-before +after):\n%s", diff)
-	}
+	checkRestart(t, b, config)
 }
 
 // TestLeaderWithWrongClock lets a node lead whose clock is wrong. The store's time
@@ -53,10 +49,7 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				config.Registerer = metrics
 				all = append(all, mustBeReady(t, config))
 				wait.True(t, "all vote", func() bool { return voters(t, all[0]) == "a b c" })
-				wrong := all[2].transport
-				if err := all[0].raft.LeadershipTransferToServer(wrong.NodeID, wrong.Address).Error(); err != nil {
-					t.Fatal(err)
-				}
+				mustHandOver(t, all[0], all[2])
 				acquire := func(by *Store, holder string) (state.Result, error) {
 					return by.Propose(t.Context(), state.Command{Kind: state.Acquire, At: time.Now(), Lease: &intent.Lease{Name: "l", Holder: holder, Duration: "1m"}})
 				}
@@ -67,7 +60,7 @@ func TestLeaderWithWrongClock(t *testing.T) {
 				if off := time.Since(granted.Lease.GrantedAt); off.Abs() > 2*maxClockError {
 					t.Errorf("the lease was granted %s ago, according to the store", off)
 				}
-				if got := gather(t, metrics)["meshwright_raftstore_clock_offset_seconds"]; got < ahead.Seconds()-1 || got > ahead.Seconds()+1 {
+				if got := metricstest.Values(t, metrics)["meshwright_raftstore_clock_offset_seconds"]; got < ahead.Seconds()-1 || got > ahead.Seconds()+1 {
 					t.Errorf("clock_offset_seconds is %v, want %v", got, ahead.Seconds())
 				}
 				mustClose(t, all[2])

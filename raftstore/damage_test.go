@@ -56,9 +56,7 @@ func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 		mustPropose(t, s, command)
 		if i == 100 || i == 150 {
 			end = s.raft.AppliedIndex()
-			if err := s.raft.Snapshot().Error(); err != nil {
-				t.Fatal(err)
-			}
+			snapshotNow(t, s)
 		}
 	}
 	want = records(t, s.Set())

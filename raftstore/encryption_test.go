@@ -51,14 +51,6 @@ func filesWith(t testing.TB, dir, text string) []string {
 	return out
 }
 
-// snapshotNow takes a snapshot.
-func snapshotNow(t testing.TB, s *Store) {
-	t.Helper()
-	if err := s.raft.Snapshot().Error(); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // TestEncryptedDirectory writes a secret with and without a key. With a key, neither the
 // data directory nor a backup may show it.
 func TestEncryptedDirectory(t *testing.T) {
@@ -114,9 +106,7 @@ func TestMembersWithDifferentKeys(t *testing.T) {
 		config.EncryptionKeyFile = key
 		b := mustBeReady(t, config)
 		mustPropose(t, b, cluster(uniqueName()))
-		if err := b.Barrier(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		mustCatchUp(t, b)
 		if diff := cmp.Diff(records(t, a.Set()), records(t, b.Set())); diff != "" {
 			t.Errorf("set (-a +b):\n%s", diff)
 		}

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -49,11 +50,7 @@ type rig struct {
 func (f *rig) hosts() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	var all []string
-	for host := range f.up {
-		all = append(all, host)
-	}
-	all = append(all, f.down...)
+	all := slices.AppendSeq(slices.Clone(f.down), maps.Keys(f.up))
 	slices.Sort(all)
 	return all
 }
@@ -62,20 +59,10 @@ func (f *rig) nodes() []*Store {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var all []*Store
-	for _, host := range slices.Sorted(keysOf(f.up)) {
+	for _, host := range slices.Sorted(maps.Keys(f.up)) {
 		all = append(all, f.up[host])
 	}
 	return all
-}
-
-func keysOf(m map[string]*Store) func(func(string) bool) {
-	return func(yield func(string) bool) {
-		for key := range m {
-			if !yield(key) {
-				return
-			}
-		}
-	}
 }
 
 // start starts a host, with the disk that it had before.

@@ -151,9 +151,7 @@ func TestDamagedSnapshot(t *testing.T) {
 		for _, n := range []string{"1", "2", "3", "4", "5"} {
 			mustPropose(t, s, cluster(name+n))
 		}
-		if err := s.raft.Snapshot().Error(); err != nil {
-			t.Fatal(err)
-		}
+		snapshotNow(t, s)
 	}
 	snapshotAfter("a")
 	snapshotAfter("b")

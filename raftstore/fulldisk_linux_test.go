@@ -100,11 +100,7 @@ func TestLogOnFullDisk(t *testing.T) {
 		_, err := s.Propose(t.Context(), cluster("c"))
 		return err == nil
 	})
-	want := records(t, s.Set())
-	mustClose(t, s)
-	if diff := cmp.Diff(want, records(t, mustBeReady(t, c).Set())); diff != "" {
-		t.Errorf("set after a restart (-want +got):\n%s", diff)
-	}
+	checkRestart(t, s, c)
 	if written == 0 {
 		t.Error("the write that found the disk full was lost")
 	}

@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
@@ -63,23 +63,18 @@ func TestFullDisk(t *testing.T) {
 	if err := s.Barrier(t.Context()); err != nil {
 		t.Errorf("barrier: %v", err)
 	}
-	if diff := cmp.Diff([]string{"a", "b"}, names(s.Set())); diff != "" {
-		t.Errorf("set (-want +got):\n%s", diff)
-	}
-	if got := gather(t, reg)["meshwright_raftstore_disk_full"]; got != 1 {
+	checkClusters(t, s, "a", "b")
+	if got := metricstest.Values(t, reg)["meshwright_raftstore_disk_full"]; got != 1 {
 		t.Errorf("disk_full is %v, want 1", got)
 	}
 	room.Store(true)
-	for {
+	wait.True(t, "the node takes writes again", func() bool {
 		_, err := s.Propose(t.Context(), cluster("c"))
-		if err == nil {
-			break
-		}
-		if !errors.Is(err, intent.ErrDiskFull) {
+		if err != nil && !errors.Is(err, intent.ErrDiskFull) {
 			t.Fatal(err)
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
+		return err == nil
+	})
 	if info, err := os.Stat(filepath.Join(c.Dir, logstore.ReserveName)); err != nil || info.Size() != logstore.ReserveSize {
 		t.Errorf("the reserve is %v, %v; want it back", info, err)
 	}
@@ -120,9 +115,7 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 		// One that had given up standing for election leads as any other.
 		leads := slices.IndexFunc(all, func(s *Store) bool { return s.raft.State() == raft.Leader })
 		next, third := all[(leads+1)%3], (leads+2)%3
-		if err := all[leads].raft.LeadershipTransferToServer(next.transport.NodeID, next.transport.Address).Error(); err != nil {
-			t.Fatal(err)
-		}
+		mustHandOver(t, all[leads], next)
 		wait.True(t, "the next leader sends heartbeats in time", func() bool {
 			return next.raft.State() == raft.Leader && next.raft.ReloadableConfig().HeartbeatTimeout == next.config.ElectionTimeout
 		})

@@ -68,9 +68,7 @@ func TestSlowGroup(t *testing.T) {
 		writing.Wait()
 		delay.Store(0)
 		start := time.Now()
-		if _, err := s.Propose(t.Context(), cluster("lone")); err != nil {
-			t.Fatal(err)
-		}
+		mustPropose(t, s, cluster("lone"))
 		if took := time.Since(start); took > 2*maxGroupWait {
 			t.Errorf("a lone write took %s", took)
 		}

@@ -3,13 +3,17 @@ package raftstore
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"os"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // TestMain lets the test binary be the process that TestKill kills.
@@ -100,6 +104,55 @@ func mustPropose(t testing.TB, s *Store, c state.Command) state.Result {
 		t.Fatal(err)
 	}
 	return r
+}
+
+// mustCatchUp waits until a node has applied everything that is committed.
+func mustCatchUp(t testing.TB, s *Store) {
+	t.Helper()
+	if err := s.Barrier(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func mustHandOver(t testing.TB, leader, next *Store) {
+	t.Helper()
+	if err := leader.raft.LeadershipTransferToServer(next.transport.NodeID, next.transport.Address).Error(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func snapshotNow(t testing.TB, s *Store) {
+	t.Helper()
+	if err := s.raft.Snapshot().Error(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// captureLog returns the log of the node that is opened with a config.
+func captureLog(c *Config) *process.Log {
+	log := &process.Log{}
+	c.Logger = slog.New(slog.NewTextHandler(log, nil))
+	return log
+}
+
+// checkRestart restarts a node, which must have the same records afterwards, and returns it.
+func checkRestart(t testing.TB, s *Store, c Config) *Store {
+	t.Helper()
+	before := records(t, s.Set())
+	mustClose(t, s)
+	s = mustBeReady(t, c)
+	if diff := cmp.Diff(before, records(t, s.Set())); diff != "" {
+		t.Errorf("after a restart (-before +after):\n%s", diff)
+	}
+	return s
+}
+
+// checkClusters checks the sorted names of a node's clusters.
+func checkClusters(t testing.TB, s *Store, want ...string) {
+	t.Helper()
+	if diff := cmp.Diff(want, names(s.Set())); diff != "" {
+		t.Errorf("clusters of %s (-want +got):\n%s", s.Address(), diff)
+	}
 }
 
 // records returns the records of a Set as texts that can be compared.

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
@@ -71,14 +72,7 @@ func bubble(t *testing.T, test func(t *testing.T, w *memoryNetwork)) {
 // threeMembers starts a store on the hosts a, b and c, which all vote.
 func threeMembers(t *testing.T, w *memoryNetwork) []*Store {
 	t.Helper()
-	var all []*Store
-	for _, host := range []string{"a", "b", "c"} {
-		c := hostConfig(t, w, host)
-		if len(all) > 0 {
-			c.Join = []string{"a" + port}
-		}
-		all = append(all, mustBeReady(t, c))
-	}
+	all := []*Store{mustBeReady(t, hostConfig(t, w, "a")), mustBeReady(t, hostConfig(t, w, "b", "a")), mustBeReady(t, hostConfig(t, w, "c", "a"))}
 	// A member that has not heard of the last promotion refuses its vote to the others.
 	for _, s := range all {
 		wait.True(t, "all vote, as "+s.Address()+" knows", func() bool { return voters(t, s) == "a b c" })
@@ -118,24 +112,11 @@ func TestEveryNodeTakesWrites(t *testing.T) {
 			}
 		}
 		for i, s := range all {
-			if err := s.Barrier(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			mustCatchUp(t, s)
 			if diff := cmp.Diff(want, names(s.Set())); diff != "" {
 				t.Errorf("node %d (-want +got):\n%s", i, diff)
 			}
 		}
-	})
-}
-
-// TestCloseLeader closes the leader. The others must go on, with no proposal of unknown
-// outcome.
-func TestCloseLeader(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		all := threeMembers(t, w)
-		mustClose(t, all[0])
-		mustPropose(t, all[1], cluster("a"))
-		mustPropose(t, all[2], cluster("b"))
 	})
 }
 
@@ -144,9 +125,7 @@ func TestBootstrapTogether(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		var all []*Store
 		for _, host := range []string{"a", "b", "c"} {
-			c := hostConfig(t, w, host, "a", "b", "c")
-			c.BootstrapExpect = 3
-			all = append(all, mustOpen(t, c))
+			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
 		}
 		for _, s := range all {
 			waitReady(t, s)
@@ -240,9 +219,7 @@ func TestNoMajority(t *testing.T) {
 		}
 		isolate(w)
 		mustPropose(t, all[0], cluster("b"))
-		if diff := cmp.Diff([]string{"b"}, names(all[0].Set())); diff != "" {
-			t.Errorf("set (-want +got):\n%s", diff)
-		}
+		checkClusters(t, all[0], "b")
 	})
 }
 
@@ -262,9 +239,7 @@ func TestIsolateLeader(t *testing.T) {
 		if err := <-answered; err != nil {
 			t.Errorf("the proposal that was cut off: %v", err)
 		}
-		if diff := cmp.Diff([]string{"new", "old"}, names(all[0].Set())); diff != "" {
-			t.Errorf("set (-want +got):\n%s", diff)
-		}
+		checkClusters(t, all[0], "new", "old")
 	})
 }
 
@@ -330,9 +305,7 @@ func TestBootstrapWithReadReplica(t *testing.T) {
 		setNodeID(t, replica.Dir, strings.Repeat("0", 32))
 		all := []*Store{mustOpen(t, replica)}
 		for _, host := range []string{"a", "b", "c"} {
-			c := hostConfig(t, w, host, "a", "b", "c")
-			c.BootstrapExpect = 3
-			all = append(all, mustOpen(t, c))
+			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
 		}
 		for _, s := range all {
 			waitReady(t, s)
@@ -354,7 +327,7 @@ func TestUnreachableMembers(t *testing.T) {
 		expect := func(want float64) {
 			t.Helper()
 			time.Sleep(2 * clockInterval) // the bubble's time
-			if got := gather(t, metrics)["meshwright_raftstore_unreachable_members"]; got != want {
+			if got := metricstest.Values(t, metrics)["meshwright_raftstore_unreachable_members"]; got != want {
 				t.Errorf("%v members are unreachable, want %v", got, want)
 			}
 		}
@@ -365,7 +338,7 @@ func TestUnreachableMembers(t *testing.T) {
 }
 
 // TestStopOfLeader stops the leader. It must transfer leadership: the next write does not
-// wait until the others notice that they have no leader.
+// wait until the others notice that they have no leader, and no outcome is unknown.
 func TestStopOfLeader(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		all := threeMembers(t, w)
@@ -376,5 +349,6 @@ func TestStopOfLeader(t *testing.T) {
 		if took, limit := time.Since(start), all[1].config.ElectionTimeout; took >= limit {
 			t.Errorf("the store takes a write after %s, want less than the election timeout, %s", took, limit)
 		}
+		mustPropose(t, all[2], cluster("c"))
 	})
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -23,7 +24,7 @@ func TestOtherStores(t *testing.T) {
 		expect := func(when string, want float64) {
 			t.Helper()
 			time.Sleep(2 * otherStoresInterval) // the bubble's time
-			if got, ok := gather(t, metrics)["meshwright_raftstore_other_stores"]; !ok || got != want {
+			if got, ok := metricstest.Values(t, metrics)["meshwright_raftstore_other_stores"]; !ok || got != want {
 				t.Errorf("%s: %v other stores, want %v", when, got, want)
 			}
 		}

@@ -85,9 +85,7 @@ func TestBarrierSeesWrites(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.raft.ApplyLog(newLogEntry([]proposal{{proposalID{term: s.raft.CurrentTerm()}, entry}}), 0)
-	if err := s.Barrier(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	mustCatchUp(t, s)
 	if s.Set().Get(clusterPath("a")) == nil {
 		t.Error("the set after a barrier lacks a write from before it")
 	}

@@ -23,9 +23,7 @@ func TestRecover(t *testing.T) {
 	b, c := mustBeReady(t, configs[1]), mustBeReady(t, configs[2])
 	wait.True(t, "all vote", func() bool { return a.isRegistered() && b.isRegistered() && c.isRegistered() })
 	mustPropose(t, a, cluster("a"))
-	if err := c.Barrier(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	mustCatchUp(t, c)
 	if _, err := Recover(configs[2], true); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("of a node that runs: error %v", err)
 	}
@@ -67,9 +65,7 @@ func TestRecover(t *testing.T) {
 	old := mustOpen(t, back)
 	d := mustBeReady(t, peerConfig(t, c))
 	mustPropose(t, d, cluster("d"))
-	if diff := cmp.Diff([]string{"a", "c", "d"}, names(c.Set())); diff != "" {
-		t.Errorf("set (-want +got):\n%s", diff)
-	}
+	checkClusters(t, c, "a", "c", "d")
 	if old.Ready() == nil || old.Set().StoreID() == done.NewStoreID {
 		t.Error("a member of the old store mixes with the new one")
 	}

@@ -46,35 +46,15 @@ func openRelease(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	s := mustBeReady(t, c)
-	want, got := strings.SplitAfter(text, "\n"), recordLines(t, s.Set())
+	want, got := strings.Split(strings.TrimSuffix(text, "\n"), "\n"), records(t, s.Set())
 
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("records (-want +got):\n%s", diff)
 	}
 
 	mustPropose(t, s, cluster("later"))
-	later := recordLines(t, s.Set())
-	if err := s.raft.Snapshot().Error(); err != nil {
-		t.Fatal(err)
-	}
-	mustClose(t, s)
-	if diff := cmp.Diff(later, recordLines(t, mustBeReady(t, c).Set())); diff != "" {
-		t.Errorf("after another start (-want +got):\n%s", diff)
-	}
-}
-
-// recordLines returns a Set's records as lines of JSON.
-func recordLines(t *testing.T, set *state.Set) []string {
-	t.Helper()
-	var out []string
-	for r := range set.Records() {
-		line, err := json.Marshal(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		out = append(out, string(line)+"\n")
-	}
-	return append(out, "")
+	snapshotNow(t, s)
+	checkRestart(t, s, c)
 }
 
 // writeRelease makes a data directory that has something of every kind, in a snapshot
@@ -86,13 +66,11 @@ func writeRelease(t *testing.T, dir string) {
 	commands := fleet(t)
 	for i, command := range commands {
 		if i == len(commands)/2 {
-			if err := s.raft.Snapshot().Error(); err != nil {
-				t.Fatal(err)
-			}
+			snapshotNow(t, s)
 		}
 		mustPropose(t, s, command)
 	}
-	text := strings.Join(recordLines(t, s.Set()), "")
+	text := strings.Join(records(t, s.Set()), "\n") + "\n"
 	mustClose(t, s)
 	if err := os.Remove(filepath.Join(c.Dir, logstore.ReserveName)); err != nil {
 		t.Fatal(err)

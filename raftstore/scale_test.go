@@ -33,8 +33,8 @@ func (f *memberPool) at(i int) *Store {
 func (f *memberPool) grow(size int) {
 	f.t.Helper()
 	for len(f.up) < size {
-		c := testConfig(f.t.TempDir())
-		c.ElectionTimeout, c.Join = DefaultConfig().ElectionTimeout, []string{f.at(0).Address()}
+		c := peerConfig(f.t, f.at(0))
+		c.ElectionTimeout = DefaultConfig().ElectionTimeout
 		s := mustBeReady(f.t, c)
 		f.mu.Lock()
 		f.up = append(f.up, s)
@@ -117,9 +117,7 @@ func TestGrowAndShrink(t *testing.T) {
 	stop()
 	writing.Wait()
 	left := f.at(0)
-	if err := left.Barrier(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	mustCatchUp(t, left)
 	lost := 0
 	for _, name := range made {
 		if left.Set().Get(clusterPath(name)) == nil {

@@ -3,7 +3,6 @@ package raftstore
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -37,8 +36,7 @@ func runBackups(t *testing.T, s *Store, plan BackupSchedule) (stop func()) {
 
 func TestScheduledBackups(t *testing.T) {
 	config := testConfig(t.TempDir())
-	log := &process.Log{}
-	config.Logger = slog.New(slog.NewTextHandler(log, nil))
+	log := captureLog(&config)
 	reg := prometheus.NewPedanticRegistry()
 	config.Registerer = reg
 	s := mustBeReady(t, config)
@@ -66,7 +64,7 @@ func TestScheduledBackups(t *testing.T) {
 	stop = runBackups(t, s, plan)
 	wait.True(t, "a failure is told", func() bool { return log.Contains("backup failed") })
 	stop()
-	metrics := gather(t, reg)
+	metrics := metricstest.Values(t, reg)
 	if metrics["meshwright_raftstore_backup_failures_total"] == 0 || metrics["meshwright_raftstore_backup_bytes"] == 0 ||
 		time.Since(time.Unix(int64(metrics["meshwright_raftstore_backup_timestamp_seconds"]), 0)) > time.Hour {
 		t.Errorf("metrics after backups and a failure: %v", metrics)

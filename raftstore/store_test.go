@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -31,14 +32,8 @@ func TestProposeAndRestartFromLog(t *testing.T) {
 			t.Fatalf("after Propose the set shows %v, want the result's object %v", o, r.Objects[0])
 		}
 	}
-	want := records(t, s.Set())
 	wantFeed, _ := s.Since(0)
-	mustClose(t, s)
-
-	s = mustBeReady(t, c)
-	if diff := cmp.Diff(want, records(t, s.Set())); diff != "" {
-		t.Errorf("set after a restart (-want +got):\n%s", diff)
-	}
+	s = checkRestart(t, s, c)
 	gotFeed, ok := s.Since(0)
 	if !ok || len(gotFeed) != len(wantFeed) {
 		t.Errorf("after a restart Since(0) gives %d transactions, %t; want %d", len(gotFeed), ok, len(wantFeed))
@@ -54,19 +49,11 @@ func TestRestartFromSnapshotAndLog(t *testing.T) {
 	for i := range 10 {
 		mustPropose(t, s, cluster(fmt.Sprintf("a%d", i)))
 	}
-	if err := s.raft.Snapshot().Error(); err != nil {
-		t.Fatal(err)
-	}
+	snapshotNow(t, s)
 	for i := range 5 {
 		mustPropose(t, s, cluster(fmt.Sprintf("b%d", i)))
 	}
-	want := records(t, s.Set())
-	mustClose(t, s)
-
-	s = mustBeReady(t, c)
-	if diff := cmp.Diff(want, records(t, s.Set())); diff != "" {
-		t.Errorf("set after a restart (-want +got):\n%s", diff)
-	}
+	s = checkRestart(t, s, c)
 	if _, ok := s.Since(9); ok {
 		t.Error("Since reaches behind the snapshot that was restored")
 	}
@@ -206,9 +193,7 @@ func TestClosedStore(t *testing.T) {
 	if err := s.Barrier(t.Context()); !errors.Is(err, intent.ErrUnavailable) {
 		t.Errorf("Barrier says %v, want intent.ErrUnavailable", err)
 	}
-	if diff := cmp.Diff([]string{"a"}, names(s.Set())); diff != "" {
-		t.Errorf("set (-want +got):\n%s", diff)
-	}
+	checkClusters(t, s, "a")
 }
 
 // TestCloseUnderLoad closes a store while many write. Each write must be acknowledged
@@ -334,32 +319,7 @@ func TestMetrics(t *testing.T) {
 		"meshwright_raftstore_unreachable_members":                   0,
 		"meshwright_raftstore_voters":                                1,
 	}
-	if diff := cmp.Diff(want, gather(t, reg)); diff != "" {
+	if diff := cmp.Diff(want, metricstest.Values(t, reg)); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
-}
-
-// gather returns the values of counters and gauges, by name and labels.
-func gather(t *testing.T, reg prometheus.Gatherer) map[string]float64 {
-	t.Helper()
-	families, err := reg.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out := map[string]float64{}
-	for _, f := range families {
-		for _, m := range f.GetMetric() {
-			name := f.GetName()
-			for _, l := range m.GetLabel() {
-				name += " " + l.GetValue()
-			}
-			switch {
-			case m.GetCounter() != nil:
-				out[name] = m.GetCounter().GetValue()
-			case m.GetGauge() != nil:
-				out[name] = m.GetGauge().GetValue()
-			}
-		}
-	}
-	return out
 }

@@ -3,17 +3,13 @@ package raftstore
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"log/slog"
 	"net"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -39,32 +35,25 @@ func TestStartWithoutJoin(t *testing.T) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		c := hostConfig(t, w, "c")
-		log := &process.Log{}
-		c.Logger = slog.New(slog.NewTextHandler(log, nil))
+		log := captureLog(&c)
 		mustBeReady(t, c)
 		want := "to make it a member of store " + all[0].Set().StoreID() + ", start it with --join and an empty data directory"
-		wait.True(t, "it says what to do", func() bool { return strings.Contains(log.String(), want) })
+		wait.True(t, "it says what to do", func() bool { return log.Contains(want) })
 	})
 }
 
 // TestExpiredCertificate expects the reason in the logs of both nodes.
 func TestExpiredCertificate(t *testing.T) {
 	authority := accesstest.NewAuthority(t)
-	pair, err := tls.LoadX509KeyPair(authority.ServerFiles())
-	if err != nil {
-		t.Fatal(err)
-	}
-	log := &process.Log{}
-	c := tlsConfig(t, authority, pair)
-	c.Logger = slog.New(slog.NewTextHandler(log, nil))
+	c := tlsConfig(t, authority, serverCertificate(t, authority))
+	log := captureLog(&c)
 	a := mustBeReady(t, c)
 	past := time.Now().Add(-time.Hour)
 	c = tlsConfig(t, authority, authority.ClientCertificate(&x509.Certificate{NotBefore: past.Add(-time.Hour), NotAfter: past}), a)
-	its := &process.Log{}
-	c.Logger = slog.New(slog.NewTextHandler(its, nil))
+	its := captureLog(&c)
 	mustOpen(t, c)
 	wait.True(t, "both name the mismatch", func() bool {
-		return strings.Contains(log.String(), "certificate has expired") && strings.Contains(its.String(), "certificate has expired")
+		return log.Contains("certificate has expired") && its.Contains("certificate has expired")
 	})
 }
 
@@ -83,8 +72,7 @@ func TestAdvertiseHostName(t *testing.T) {
 func TestLogUnreachableNodes(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
 		c := hostConfig(t, w, "a", "x", "y", "z")
-		log := &process.Log{}
-		c.Logger = slog.New(slog.NewTextHandler(log, nil))
+		log := captureLog(&c)
 		mustOpen(t, c)
 		time.Sleep(50 * time.Second) // the bubble's
 		if n := strings.Count(log.String(), "not joined a store yet"); n != 1 {
@@ -102,8 +90,8 @@ func TestLogBrokenConnections(t *testing.T) {
 	}
 	defer l.Close()
 	c := peerConfig(t)
-	log := &process.Log{}
-	c.Join, c.Logger = []string{l.Addr().String()}, slog.New(slog.NewTextHandler(log, nil))
+	c.Join = []string{l.Addr().String()}
+	log := captureLog(&c)
 	mustOpen(t, c)
 	for range 20 {
 		conn, err := l.Accept()
@@ -127,13 +115,22 @@ func TestInviteMemberOfOtherStore(t *testing.T) {
 	}
 	mustClose(t, b)
 	c := peerConfig(t, a)
-	log := &process.Log{}
-	c.Dir, c.Logger = b.config.Dir, slog.New(slog.NewTextHandler(log, nil))
+	c.Dir = b.config.Dir
+	log := captureLog(&c)
 	b = mustBeReady(t, c)
-	wait.True(t, "it says why it does not join", func() bool { return strings.Contains(log.String(), "another store answers") })
+	wait.True(t, "it says why it does not join", func() bool { return log.Contains("another store answers") })
 	if b.Set().StoreID() == a.Set().StoreID() {
 		t.Error("a node that had a store has joined another one")
 	}
+}
+
+func serverCertificate(t *testing.T, authority *accesstest.Authority) tls.Certificate {
+	t.Helper()
+	pair, err := tls.LoadX509KeyPair(authority.ServerFiles())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pair
 }
 
 // tlsConfig is a node that shows a certificate to other nodes.
@@ -150,29 +147,21 @@ func tlsConfig(t *testing.T, authority *accesstest.Authority, pair tls.Certifica
 // of their authority is accepted.
 func TestMemberCertificates(t *testing.T) {
 	authority, stranger := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
-	server := func(a *accesstest.Authority) tls.Certificate {
-		pair, err := tls.LoadX509KeyPair(a.ServerFiles())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return pair
-	}
-	a := mustBeReady(t, tlsConfig(t, authority, server(authority)))
-	b := mustBeReady(t, tlsConfig(t, authority, server(authority), a))
+
+	a := mustBeReady(t, tlsConfig(t, authority, serverCertificate(t, authority)))
+	b := mustBeReady(t, tlsConfig(t, authority, serverCertificate(t, authority), a))
 	mustPropose(t, b, cluster("a"))
 
 	for what, c := range map[string]Config{
 		"no certificate":                peerConfig(t, a),
 		"a client's certificate":        tlsConfig(t, authority, authority.ClientCertificate(&x509.Certificate{}), a),
-		"another authority's":           tlsConfig(t, stranger, server(stranger), a),
-		"another authority's, trusting": tlsConfig(t, authority, server(stranger), a),
+		"another authority's":           tlsConfig(t, stranger, serverCertificate(t, stranger), a),
+		"another authority's, trusting": tlsConfig(t, authority, serverCertificate(t, stranger), a),
 	} {
 		s := mustOpen(t, c)
 		if nodes, unreachable := s.findNodes(t.Context()); len(nodes) > 0 || len(unreachable) != 1 {
 			t.Errorf("with %s: %v, %v", what, nodes, unreachable)
 		}
 	}
-	if diff := cmp.Diff([]string{"a"}, names(a.Set())); diff != "" {
-		t.Errorf("set (-want +got):\n%s", diff)
-	}
+	checkClusters(t, a, "a")
 }

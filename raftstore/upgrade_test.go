@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -62,12 +61,8 @@ func TestRollingUpgrade(t *testing.T) {
 	wait.True(t, "the store is at the next format", func() bool { return nodes[2].Set().Format() == nextFormat })
 	mustPropose(t, nodes[0], cluster("later"))
 	for _, s := range nodes {
-		if err := s.Barrier(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff([]string{"after-0", "after-1", "after-2", "later"}, names(s.Set())); diff != "" {
-			t.Errorf("set (-want +got):\n%s", diff)
-		}
+		mustCatchUp(t, s)
+		checkClusters(t, s, "after-0", "after-1", "after-2", "later")
 	}
 
 	mustClose(t, nodes[1])

@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // TestUnknownClusterIsServedOnceRegistered registers the cluster while its istiod
@@ -21,10 +22,10 @@ func TestUnknownClusterIsServedOnceRegistered(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m)
 	c := h.connect(t, "new.example:15010")
-	c.ask(virtualServices)
+	c.Ask(virtualServices)
 	wait.True(t, "the stream waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	m.apply(t, cluster(t, "new"), route(t, "r", "one", "new"))
-	diff(t, "first response", []string{"shop/r"}, names(t, c.next()))
+	diff(t, "first response", []string{"shop/r"}, names(t, c.Next()))
 	for outcome, want := range map[string]float64{"waiting": 1, "served": 1, "refused": 0} {
 		if got := h.metric(t, "unknown_cluster_streams_total", outcome); got != want {
 			t.Errorf("%v unknown connections counted as %s, want %v", got, outcome, want)
@@ -36,10 +37,10 @@ func TestUnknownClusterIsServedOnceRegistered(t *testing.T) {
 func TestUnknownClusterIsRefused(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout = time.Millisecond })
 	c := h.connect(t, "who.example")
-	if got := c.end(); got != codes.NotFound {
+	if got := c.End(); got != codes.NotFound {
 		t.Errorf("the stream ended with %v, want NotFound", got)
 	}
-	if d := h.open(t, "who.example"); d.end() != codes.NotFound {
+	if d := h.open(t, "who.example"); d.End() != codes.NotFound {
 		t.Error("the delta stream was not refused")
 	}
 	if got := h.metric(t, "unknown_cluster_streams_total", "refused"); got != 2 {
@@ -52,11 +53,9 @@ func TestUnknownClusterIsRefused(t *testing.T) {
 func TestWaitingStreamsAreLimited(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout, c.MaxWaitingStreams = time.Hour, 1 })
 	ctx, giveUp := context.WithCancel(t.Context())
-	if _, err := h.dial(t, "one.example").StreamAggregatedResources(ctx); err != nil {
-		t.Fatal(err)
-	}
+	xdstest.NewIstiod(ctx, t, h.dial(t, "one.example"))
 	wait.True(t, "the first waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
-	if got := h.connect(t, "two.example").end(); got != codes.NotFound {
+	if got := h.connect(t, "two.example").End(); got != codes.NotFound {
 		t.Errorf("the second ended with %v, want NotFound", got)
 	}
 	if got := h.metric(t, "unknown_cluster_streams_total", "refused at once"); got != 1 {
@@ -75,8 +74,8 @@ func TestDefaultCluster(t *testing.T) {
 	m.apply(t, route(t, "r", "one", "b"))
 	h := startServer(t, m, func(c *Config) { c.Resolver = resolver(t, m, "edge/b") })
 	c := h.connect(t, "whatever.example:1")
-	c.ask(virtualServices)
-	diff(t, "default cluster's routes", []string{"shop/r"}, names(t, c.next()))
+	c.Ask(virtualServices)
+	diff(t, "default cluster's routes", []string{"shop/r"}, names(t, c.Next()))
 }
 
 // TestStreamEndsWhenNameMoves checks that a stream ends when its dialed name
@@ -86,19 +85,19 @@ func TestStreamEndsWhenNameMoves(t *testing.T) {
 	m.apply(t, route(t, "ra", "one", "a"), route(t, "rb", "one", "b"))
 	h := startServer(t, m, func(c *Config) { c.RecheckInterval = 5 * time.Millisecond })
 	c, stays := h.connect(t, "a.example:15010"), h.connect(t, "b.example:15010")
-	for _, c := range []*istiod{c, stays} {
-		c.ask(virtualServices)
-		c.ack(c.next())
+	for _, c := range []*xdstest.Istiod{c, stays} {
+		c.Ask(virtualServices)
+		c.Ack(c.Next())
 	}
 	m.apply(t, cluster(t, "a", "elsewhere.example"), cluster(t, "b", "a.example", "b.example"))
-	if got := c.end(); got != codes.NotFound {
+	if got := c.End(); got != codes.NotFound {
 		t.Errorf("the stream ended with %v, want NotFound", got)
 	}
 	c = h.connect(t, "a.example:15010")
-	c.ask(virtualServices)
-	diff(t, "routes under the moved name", []string{"shop/rb"}, names(t, c.next()))
+	c.Ask(virtualServices)
+	diff(t, "routes under the moved name", []string{"shop/rb"}, names(t, c.Next()))
 	m.apply(t, route(t, "rb2", "one", "b"))
-	diff(t, "routes of the stream that stayed", []string{"shop/rb", "shop/rb2"}, names(t, stays.next()))
+	diff(t, "routes of the stream that stayed", []string{"shop/rb", "shop/rb2"}, names(t, stays.Next()))
 }
 
 // TestStreamsPerClusterAreLimited checks that a stream above its cluster's limit waits
@@ -107,30 +106,27 @@ func TestStreamsPerClusterAreLimited(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m, func(c *Config) { c.MaxStreamsPerCluster = 1; c.AdmissionTimeout = time.Hour })
 	ctx, leave := context.WithCancel(t.Context())
-	first, err := h.dial(t, "a.example").StreamAggregatedResources(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	first := xdstest.NewIstiod(ctx, t, h.dial(t, "a.example"))
 	wait.True(t, "the first is served", func() bool {
 		return h.tracker.Status(clusterPath("a")).Connectivity == response.Connected
 	})
 	second := h.connect(t, "a.example")
-	second.ask(virtualServices)
+	second.Ask(virtualServices)
 	wait.True(t, "the second waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	other := h.connect(t, "b.example")
-	other.ask(virtualServices)
-	other.next()
+	other.Ask(virtualServices)
+	other.Next()
 	leave()
-	_, _ = first.Recv() // canceled
-	second.next()
+	first.End()
+	second.Next()
 }
 
 func TestStreamsAreLimited(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.MaxStreams = 1 })
 	c := h.connect(t, "a.example")
-	c.ask(virtualServices)
-	c.next()
-	if got := h.connect(t, "b.example").end(); got != codes.ResourceExhausted {
+	c.Ask(virtualServices)
+	c.Next()
+	if got := h.connect(t, "b.example").End(); got != codes.ResourceExhausted {
 		t.Errorf("the stream ended with %v, want ResourceExhausted", got)
 	}
 }
@@ -139,8 +135,8 @@ func TestStreamsAreLimited(t *testing.T) {
 func TestConnectionLimit(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.MaxConnections = 1 })
 	c := h.connect(t, "a.example")
-	c.ask(virtualServices)
-	c.next()
+	c.Ask(virtualServices)
+	c.Next()
 	stream, err := h.dial(t, "b.example").StreamAggregatedResources(t.Context())
 	if err == nil {
 		_, err = stream.Recv()

@@ -17,7 +17,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
@@ -27,6 +26,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // relayAuthority is the authority for relays of a test's store.
@@ -113,27 +113,23 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 	g := startSecureServer(t, trustRelays, func(c *Config) { c.RecheckInterval = time.Hour })
 	relays, now := newRelayAuthority(t), time.Now().Truncate(time.Second)
 	g.store.apply(t, relays.op())
-	open := func(pair tls.Certificate, want string) *istiod {
+	open := func(pair tls.Certificate, want string) *xdstest.Istiod {
 		t.Helper()
-		stream, err := g.over("a.example", pair)(t).StreamAggregatedResources(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c := &istiod{newEdge(t, stream)}
-		c.ask(virtualServices)
-		diff(t, "before", []string{want}, names(t, c.next()))
+		c := xdstest.NewIstiod(t.Context(), t, g.over("a.example", pair)(t))
+		c.Ask(virtualServices)
+		diff(t, "before", []string{want}, names(t, c.Next()))
 		return c
 	}
 	relay, other := open(relays.certificate("edge/a", now), "shop/ra"), open(relays.certificate("edge/b", now), "shop/rb")
 	operators := open(g.authority.EdgeCertificate("edge/a"), "shop/ra")
 	g.store.apply(t, g.store.Set().PutRelay(clusterPath("a"), intent.RelaySpec{CertificatesValidFrom: now.Add(time.Second)}))
-	for what, c := range map[string]*istiod{"the relay": relay, "an edge with a certificate of another authority": operators} {
-		if got := c.end(); got != codes.Unauthenticated {
+	for what, c := range map[string]*xdstest.Istiod{"the relay": relay, "an edge with a certificate of another authority": operators} {
+		if got := c.End(); got != codes.Unauthenticated {
 			t.Errorf("the stream of %s ended with %v, want Unauthenticated", what, got)
 		}
 	}
 	g.store.apply(t, route(t, "rb", "two", "b"))
-	diff(t, "the other cluster's relay", []string{"shop/rb"}, names(t, other.next()))
+	diff(t, "the other cluster's relay", []string{"shop/rb"}, names(t, other.Next()))
 }
 
 // secureServer requires credentials over TLS, and none over plaintext. Cluster a has
@@ -176,7 +172,7 @@ func (h secureServer) grantEdge(t *testing.T, user string, clusters ...string) {
 func (h secureServer) over(authority string, pairs ...tls.Certificate) dialer {
 	return func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
 		config := &tls.Config{RootCAs: h.authority.Pool, Certificates: pairs}
-		return dial(t, h.server.TLSAddr().String(), grpc.WithTransportCredentials(credentials.NewTLS(config)), grpc.WithAuthority(authority))
+		return xdstest.Dial(t, h.server.TLSAddr().String(), grpc.WithTransportCredentials(credentials.NewTLS(config)), grpc.WithAuthority(authority))
 	}
 }
 
@@ -235,7 +231,7 @@ func TestCredentialDecidesCluster(t *testing.T) {
 	alice := g.authority.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "alice"}})
 	foreign := accesstest.NewAuthority(t).EdgeCertificate("edge/a")
 	plaintext := func(t *testing.T) discovery.AggregatedDiscoveryServiceClient {
-		return dial(t, g.server.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority("a.example"))
+		return g.dial(t, "a.example")
 	}
 	for name, test := range map[string]struct {
 		ctx  context.Context
@@ -284,15 +280,11 @@ func TestStreamEndsWithRole(t *testing.T) {
 	g := startSecureServer(t, func(c *Config) { c.RecheckInterval = 5 * time.Millisecond })
 	g.grantEdge(t, "one", "a")
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token("one"))
-	stream, err := g.over("a.example")(t).StreamAggregatedResources(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := &istiod{newEdge(t, stream)}
-	c.ask(virtualServices)
-	diff(t, "before", []string{"shop/ra"}, names(t, c.next()))
+	c := xdstest.NewIstiod(ctx, t, g.over("a.example")(t))
+	c.Ask(virtualServices)
+	diff(t, "before", []string{"shop/ra"}, names(t, c.Next()))
 	g.store.apply(t, fleettest.RemoveOp("/v2/role-bindings/one-a"))
-	if got := c.end(); got != codes.PermissionDenied {
+	if got := c.End(); got != codes.PermissionDenied {
 		t.Errorf("the stream ended with %v, want PermissionDenied", got)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/stats"
 
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -37,17 +38,13 @@ func TestResponseIsCompressedOnce(t *testing.T) {
 	m, seen := newStore(t), &compressedCounter{messages: map[*grpc.PreparedMsg]int{}}
 	m.apply(t, route(t, "r", "one", "a", "b"), route(t, "s", "two", "a", "b"))
 	h := startServer(t, m, func(c *Config) { c.options, c.SubscribeTimeout = []grpc.ServerOption{grpc.StatsHandler(seen)}, 0 })
-	h.waitUntilBuilt(t)
 	have := map[string]string{"shop/gone": "1"}
 	keep := h.desired("a", resource.VirtualService).EncodeDeltaFrom(have, virtualServices, nil)
 	for i := range 20 {
-		stream, err := h.dial(t, []string{"a.example", "b.example"}[i/10]).DeltaAggregatedResources(t.Context(), grpc.UseCompressor([]string{Compressor, "identity"}[i%2]))
-		if err != nil {
-			t.Fatal(err)
-		}
-		e := newEdge(t, stream)
-		e.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, InitialResourceVersions: have})
-		diff(t, "response", encoded(keep), mustEncode(e.next()))
+		client := h.dial(t, []string{"a.example", "b.example"}[i/10])
+		e := xdstest.NewDelta(t.Context(), t, client, grpc.UseCompressor([]string{Compressor, "identity"}[i%2]))
+		e.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, InitialResourceVersions: have})
+		diff(t, "response", encoded(keep), mustEncode(e.Next()))
 	}
 	wait.True(t, "one compressed message for ten streams", func() bool {
 		seen.mu.Lock()

@@ -3,56 +3,32 @@ package server
 import (
 	"testing"
 
-	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
 	mcp "istio.io/api/mcp/v1alpha1"
 
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// deltaClient speaks the delta protocol.
+// deltaClient speaks the delta protocol, and knows the responses that are due.
 type deltaClient struct {
-	*edge[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse]
+	*xdstest.Delta
 	t *testing.T
 	h *testServer
 }
 
 func (h *testServer) open(t *testing.T, authority string) *deltaClient {
 	t.Helper()
-	stream, err := h.dial(t, authority).DeltaAggregatedResources(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &deltaClient{edge: newEdge(t, stream), t: t, h: h}
-}
-
-func (r *deltaClient) ask(typeURL string, have map[string]string) {
-	r.t.Helper()
-	r.send(&discovery.DeltaDiscoveryRequest{
-		TypeUrl: typeURL, InitialResourceVersions: have, ResourceNamesSubscribe: []string{"*"}, Node: &core.Node{Id: "relay"},
-	})
-}
-
-func (r *deltaClient) ack(response *discovery.DeltaDiscoveryResponse) {
-	r.t.Helper()
-	r.send(&discovery.DeltaDiscoveryRequest{TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce})
-}
-
-func (r *deltaClient) nack(response *discovery.DeltaDiscoveryResponse) {
-	r.t.Helper()
-	r.send(&discovery.DeltaDiscoveryRequest{
-		TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce, ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no"},
-	})
+	return &deltaClient{xdstest.NewDelta(t.Context(), t, h.dial(t, authority)), t, h}
 }
 
 // expect takes the next response. It must have the current version of cluster a,
 // some changed resources, and the names of removed ones.
 func (r *deltaClient) expect(what string, id resource.TypeID, changed, removed []string) *discovery.DeltaDiscoveryResponse {
 	r.t.Helper()
-	got := r.next()
+	got := r.Next()
 	typ := resource.Types[id]
 	diff(r.t, what, wholeDelta(r.t, r.h.desired("a", id), typ.APIVersion()+"/"+typ.Kind, changed, removed), got)
 	return got
@@ -91,12 +67,12 @@ func TestDelta(t *testing.T) {
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))
 	h := startServer(t, m)
 	c := h.open(t, "a.example:15010")
-	c.ask(virtualServices, nil)
-	c.ask(gateways, nil)
+	c.Ask(virtualServices, nil)
+	c.Ask(gateways, nil)
 	first := c.expect("first response", resource.VirtualService, []string{"shop/r1", "shop/r2", "shop/r3"}, nil)
-	c.ack(first)
+	c.Ack(first)
 	empty := c.expect("empty type", resource.Gateway, nil, nil)
-	c.ack(empty)
+	c.Ack(empty)
 
 	m.apply(t, route(t, "r2", "two", "a"), fleettest.RemoveOp(resourcePath("r1")), route(t, "r4", "one", "a"), route(t, "b", "one", "b"))
 	second := c.expect("second response", resource.VirtualService, []string{"shop/r2", "shop/r4"}, []string{"shop/r1"})
@@ -107,7 +83,7 @@ func TestDelta(t *testing.T) {
 	h.waitUntilBuilt(t)
 	m.apply(t, fleettest.RemoveOp(resourcePath("r5")), route(t, "r6", "one", "a"))
 	h.waitUntilBuilt(t)
-	c.ack(second)
+	c.Ack(second)
 	c.expect("third response", resource.VirtualService, []string{"shop/r6"}, nil)
 }
 
@@ -118,13 +94,13 @@ func TestDeltaAfterRefusal(t *testing.T) {
 	m.apply(t, route(t, "r1", "one", "a"))
 	h := startServer(t, m)
 	c := h.open(t, "a.example:15010")
-	c.ask(virtualServices, nil)
-	c.ack(c.next())
+	c.Ask(virtualServices, nil)
+	c.Ack(c.Next())
 	m.apply(t, route(t, "r2", "one", "a"))
-	c.nack(c.next())
+	c.Nack(c.Next())
 	m.apply(t, route(t, "r3", "one", "a"))
 	third := c.expect("response after a refusal", resource.VirtualService, []string{"shop/r2", "shop/r3"}, nil)
-	c.nack(third)
+	c.Nack(third)
 	// The resources equal the client's again, so no response is due.
 	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("r3")))
 	h.waitUntilBuilt(t)
@@ -138,7 +114,6 @@ func TestDeltaResume(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))
 	h := startServer(t, m)
-	h.waitUntilBuilt(t)
 	have := map[string]string{}
 	for o := range h.desired("a", resource.VirtualService).All() {
 		have[o.FullName()] = o.Version
@@ -148,14 +123,14 @@ func TestDeltaResume(t *testing.T) {
 	h.waitUntilBuilt(t)
 
 	c := h.open(t, "a.example:15010")
-	c.ask(virtualServices, have)
+	c.Ask(virtualServices, have)
 	first := c.expect("net change", resource.VirtualService, []string{"shop/r3"}, []string{"shop/old", "shop/r1"})
 
 	// After a NACK, the client still has the versions that it named.
-	c.nack(first)
+	c.Nack(first)
 	m.apply(t, route(t, "r4", "one", "a"))
 	second := c.expect("net change after a refusal", resource.VirtualService, []string{"shop/r3", "shop/r4"}, []string{"shop/old", "shop/r1"})
-	c.ack(second)
+	c.Ack(second)
 	m.apply(t, route(t, "r5", "one", "a"))
 	c.expect("next step", resource.VirtualService, []string{"shop/r5"}, nil)
 
@@ -165,7 +140,7 @@ func TestDeltaResume(t *testing.T) {
 		have[o.FullName()] = o.Version
 	}
 	c = h.open(t, "a.example:15010")
-	c.ask(virtualServices, have)
+	c.Ask(virtualServices, have)
 	c.expect("nothing missed", resource.VirtualService, nil, nil)
 }
 
@@ -176,15 +151,15 @@ func TestDeltaNamesAreWildcard(t *testing.T) {
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"))
 	h := startServer(t, m)
 	c := h.open(t, "a.example:15010")
-	c.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesSubscribe: []string{"shop/r1"}})
+	c.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesSubscribe: []string{"shop/r1"}})
 	first := c.expect("all", resource.VirtualService, []string{"shop/r1", "shop/r2"}, nil)
-	c.ack(first)
-	c.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesSubscribe: []string{"shop/r2"}})
-	c.send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesUnsubscribe: []string{"*"}})
-	c.ask("networking.istio.io/v2/Future", nil)
+	c.Ack(first)
+	c.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesSubscribe: []string{"shop/r2"}})
+	c.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: virtualServices, ResourceNamesUnsubscribe: []string{"*"}})
+	c.Ask("networking.istio.io/v2/Future", nil)
 	diff(t, "unknown type of Istio's", &discovery.DeltaDiscoveryResponse{
 		SystemVersionInfo: emptyVersion, Nonce: emptyVersion, TypeUrl: "networking.istio.io/v2/Future",
-	}, c.next())
+	}, c.Next())
 	m.apply(t, route(t, "r3", "one", "a"))
 	c.expect("next step", resource.VirtualService, []string{"shop/r3"}, nil)
 }

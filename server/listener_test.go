@@ -14,8 +14,10 @@ import (
 
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // writeCertificate writes a certificate, whose first name is subject, and its key. It returns a
@@ -51,9 +53,9 @@ func TestClusterBySNI(t *testing.T) {
 		{"lb.example", "hub.example:15012", "shop/rc"},
 	} {
 		creds := fixedSNI{credentials.NewTLS(&tls.Config{RootCAs: pool}), test.sni}
-		c := openStream(t, dial(t, h.server.TLSAddr().String(), grpc.WithTransportCredentials(creds), grpc.WithAuthority(test.authority)))
-		c.ask(virtualServices)
-		diff(t, test.sni+" "+test.authority, []string{test.want}, names(t, c.next()))
+		c := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, h.server.TLSAddr().String(), grpc.WithTransportCredentials(creds), grpc.WithAuthority(test.authority)))
+		c.Ask(virtualServices)
+		diff(t, test.sni+" "+test.authority, []string{test.want}, names(t, c.Next()))
 	}
 	peer := h.tracker.Status(clusterPath("b")).Connections[0].Peer
 	diff(t, "peer", response.Peer{Address: peer.Address, Protocol: "sotw", SNI: "lb.example", Authority: "b.example:15012", Node: peer.Node, Revision: "canary"}, peer)
@@ -92,18 +94,21 @@ func TestCertificateReload(t *testing.T) {
 		}
 		return state.PeerCertificates[0].DNSNames[0]
 	}
+	failedReloads := func() float64 {
+		return metricstest.Sum(t, h.registry, "meshwright_certificate_reloads_total", "failed")
+	}
 	if got := served(); got != "one" {
 		t.Fatalf("certificate %q is served, want one", got)
 	}
 	testfile.Write(t, filepath.Join(dir, "key.pem"), "junk")
-	wait.True(t, "the broken pair is seen", func() bool { served(); return h.metric(t, "certificate_reloads_total", "failed") == 1 })
+	wait.True(t, "the broken pair is seen", func() bool { served(); return failedReloads() == 1 })
 	if got := served(); got != "one" {
 		t.Errorf("certificate %q is served beside a broken file, want one", got)
 	}
 	if err := os.Remove(filepath.Join(dir, "cert.pem")); err != nil {
 		t.Fatal(err)
 	}
-	wait.True(t, "the missing file is seen", func() bool { served(); return h.metric(t, "certificate_reloads_total", "failed") == 2 })
+	wait.True(t, "the missing file is seen", func() bool { served(); return failedReloads() == 2 })
 	writeCertificate(t, dir, "two")
 	wait.True(t, "the new pair is served", func() bool { return served() == "two" })
 

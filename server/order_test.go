@@ -12,13 +12,13 @@ import (
 
 	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/anypb"
 	mcp "istio.io/api/mcp/v1alpha1"
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -55,8 +55,8 @@ type checkedClient struct {
 
 	resources     map[string]map[string]*mcp.Resource // by type URL and name
 	versions      map[string]string
-	plain         *istiod
-	deltaClient   *deltaClient
+	plain         *xdstest.Istiod
+	deltaClient   *xdstest.Delta
 	cancel        context.CancelFunc
 	queuedAnswers []func() // answers that it has not sent, in order
 	log           []string
@@ -77,28 +77,20 @@ func (c *checkedClient) connect() {
 	c.random.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
 	node := &core.Node{Id: c.node}
 	if c.delta {
-		stream, err := client.DeltaAggregatedResources(ctx)
-		if err != nil {
-			c.t.Fatal(err)
-		}
-		c.deltaClient = &deltaClient{edge: newEdge(c.t, stream), t: c.t, h: c.h}
+		c.deltaClient = xdstest.NewDelta(ctx, c.t, client)
 		for _, url := range urls {
 			have := map[string]string{}
 			for name, r := range c.resources[url] {
 				have[name] = r.Metadata.Version
 			}
-			c.deltaClient.send(&discovery.DeltaDiscoveryRequest{TypeUrl: url, InitialResourceVersions: have, Node: node})
+			c.deltaClient.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: url, InitialResourceVersions: have, Node: node})
 			node = nil
 		}
 		return
 	}
-	stream, err := client.StreamAggregatedResources(ctx)
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	c.plain = &istiod{newEdge(c.t, stream)}
+	c.plain = xdstest.NewIstiod(ctx, c.t, client)
 	for _, url := range urls {
-		c.plain.send(&discovery.DiscoveryRequest{TypeUrl: url, ResponseNonce: "2026-08-27", Node: node})
+		c.plain.Send(&discovery.DiscoveryRequest{TypeUrl: url, ResponseNonce: "2026-08-27", Node: node})
 		node = nil
 	}
 }
@@ -113,23 +105,19 @@ func (c *checkedClient) receiveArrived() {
 
 func (c *checkedClient) waiting() int {
 	if c.delta {
-		return len(c.deltaClient.got)
+		return len(c.deltaClient.Responses)
 	}
-	return len(c.plain.got)
+	return len(c.plain.Responses)
 }
 
 // receive waits for a response, applies and checks it, and queues the answer.
 func (c *checkedClient) receive() {
 	c.t.Helper()
 	if c.delta {
-		r := c.deltaClient.next()
+		r := c.deltaClient.Next()
 		if c.sendsNACKs && c.random.IntN(4) == 0 {
 			c.log = append(c.log, "refuse "+r.TypeUrl)
-			c.queuedAnswers = append(c.queuedAnswers, func() {
-				c.deltaClient.send(&discovery.DeltaDiscoveryRequest{
-					TypeUrl: r.TypeUrl, ResponseNonce: r.Nonce, ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no"},
-				})
-			})
+			c.queuedAnswers = append(c.queuedAnswers, func() { c.deltaClient.Nack(r) })
 			return
 		}
 		for _, name := range r.RemovedResources {
@@ -138,16 +126,16 @@ func (c *checkedClient) receive() {
 		for _, resource := range r.Resources {
 			c.put(r.TypeUrl, resource.Resource)
 		}
-		c.queuedAnswers = append(c.queuedAnswers, func() { c.deltaClient.ack(r) })
+		c.queuedAnswers = append(c.queuedAnswers, func() { c.deltaClient.Ack(r) })
 		c.check(r.TypeUrl, r.SystemVersionInfo)
 		return
 	}
-	r := c.plain.next()
+	r := c.plain.Next()
 	c.resources[r.TypeUrl] = nil
 	for _, resource := range r.Resources {
 		c.put(r.TypeUrl, resource)
 	}
-	c.queuedAnswers = append(c.queuedAnswers, func() { c.plain.ack(r) })
+	c.queuedAnswers = append(c.queuedAnswers, func() { c.plain.Ack(r) })
 	c.check(r.TypeUrl, r.VersionInfo)
 }
 

@@ -9,7 +9,6 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -23,19 +22,19 @@ func TestRemovedHostStaysWhileDraining(t *testing.T) {
 	m.apply(t, route(t, "r", "one.entry.example", "a"), entry(t, "one", "a"))
 	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
 	c := h.connect(t, "a.example:15010")
-	c.ask(serviceEntries, virtualServices, gateways)
+	c.Ask(serviceEntries, virtualServices, gateways)
 	for range 3 {
-		c.ack(c.next())
+		c.Ack(c.Next())
 	}
 	m.apply(t, route(t, "r", "two.entry.example", "a"), fleettest.RemoveOp(resourcePath("one")), entry(t, "two", "a"))
-	made := c.next()
+	made := c.Next()
 	diff(t, "entries", []string{"shop/one", "shop/two"}, names(t, made))
-	c.ack(made)
-	led := c.next()
+	c.Ack(made)
+	led := c.Next()
 	diff(t, "routes", []string{"shop/r"}, names(t, led))
-	c.ack(led)
+	c.Ack(led)
 	m.apply(t, resourceOp(t, "Gateway", "g", `{"servers":[{"port":{"number":80,"name":"http","protocol":"HTTP"},"hosts":["*"]}]}`, "a"))
-	if r := c.next(); r.TypeUrl != gateways {
+	if r := c.Next(); r.TypeUrl != gateways {
 		t.Errorf("%s was sent an hour early", r.TypeUrl)
 	}
 }
@@ -47,17 +46,17 @@ func TestRemovedHostGoesAfterDraining(t *testing.T) {
 	m.apply(t, route(t, "r", "one.entry.example", "a"), entry(t, "one", "a"))
 	h := startServer(t, m, func(c *Config) { c.RemovalDelay = 10 * time.Millisecond })
 	c := h.connect(t, "a.example:15010")
-	c.ask(serviceEntries, virtualServices)
-	c.ack(c.next())
-	c.ack(c.next())
+	c.Ask(serviceEntries, virtualServices)
+	c.Ack(c.Next())
+	c.Ack(c.Next())
 	m.apply(t, fleettest.RemoveOp(resourcePath("r")), fleettest.RemoveOp(resourcePath("one")))
-	led := c.next()
+	led := c.Next()
 	diff(t, "first", virtualServices, led.TypeUrl)
-	c.ack(led)
-	gone := c.next()
+	c.Ack(led)
+	gone := c.Next()
 	diff(t, "then", serviceEntries, gone.TypeUrl)
 	diff(t, "entries", []string{}, names(t, gone))
-	c.ack(gone)
+	c.Ack(gone)
 	wait.True(t, "the last version to be acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return types[0].Acknowledged.Version == h.desired("a", resource.ServiceEntry).Version()
@@ -75,11 +74,11 @@ func TestFirstResponsesInOrder(t *testing.T) {
 		sidecars, serviceEntries, destinationRules, gateways, virtualServices,
 	}
 	for i := range order {
-		c.ask(order[len(order)-1-i])
+		c.Ask(order[len(order)-1-i])
 	}
 	place := map[string]int{}
 	for i := range order {
-		place[c.next().TypeUrl] = i
+		place[c.Next().TypeUrl] = i
 	}
 	for _, pair := range [][2]int{{0, 3}, {1, 3}, {2, 3}, {3, 5}, {5, 4}, {5, 6}, {4, 7}, {6, 7}} {
 		if place[order[pair[0]]] > place[order[pair[1]]] {
@@ -89,8 +88,8 @@ func TestFirstResponsesInOrder(t *testing.T) {
 
 	h = startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = 10 * time.Millisecond })
 	c = h.connect(t, "a.example:15010")
-	c.ask(virtualServices)
-	diff(t, "answer to a client that asks for one type", virtualServices, c.next().TypeUrl)
+	c.Ask(virtualServices)
+	diff(t, "answer to a client that asks for one type", virtualServices, c.Next().TypeUrl)
 }
 
 // TestRoutesWaitForRefusedHost checks that routes to a new host wait while the client
@@ -99,18 +98,18 @@ func TestRoutesWaitForRefusedHost(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m)
 	c := h.open(t, "a.example:15010")
-	c.ask(serviceEntries, nil)
-	c.ask(virtualServices, nil)
-	c.ask(gateways, nil)
+	c.Ask(serviceEntries, nil)
+	c.Ask(virtualServices, nil)
+	c.Ask(gateways, nil)
 	for range 3 {
-		c.ack(c.next())
+		c.Ack(c.Next())
 	}
 	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
-	c.nack(c.expect("the entry", resource.ServiceEntry, []string{"shop/one"}, nil))
+	c.Nack(c.expect("the entry", resource.ServiceEntry, []string{"shop/one"}, nil))
 	m.apply(t, route(t, "r2", "one.entry.example", "a"))
 	h.waitUntilBuilt(t)
 	m.apply(t, entry(t, "two", "a"))
-	c.ack(c.expect("both entries", resource.ServiceEntry, []string{"shop/one", "shop/two"}, nil))
+	c.Ack(c.expect("both entries", resource.ServiceEntry, []string{"shop/one", "shop/two"}, nil))
 	c.expect("the routes", resource.VirtualService, []string{"shop/r", "shop/r2"}, nil)
 }
 
@@ -121,13 +120,13 @@ func TestHostGoesWithRefusedRoute(t *testing.T) {
 	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
 	h := startServer(t, m)
 	c := h.open(t, "a.example:15010")
-	c.ask(serviceEntries, nil)
-	c.ask(virtualServices, nil)
-	c.ack(c.next())
-	c.ack(c.next())
+	c.Ask(serviceEntries, nil)
+	c.Ask(virtualServices, nil)
+	c.Ack(c.Next())
+	c.Ack(c.Next())
 	m.apply(t, entry(t, "two", "a"), route(t, "r", "two.entry.example", "a"))
-	c.ack(c.expect("an entry more", resource.ServiceEntry, []string{"shop/two"}, nil))
-	c.nack(c.expect("a route to it", resource.VirtualService, []string{"shop/r"}, nil))
+	c.Ack(c.expect("an entry more", resource.ServiceEntry, []string{"shop/two"}, nil))
+	c.Nack(c.expect("a route to it", resource.VirtualService, []string{"shop/r"}, nil))
 	m.apply(t, fleettest.RemoveOp(resourcePath("two")), route(t, "r", "one.entry.example", "a"))
 	c.expect("an entry less", resource.ServiceEntry, nil, []string{"shop/two"})
 }
@@ -139,13 +138,13 @@ func TestPolicyGoesWithRefusedRoute(t *testing.T) {
 	m.apply(t, route(t, "r", "one", "a"))
 	h := startServer(t, m)
 	c := h.open(t, "a.example:15010")
-	c.ask(policies, nil)
-	c.ask(virtualServices, nil)
-	c.ack(c.next())
-	c.ack(c.next())
+	c.Ask(policies, nil)
+	c.Ask(virtualServices, nil)
+	c.Ack(c.Next())
+	c.Ack(c.Next())
 	m.apply(t, resourceOf(t, "security.istio.io/v1", "AuthorizationPolicy", "p", `{}`, "a"), route(t, "r", "two", "a"))
-	c.ack(c.expect("a policy", resource.AuthorizationPolicy, []string{"shop/p"}, nil))
-	c.nack(c.expect("a route that needs it", resource.VirtualService, []string{"shop/r"}, nil))
+	c.Ack(c.expect("a policy", resource.AuthorizationPolicy, []string{"shop/p"}, nil))
+	c.Nack(c.expect("a route that needs it", resource.VirtualService, []string{"shop/r"}, nil))
 	m.apply(t, fleettest.RemoveOp(resourcePath("p")), route(t, "r", "one", "a"))
 	c.expect("no policy", resource.AuthorizationPolicy, nil, []string{"shop/p"})
 }
@@ -161,18 +160,12 @@ type manualStream struct {
 
 func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStream {
 	t.Helper()
-	connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
-	t.Cleanup(connection.Close)
 	s := &manualStream{t: t, h: h, subs: map[string]*subscription{}}
-	s.stream = &stream{
-		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
-		send: func(message any) error {
-			b := message.(encoded)
-			r := unmarshalled(t, b)
-			s.sent = append(s.sent, fmt.Sprint(r.TypeUrl, names(t, r)))
-			return nil
-		},
-	}
+	s.stream = newBareStream(t, h.server, stateOfTheWorld, func(message any) error {
+		r := unmarshalled(t, message.(encoded))
+		s.sent = append(s.sent, fmt.Sprint(r.TypeUrl, names(t, r)))
+		return nil
+	})
 	for _, url := range typeURLs {
 		s.handleAndPush(request{typeURL: url, node: &core.Node{Id: "istiod"}})
 	}
@@ -228,7 +221,6 @@ func TestRemovalWindow(t *testing.T) {
 	}
 	to("one")
 	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
-	h.waitUntilBuilt(t)
 	s := newManualStream(t, h, serviceEntries, virtualServices)
 	s.expect("first responses", serviceEntries+"[shop/one]", virtualServices+"[shop/r]")
 	s.acknowledge(serviceEntries)
@@ -259,7 +251,6 @@ func TestDrainingHostsAreLimited(t *testing.T) {
 	name := func(i int) string { return fmt.Sprintf("e%02d", i) }
 	m.apply(t, entry(t, name(0), "a"), route(t, "r", name(0)+".entry.example", "a"))
 	h := startServer(t, m, func(c *Config) { c.RemovalDelay = time.Hour })
-	h.waitUntilBuilt(t)
 	s := newManualStream(t, h, serviceEntries, virtualServices)
 	s.acknowledge(virtualServices)
 	for i := 1; i < 50; i++ {
@@ -278,15 +269,11 @@ func TestDrainingHostsAreLimited(t *testing.T) {
 func TestSentStatesAreLimited(t *testing.T) {
 	m := newStore(t)
 	h := startServer(t, m, func(c *Config) { c.MaxStreams = 3 })
-	h.waitUntilBuilt(t)
 	for i := range 10 {
 		c := h.connect(t, "a.example:15010")
-		c.send(&discovery.DiscoveryRequest{TypeUrl: gateways, Node: &core.Node{Id: fmt.Sprint(i)}})
-		c.next()
-		if err := c.stream.CloseSend(); err != nil {
-			t.Fatal(err)
-		}
-		c.end()
+		c.Send(&discovery.DiscoveryRequest{TypeUrl: gateways, Node: &core.Node{Id: fmt.Sprint(i)}})
+		c.Next()
+		c.Close()
 	}
 	count := func(now time.Time) int {
 		h.server.mu.Lock()
@@ -313,7 +300,6 @@ func TestRuleOutlivesItsHost(t *testing.T) {
 	}
 	m.apply(t, entry(t, "one", "a"), rule("one"))
 	h := startServer(t, m)
-	h.waitUntilBuilt(t)
 	s := newManualStream(t, h, destinationRules, serviceEntries)
 	s.expect("the rule first", destinationRules+"[shop/one-rule]", serviceEntries+"[shop/one]")
 	s.acknowledge(destinationRules)

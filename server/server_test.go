@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -11,11 +12,11 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/stats"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -76,13 +77,13 @@ func TestStreamsShareTheirBytes(t *testing.T) {
 	var keep [][]byte // the encoded message is forgotten when nobody sends it
 	h.waitUntilBuilt(t)
 	keep = append(keep, h.desired("a", resource.VirtualService).EncodeStateOfTheWorld(virtualServices))
-	var edges []*istiod
+	var edges []*xdstest.Istiod
 	for i := range streams { // two clusters with the same objects
 		edges = append(edges, h.connect(t, []string{"a.example", "b.example"}[i%2]))
-		edges[i].ask(virtualServices)
+		edges[i].Ask(virtualServices)
 	}
 	for _, c := range edges {
-		c.ack(c.next())
+		c.Ack(c.Next())
 	}
 	seen.mu.Lock()
 	defer seen.mu.Unlock()
@@ -95,11 +96,8 @@ func TestStreamsShareTheirBytes(t *testing.T) {
 // versions.
 func TestSlowReaderGetsTheLatest(t *testing.T) {
 	m := newStore(t)
-	padding := make([]byte, 200_000)
-	for i := range padding {
-		padding[i] = 'x'
-	}
-	big := func(i int) { m.apply(t, route(t, "r", fmt.Sprint("v", i, string(padding)), "a")) }
+	padding := strings.Repeat("x", 200_000)
+	big := func(i int) { m.apply(t, route(t, "r", fmt.Sprint("v", i, padding), "a")) }
 	big(0)
 	h := startServer(t, m)
 	stream, err := h.dial(t, "a.example").StreamAggregatedResources(t.Context())
@@ -141,18 +139,9 @@ func TestReconnectIsServedAtOnce(t *testing.T) {
 	client := h.dial(t, "a.example")
 	for range 5 {
 		ctx, cancel := context.WithCancel(t.Context())
-		stream, err := client.StreamAggregatedResources(ctx)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResponseNonce: "junk"}); err != nil {
-			t.Fatal(err)
-		}
-		r, err := stream.Recv()
-		if err != nil {
-			t.Fatal(err)
-		}
-		diff(t, "objects", []string{"shop/r"}, names(t, r))
+		c := xdstest.NewIstiod(ctx, t, client)
+		c.Ask(virtualServices)
+		diff(t, "objects", []string{"shop/r"}, names(t, c.Next()))
 		cancel()
 	}
 	wait.True(t, "the streams are gone", func() bool { return h.metric(t, "streams") == 0 })
@@ -163,12 +152,12 @@ func TestReconnectIsServedAtOnce(t *testing.T) {
 func TestShutdownEndsStreams(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.ShutdownTimeout = time.Hour })
 	served, waiting := h.connect(t, "a.example"), h.connect(t, "who.example")
-	served.ask(virtualServices)
-	served.next()
+	served.Ask(virtualServices)
+	served.Next()
 	wait.True(t, "the other waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	h.stop()
-	for name, c := range map[string]*istiod{"served": served, "waiting": waiting} {
-		if got := c.end(); got != codes.Unavailable {
+	for name, c := range map[string]*xdstest.Istiod{"served": served, "waiting": waiting} {
+		if got := c.End(); got != codes.Unavailable {
 			t.Errorf("the %s stream ended with %v, want Unavailable", name, got)
 		}
 	}
@@ -178,9 +167,9 @@ func TestShutdownEndsStreams(t *testing.T) {
 // a shutdown only by Config.ShutdownTimeout.
 func TestShutdownDoesNotWaitForSlowClients(t *testing.T) {
 	m := newStore(t)
-	m.apply(t, route(t, "r", string(sixtyFourKB()), "a"))
+	m.apply(t, route(t, "r", sixtyFourKB, "a"))
 	h := startServer(t, m, func(c *Config) { c.ShutdownTimeout = time.Millisecond })
-	stream, err := h.dial(t, "a.example", grpc.WithTransportCredentials(insecure.NewCredentials())).StreamAggregatedResources(t.Context())
+	stream, err := h.dial(t, "a.example").StreamAggregatedResources(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,20 +183,14 @@ func TestShutdownDoesNotWaitForSlowClients(t *testing.T) {
 	h.stop()
 }
 
-func sixtyFourKB() []byte {
-	b := make([]byte, 64<<10)
-	for i := range b {
-		b[i] = 'x'
-	}
-	return b
-}
+var sixtyFourKB = strings.Repeat("x", 64<<10)
 
 // TestRequestTooLarge checks the limit of a request's size.
 func TestRequestTooLarge(t *testing.T) {
 	h := startServer(t, newStore(t), func(c *Config) { c.MaxRequestBytes = 1000 })
 	c := h.connect(t, "a.example")
-	c.send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResourceNames: []string{string(sixtyFourKB())}})
-	if got := c.end(); got != codes.ResourceExhausted {
+	c.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResourceNames: []string{sixtyFourKB}})
+	if got := c.End(); got != codes.ResourceExhausted {
 		t.Errorf("the stream ended with %v, want ResourceExhausted", got)
 	}
 }

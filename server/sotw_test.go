@@ -4,14 +4,11 @@ import (
 	"testing"
 	"time"
 
-	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/anypb"
-	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	mcp "istio.io/api/mcp/v1alpha1"
 	networking "istio.io/api/networking/v1alpha3"
@@ -20,49 +17,15 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// istiod is a client of the state-of-the-world protocol that behaves like a stock
-// istiod.
-type istiod struct {
-	*edge[discovery.DiscoveryRequest, discovery.DiscoveryResponse]
-}
-
 // connect opens a stream as an istiod that dials authority.
-func (h *testServer) connect(t testing.TB, authority string, options ...grpc.DialOption) *istiod {
+func (h *testServer) connect(t testing.TB, authority string, options ...grpc.DialOption) *xdstest.Istiod {
 	t.Helper()
-	return openStream(t, h.dial(t, authority, options...))
-}
-
-func openStream(t testing.TB, client discovery.AggregatedDiscoveryServiceClient) *istiod {
-	t.Helper()
-	stream, err := client.StreamAggregatedResources(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &istiod{newEdge(t, stream)}
-}
-
-// ask subscribes to types as istiod does: with its node, and a nonce that means
-// nothing.
-func (i *istiod) ask(typeURLs ...string) {
-	i.t.Helper()
-	for _, url := range typeURLs {
-		i.send(&discovery.DiscoveryRequest{
-			TypeUrl: url, ResponseNonce: "2026-08-27 12:05:20.123 +0000 UTC",
-			Node: &core.Node{
-				Id:       "sidecar~10.0.0.1~istiod-0.istio-system~istio-system.svc.cluster.local",
-				Metadata: &structpb.Struct{Fields: map[string]*structpb.Value{"ISTIO_REVISION": structpb.NewStringValue("canary")}},
-			},
-		})
-	}
-}
-
-func (i *istiod) ack(r *discovery.DiscoveryResponse) {
-	i.t.Helper()
-	i.send(&discovery.DiscoveryRequest{TypeUrl: r.TypeUrl, VersionInfo: r.VersionInfo, ResponseNonce: r.Nonce})
+	return xdstest.NewIstiod(t.Context(), t, h.dial(t, authority, options...))
 }
 
 // names returns the resources of a response by namespace/name.
@@ -116,8 +79,8 @@ func TestResponseUsesRequestedTypeURL(t *testing.T) {
 	h := startServer(t, m)
 	for _, typeURL := range []string{virtualServices, "networking.istio.io/v1alpha3/VirtualService", "networking.istio.io/v1beta1/VirtualService"} {
 		c := h.connect(t, "a.example:15010")
-		c.ask(typeURL)
-		got := c.next()
+		c.Ask(typeURL)
+		got := c.Next()
 		diff(t, "response to "+typeURL, wholeResponse(t, h.desired("a", resource.VirtualService), typeURL, "r", "one"), got)
 	}
 }
@@ -127,17 +90,17 @@ func TestResponseUsesRequestedTypeURL(t *testing.T) {
 func TestEveryTypeGetsResponse(t *testing.T) {
 	h := startServer(t, newStore(t))
 	c := h.connect(t, "a.example:15010")
-	c.ask(meshConfig, "type.googleapis.com/envoy.config.cluster.v3.Cluster", "v1/ConfigMap")
+	c.Ask(meshConfig, "type.googleapis.com/envoy.config.cluster.v3.Cluster", "v1/ConfigMap")
 	urls := map[string]bool{}
 	for _, typ := range resource.XDSTypes {
 		urls[typ.Group+"/"+typ.Version+"/"+typ.Kind] = true
 	}
 	urls["networking.istio.io/v2/Future"] = true
 	for url := range urls {
-		c.ask(url)
+		c.Ask(url)
 	}
 	for range len(urls) {
-		r := c.next()
+		r := c.Next()
 		if !urls[r.TypeUrl] {
 			t.Fatalf("%s was answered twice, or never asked for", r.TypeUrl)
 		}
@@ -146,12 +109,12 @@ func TestEveryTypeGetsResponse(t *testing.T) {
 			t.Errorf("%s: version %q, nonce %q", r.TypeUrl, r.VersionInfo, r.Nonce)
 		}
 		diff(t, r.TypeUrl, &discovery.DiscoveryResponse{TypeUrl: r.TypeUrl, VersionInfo: r.VersionInfo, Nonce: r.Nonce}, r)
-		c.ack(r)
+		c.Ack(r)
 	}
 	// No response is due now. The next one comes with the next change.
 	m := h.store
 	m.apply(t, route(t, "r", "one", "a"))
-	if r := c.next(); r.TypeUrl != virtualServices {
+	if r := c.Next(); r.TypeUrl != virtualServices {
 		t.Errorf("%s was sent after all were answered", r.TypeUrl)
 	}
 }
@@ -163,26 +126,26 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 	m.apply(t, route(t, "r", "one", "a"), entry(t, "e", "a", "b"))
 	h := startServer(t, m)
 	a, b := h.connect(t, "a.example:15010"), h.connect(t, "b.example:15010")
-	for _, c := range []*istiod{a, b} {
-		c.ask(serviceEntries, virtualServices)
-		c.ack(c.next())
-		c.ack(c.next())
+	for _, c := range []*xdstest.Istiod{a, b} {
+		c.Ask(serviceEntries, virtualServices)
+		c.Ack(c.Next())
+		c.Ack(c.Next())
 	}
 	m.apply(t, route(t, "r", "two", "a"))
-	got := a.next()
+	got := a.Next()
 	diff(t, "a's response", wholeResponse(t, h.desired("a", resource.VirtualService), virtualServices, "r", "two"), got)
-	a.ack(got)
+	a.Ack(got)
 
 	// Both types change in one transaction. They are sent in order.
 	m.apply(t, route(t, "r2", "two", "a", "b"), entry(t, "e2", "a", "b"))
-	want := map[*istiod][]string{a: {"shop/r", "shop/r2"}, b: {"shop/r2"}}
-	for _, c := range []*istiod{a, b} {
-		first, second := c.next(), c.next()
+	want := map[*xdstest.Istiod][]string{a: {"shop/r", "shop/r2"}, b: {"shop/r2"}}
+	for _, c := range []*xdstest.Istiod{a, b} {
+		first, second := c.Next(), c.Next()
 		diff(t, "types", []string{serviceEntries, virtualServices}, []string{first.TypeUrl, second.TypeUrl})
 		diff(t, "entries", []string{"shop/e", "shop/e2"}, names(t, first))
 		diff(t, "routes", want[c], names(t, second))
-		c.ack(first)
-		c.ack(second)
+		c.Ack(first)
+		c.Ack(second)
 	}
 	// A push is counted once it is sent, which may be after it is received.
 	pushed := func(n float64) {
@@ -191,10 +154,10 @@ func TestOnlyWhatChangedIsSent(t *testing.T) {
 	}
 	pushed(9)
 	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("e2")))
-	for _, c := range []*istiod{a, b} {
-		first := c.next()
-		c.ack(first)
-		diff(t, "types that lose objects", []string{virtualServices, serviceEntries}, []string{first.TypeUrl, c.next().TypeUrl})
+	for _, c := range []*xdstest.Istiod{a, b} {
+		first := c.Next()
+		c.Ack(first)
+		diff(t, "types that lose objects", []string{virtualServices, serviceEntries}, []string{first.TypeUrl, c.Next().TypeUrl})
 	}
 	pushed(13)
 }
@@ -206,17 +169,17 @@ func TestACKAndNACK(t *testing.T) {
 	m.apply(t, route(t, "r", "one", "a"))
 	h := startServer(t, m)
 	c := h.connect(t, "a.example:15010")
-	c.ask(virtualServices)
-	first := c.next()
-	c.ack(first)
+	c.Ask(virtualServices)
+	first := c.Next()
+	c.Ack(first)
 	wait.True(t, "the first version is acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return len(types) == 1 && types[0].Acknowledged != nil && types[0].Acknowledged.Version == first.VersionInfo
 	})
 	m.apply(t, route(t, "r", "two", "a"))
-	second := c.next()
-	c.ack(first) // overtaken
-	c.send(&discovery.DiscoveryRequest{
+	second := c.Next()
+	c.Ack(first) // overtaken
+	c.Send(&discovery.DiscoveryRequest{
 		TypeUrl: virtualServices, VersionInfo: first.VersionInfo, ResponseNonce: second.Nonce,
 		ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no such host"},
 	})
@@ -245,7 +208,7 @@ func TestACKAndNACK(t *testing.T) {
 	}, at)
 	// The refused version is not sent again, but the next one is.
 	m.apply(t, route(t, "r", "three", "a"))
-	c.ack(c.next())
+	c.Ack(c.Next())
 	wait.True(t, "the third version is acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return types[0].Rejected == nil && types[0].Acknowledged.Revision == m.Set().Revision()
@@ -264,7 +227,7 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 	m.Ready = make(chan struct{})
 	h := startServer(t, m)
 	c := h.connect(t, "a.example:15010")
-	c.ask(virtualServices)
+	c.Ask(virtualServices)
 	wait.True(t, "the stream waits", func() bool { return goroutines("(*Server).waitUntilCurrent") > 0 })
 	m.apply(t, cluster(t, "a"))
 	if h.tracker.Status(clusterPath("a")).Connectivity != response.NeverSeen {
@@ -274,7 +237,7 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 		fleettest.PutOp(t, trafficGroup.Group(), &intent.GroupSpec{Namespace: "shop"}),
 		fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}), route(t, "r", "one", "a"))
 	close(m.Ready)
-	diff(t, "first response", []string{"shop/r"}, names(t, c.next()))
+	diff(t, "first response", []string{"shop/r"}, names(t, c.Next()))
 	if unknown := h.metric(t, "unknown_cluster_streams_total"); unknown != 0 {
 		t.Errorf("%v streams were counted as unknown while the store was loading", unknown)
 	}
@@ -288,11 +251,11 @@ func TestNoResponseWhileNodeIsBehind(t *testing.T) {
 	m.current = make(chan struct{})
 	h := startServer(t, m)
 	c := h.connect(t, "a.example:15010")
-	c.ask(virtualServices)
+	c.Ask(virtualServices)
 	wait.True(t, "the stream waits", func() bool { return goroutines("(*memoryStore).WaitCurrent") > 0 })
 	m.apply(t, route(t, "new", "two", "a"))
 	close(m.current)
-	diff(t, "first response", []string{"shop/new", "shop/old"}, names(t, c.next()))
+	diff(t, "first response", []string{"shop/new", "shop/old"}, names(t, c.Next()))
 }
 
 // TestDeletedClusterKeepsItsConfiguration checks that deleting a cluster ends its
@@ -302,23 +265,23 @@ func TestDeletedClusterKeepsItsConfiguration(t *testing.T) {
 	m.apply(t, route(t, "r", "one", "a"))
 	h := startServer(t, m)
 	c, d := h.connect(t, "a.example:15010"), h.open(t, "a.example:15010")
-	c.ask(virtualServices)
-	c.ack(c.next())
-	d.ask(virtualServices, nil)
-	d.ack(d.next())
+	c.Ask(virtualServices)
+	c.Ack(c.Next())
+	d.Ask(virtualServices, nil)
+	d.Ack(d.Next())
 	m.apply(t, fleettest.RemoveOp(resourcePath("r")), fleettest.RemoveOp(clusterPath("a")))
 	select {
-	case r, ok := <-c.got:
+	case r, ok := <-c.Responses:
 		if ok {
 			t.Errorf("a response was sent: %v", r)
 		}
 	case <-time.After(wait.Limit):
 		t.Fatal("the stream does not end")
 	}
-	if got := status.Code(c.err); got != codes.NotFound {
+	if got := c.End(); got != codes.NotFound {
 		t.Errorf("the stream ended with %v, want NotFound", got)
 	}
-	if got := d.end(); got != codes.NotFound {
+	if got := d.End(); got != codes.NotFound {
 		t.Errorf("the delta stream ended with %v, want NotFound", got)
 	}
 }

@@ -15,6 +15,16 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
+// newBareStream returns a stream of cluster a that has no transport and no goroutines.
+func newBareStream(t *testing.T, server *Server, p *protocol, send sendFunc) *stream {
+	connection := server.config.Tracker.Connect(clusterPath("a"), response.Peer{})
+	t.Cleanup(connection.Close)
+	return &stream{
+		server: server, send: send,
+		session: &session{endTurn: func() {}, protocol: p, cluster: clusterPath("a"), connection: connection, logger: server.config.Logger},
+	}
+}
+
 // requestScript is a stream on which the client sends a list of encoded requests.
 type requestScript struct {
 	grpc.ServerStream
@@ -60,20 +70,16 @@ func FuzzRequests(f *testing.F) {
 			again = encode(&discovery.DeltaDiscoveryRequest{TypeUrl: typeURL, ResponseNonce: nonce})
 		}
 		transport := &requestScript{requests: [][]byte{first, second, again, first, second, first}}
-		connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
-		defer connection.Close()
+
 		sent := 0
-		s := &stream{
-			server: h.server, session: &session{endTurn: func() {}, protocol: p, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
-			send: func(message any) error {
-				b := message.(encoded)
-				sent++
-				if p == delta {
-					return proto.Unmarshal(b, &discovery.DeltaDiscoveryResponse{})
-				}
-				return proto.Unmarshal(b, &discovery.DiscoveryResponse{})
-			},
-		}
+		s := newBareStream(t, h.server, p, func(message any) error {
+			b := message.(encoded)
+			sent++
+			if p == delta {
+				return proto.Unmarshal(b, &discovery.DeltaDiscoveryResponse{})
+			}
+			return proto.Unmarshal(b, &discovery.DiscoveryResponse{})
+		})
 		for {
 			r, err := p.receive(transport)
 			if errors.Is(err, errScriptEnd) {
@@ -106,7 +112,6 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"))
 	h := startServer(t, m)
-	h.waitUntilBuilt(t)
 	older := h.clusterSnapshot("a")
 	m.apply(t, route(t, "r", "two", "a"))
 	h.waitUntilBuilt(t)
@@ -117,17 +122,13 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
-	defer connection.Close()
+
 	sent := []string{}
-	s := &stream{
-		server: server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: config.Logger},
-		send: func(message any) error {
-			b := message.(encoded)
-			sent = append(sent, unmarshalled(t, b).VersionInfo)
-			return nil
-		},
-	}
+	s := newBareStream(t, server, stateOfTheWorld, func(message any) error {
+		b := message.(encoded)
+		sent = append(sent, unmarshalled(t, b).VersionInfo)
+		return nil
+	})
 	newer := cache.current
 	for _, step := range []struct {
 		snap *snapshot.Snapshot
@@ -151,13 +152,8 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 // the length of a type URL.
 func TestSubscriptionsAreLimited(t *testing.T) {
 	h := startServer(t, newStore(t))
-	h.waitUntilBuilt(t)
-	connection := h.tracker.Connect(clusterPath("a"), response.Peer{})
-	defer connection.Close()
-	s := &stream{
-		server: h.server, session: &session{endTurn: func() {}, protocol: stateOfTheWorld, cluster: clusterPath("a"), connection: connection, logger: h.server.config.Logger},
-		send: func(any) error { return nil },
-	}
+
+	s := newBareStream(t, h.server, stateOfTheWorld, func(any) error { return nil })
 	var err error
 	n := 0
 	for ; err == nil && n < 1000; n++ {
@@ -166,7 +162,7 @@ func TestSubscriptionsAreLimited(t *testing.T) {
 	if len(s.subscriptions) != maxSubscriptions || err == nil {
 		t.Errorf("%d subscriptions after %d requests, error %v", len(s.subscriptions), n, err)
 	}
-	if err := s.handleRequest(request{typeURL: string(sixtyFourKB())}); err == nil {
+	if err := s.handleRequest(request{typeURL: sixtyFourKB}); err == nil {
 		t.Error("an endless type URL is accepted")
 	}
 }

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"runtime/pprof"
 	"strings"
@@ -15,13 +14,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -161,7 +161,7 @@ func startServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testSer
 func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServer {
 	t.Helper()
 	h := &testServer{store: m, registry: prometheus.NewRegistry()}
-	log := slog.New(slog.NewTextHandler(io.Discard, nil))
+	log := slog.New(slog.DiscardHandler)
 	cache := snapshot.DefaultConfig()
 	cache.Source, cache.Logger = m, log
 	cache.IdleTimeout = 5 * time.Millisecond
@@ -238,49 +238,13 @@ func (h *testServer) clusterSnapshot(cluster string) *snapshot.Snapshot {
 // dial connects with an authority, which tells the cluster.
 func (h *testServer) dial(t testing.TB, authority string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
 	t.Helper()
-	return dial(t, h.server.Addr().String(), append([]grpc.DialOption{
-		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithAuthority(authority),
-	}, options...)...)
+	return xdstest.Dial(t, h.server.Addr().String(), append(options, grpc.WithAuthority(authority))...)
 }
 
-func dial(t testing.TB, addr string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
-	t.Helper()
-	conn, err := grpc.NewClient("passthrough:///"+addr, options...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	return discovery.NewAggregatedDiscoveryServiceClient(conn)
-}
-
-// metric returns the sum of a metric over the series that have all the given label
-// values.
+// metric returns the sum of an xDS metric over the series that have all the given label values.
 func (h *testServer) metric(t testing.TB, name string, labels ...string) float64 {
 	t.Helper()
-	families, err := h.registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	sum := 0.0
-	for _, family := range families {
-		if got := family.GetName(); got != "meshwright_xds_"+name && got != "meshwright_"+name {
-			continue
-		}
-		for _, m := range family.GetMetric() {
-			has := map[string]bool{}
-			for _, l := range m.GetLabel() {
-				has[l.GetValue()] = true
-			}
-			match := true
-			for _, l := range labels {
-				match = match && has[l]
-			}
-			if match {
-				sum += m.GetCounter().GetValue() + m.GetGauge().GetValue() + float64(m.GetHistogram().GetSampleCount())
-			}
-		}
-	}
-	return sum
+	return metricstest.Sum(t, h.registry, "meshwright_xds_"+name, labels...)
 }
 
 func diff(t testing.TB, what string, want, got any) {

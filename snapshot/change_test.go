@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/client_golang/prometheus"
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -83,17 +83,7 @@ func snapshotsOf(set *state.Set, cache *Cache) map[intent.Path]*Snapshot {
 // counters returns the metrics that count builds, by name.
 func counters(t testing.TB, m *metrics) map[string]float64 {
 	t.Helper()
-	reg := prometheus.NewRegistry()
-	reg.MustRegister(m.units, m.rebuilt)
-	families, err := reg.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out := map[string]float64{}
-	for _, f := range families {
-		out[f.GetName()] = f.GetMetric()[0].GetCounter().GetValue()
-	}
-	return out
+	return metricstest.Values(t, m.units, m.rebuilt)
 }
 
 // TestWriteChangesOnlyAffectedTypes checks, for writes of all kinds of intents, which

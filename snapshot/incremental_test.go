@@ -6,11 +6,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	"github.com/prometheus/client_golang/prometheus"
 	"pgregory.net/rapid"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -123,17 +123,7 @@ func checkWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, cache *Ca
 // gauges returns the metrics that describe the current state, by name.
 func gauges(t testing.TB, m *metrics) map[string]float64 {
 	t.Helper()
-	reg := prometheus.NewRegistry()
-	reg.MustRegister(m.clusters, m.cached, m.objects, m.problems, m.revision)
-	families, err := reg.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	out := map[string]float64{}
-	for _, f := range families {
-		out[f.GetName()] = f.GetMetric()[0].GetGauge().GetValue()
-	}
-	return out
+	return metricstest.Values(t, m.clusters, m.cached, m.objects, m.problems, m.revision)
 }
 
 // describeSnapshot lists everything in a snapshot, for comparisons.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/metricstest"
 )
 
 // TestExpirationMetric renews a certificate. The metric shows it although no client
@@ -34,12 +35,8 @@ func TestExpirationMetric(t *testing.T) {
 			}
 		}
 		time.Sleep(time.Minute) // the bubble's time
-		families, err := registry.Gather()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := families[0].GetMetric()[0].GetGauge().GetValue(); got != float64(end.Unix()) {
-			t.Errorf("%s is %v, want %d", families[0].GetName(), got, end.Unix())
+		if got := metricstest.Sum(t, registry, "meshwright_certificate_expiration_timestamp_seconds"); got != float64(end.Unix()) {
+			t.Errorf("the certificate expires at %v, want %d", got, end.Unix())
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 )
 
@@ -12,14 +11,10 @@ import (
 // it says more than the clock.
 func CPUTime(t testing.TB) time.Duration {
 	t.Helper()
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	families, err := registry.Gather()
-	for _, family := range families {
-		if family.GetName() == "process_cpu_seconds_total" {
-			return time.Duration(family.GetMetric()[0].GetCounter().GetValue() * float64(time.Second))
-		}
+	values := Values(t, collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	seconds, ok := values["process_cpu_seconds_total"]
+	if !ok {
+		t.Fatal("the CPU time is unknown")
 	}
-	t.Fatalf("the CPU time is unknown: %v", err)
-	return 0
+	return time.Duration(seconds * float64(time.Second))
 }

@@ -9,9 +9,11 @@ import (
 	"crypto/x509"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,6 +24,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
@@ -217,25 +220,11 @@ func TestJoin(t *testing.T) {
 			t.Errorf("a token is in the log: %s", h.log.String())
 		}
 	}
-	if diff := cmp.Diff(map[string]float64{"join issued": 3, "join refused": 7}, h.enrollments()); diff != "" {
+	counted := metricstest.Values(t, h.registry)
+	maps.DeleteFunc(counted, func(_ string, n float64) bool { return n == 0 })
+	if diff := cmp.Diff(map[string]float64{"meshwright_relay_enrollments_total join issued": 3, "meshwright_relay_enrollments_total join refused": 7}, counted); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
-}
-
-// enrollments returns the counters that are not 0.
-func (h *hub) enrollments() map[string]float64 {
-	h.t.Helper()
-	families, err := h.registry.Gather()
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	out := map[string]float64{}
-	for _, m := range families[0].GetMetric() {
-		if v := m.GetCounter().GetValue(); v > 0 {
-			out[m.GetLabel()[0].GetValue()+" "+m.GetLabel()[1].GetValue()] = v
-		}
-	}
-	return out
 }
 
 // TestTokenIsUsedOnce lets many relays join with one token at the same moment.
@@ -243,21 +232,18 @@ func TestTokenIsUsedOnce(t *testing.T) {
 	h := newHub(t)
 	token := h.token()
 	var joining sync.WaitGroup
-	var mu sync.Mutex
-	joined := 0
+	var joined atomic.Int64
 	for range 10 {
 		request := newRelay(t).request(t)
 		joining.Go(func() {
 			if _, err := h.Join(t.Context(), &relaypb.JoinRequest{Token: token, CertificateRequest: request}); err == nil {
-				mu.Lock()
-				defer mu.Unlock()
-				joined++
+				joined.Add(1)
 			}
 		})
 	}
 	joining.Wait()
-	if joined != 1 {
-		t.Errorf("%d relays have joined with one token", joined)
+	if n := joined.Load(); n != 1 {
+		t.Errorf("%d relays have joined with one token", n)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -55,11 +54,7 @@ func BenchmarkRelays(b *testing.B) {
 		if err := os.MkdirAll(data, 0o700); err != nil {
 			b.Fatal(err)
 		}
-		key, _, err := newCertificateRequest()
-		if err != nil {
-			b.Fatal(err)
-		}
-		f.writeIdentity(data, fleettest.ClusterPath(i), key)
+		f.writeIdentity(data, fleettest.ClusterPath(i))
 	}
 	memory := func() uint64 {
 		runtime.GC()
@@ -108,7 +103,7 @@ func simulateRelays(settings string) {
 	if err != nil {
 		panic(err)
 	}
-	log, m := slog.New(slog.NewTextHandler(io.Discard, nil)), newMetrics(prometheus.NewRegistry(), &identityFile{})
+	log, m := slog.New(slog.DiscardHandler), newMetrics(prometheus.NewRegistry(), &identityFile{})
 	for _, dir := range dirs {
 		identity := &identityFile{path: filepath.Join(dir, "identity.pem")}
 		if err := identity.load(); err != nil {

@@ -30,13 +30,11 @@ func TestDeletions(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, fleettest.Fleet(t, 2))
 			putRoutes(t, f, "first", 1, 18)
-			h := f.startHub("")
-			r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-			f.waitInSync(r, h)
+			h, r := f.startHubAndRelay()
 			before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 
 			f.store.MustApply(t, remove(f)...)
-			wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+			waitForStatus(t, r, "the relay holds the update back", "permit-deletes")
 			if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 				t.Fatal("the relay has not kept its configuration")
 			}
@@ -44,7 +42,7 @@ func TestDeletions(t *testing.T) {
 			if testutil.ToFloat64(heldBack) != 1 {
 				t.Error("the metrics do not say that an update is held back")
 			}
-			f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+			f.permitDeletions()
 			f.waitInSync(r, h)
 			wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(heldBack) == 0 })
 		})
@@ -58,30 +56,25 @@ func TestPermitWhileAway(t *testing.T) {
 	putRoutes(t, f, "first", 1, 18)
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
+	r := f.startInSync(c, h)
 	var ops []intent.Op
 	for i := 1; i <= 12; i++ {
 		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
 	}
 	f.store.MustApply(t, ops...)
-	wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
-	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	waitForStatus(t, r, "the relay holds the update back", "permit-deletes")
+	mustStop(t, r)
+	f.permitDeletions()
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 50), fleettest.IstioResourceSpec("elsewhere", 0)))
-	f.waitInSync(startRelay(t, c), h)
+	f.startInSync(c, h)
 }
 
 // TestUsedPermit checks that a permit does not count for the objects that an upgraded hub deletes by
 // mistake, although nothing in its store has changed since.
 func TestUsedPermit(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
-	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	h, r := f.startHubAndRelay()
+	f.permitDeletions()
 	c := r.downstream.configurations[fleettest.ClusterPath(1)]
 	permitted := uint64(f.store.Set().Revision())
 	wait.True(t, "the relay has the revision of the permit", func() bool { return c.latest().checkpoint.Revision == permitted })
@@ -107,9 +100,7 @@ func TestUsedPermit(t *testing.T) {
 func TestRevertedDeletion(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 18)
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	h, r := f.startHubAndRelay()
 	var remove, restore []intent.Op
 	for i := 1; i <= 12; i++ {
 		remove = append(remove, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
@@ -139,23 +130,17 @@ func TestRevertedDeletion(t *testing.T) {
 // on an empty disk. The cluster keeps its configuration.
 func TestEmptyHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	h, r := f.startHubAndRelay()
 	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 	h.stop()
 
 	empty := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
 	empty.startHub(h.addr)
 	wait.True(t, "the relay knows that the hub does not know its cluster", func() bool {
-		return strings.Contains(get(t, r, "/status"), "not registered") || strings.Contains(get(t, r, "/status"), "revoked")
+		return strings.Contains(statusOf(t, r), "not registered") || strings.Contains(statusOf(t, r), "revoked")
 	})
-	spec, err := f.authority.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	empty.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)))
-	wait.True(t, "the relay holds the empty configuration back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
+	empty.store.MustApply(t, putAuthority(t, f.authority), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)))
+	waitForStatus(t, r, "the relay holds the empty configuration back", "permit-deletes")
 	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 		t.Error("the relay has not kept its configuration")
 	}

@@ -3,21 +3,16 @@ package relay
 import (
 	"cmp"
 	"context"
-	"crypto/ecdsa"
 	"errors"
-	"io"
 	"log/slog"
-	"net"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
@@ -27,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/server/enrollment"
 	"github.com/meshwright/meshwright/snapshot"
@@ -63,12 +59,18 @@ func newFleet(t testing.TB, store *fleettest.MemoryStore) *fleet {
 	if err != nil {
 		t.Fatal(err)
 	}
+	store.MustApply(t, putAuthority(t, authority))
+	return &fleet{t: t, store: testStore{store}, authority: authority, servers: accesstest.NewAuthority(t)}
+}
+
+// putAuthority returns the operation that stores a relay authority.
+func putAuthority(t testing.TB, authority *access.Authority) intent.Op {
+	t.Helper()
 	spec, err := authority.Spec()
 	if err != nil {
 		t.Fatal(err)
 	}
-	store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec))
-	return &fleet{t: t, store: testStore{store}, authority: authority, servers: accesstest.NewAuthority(t)}
+	return fleettest.PutOp(t, intent.RelayAuthorityPath, spec)
 }
 
 // hub is a running xDS server.
@@ -84,7 +86,7 @@ type hub struct {
 func (f *fleet) startHub(addr string) *hub {
 	f.t.Helper()
 	addr = cmp.Or(addr, "127.0.0.1:0")
-	log := slog.New(slog.NewTextHandler(io.Discard, nil))
+	log := slog.New(slog.DiscardHandler)
 	cache := snapshot.DefaultConfig()
 	cache.Source, cache.Logger = f.store, log
 	h := &hub{snapshots: snapshot.New(cache), tracker: clusters.NewTracker(clusters.TrackerConfig{Store: f.store})}
@@ -149,21 +151,21 @@ func (f *fleet) startHub(addr string) *hub {
 func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 	f.t.Helper()
 	c := DefaultConfig()
-	c.DataDir, c.HubCA, c.Logger = f.t.TempDir(), f.servers.CAFile, slog.New(slog.NewTextHandler(io.Discard, nil))
+	c.DataDir, c.HubCA, c.Logger = f.t.TempDir(), f.servers.CAFile, slog.New(slog.DiscardHandler)
 	c.XDSAddrs, c.HTTPAddr = []string{"127.0.0.1:0"}, "127.0.0.1:0"
 	for _, h := range hubs {
 		c.Hubs = append(c.Hubs, h.addr)
 	}
+	f.writeIdentity(c.DataDir, cluster)
+	return c
+}
+
+func (f *fleet) writeIdentity(dir string, cluster intent.Path) {
+	f.t.Helper()
 	key, _, err := newCertificateRequest()
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	f.writeIdentity(c.DataDir, cluster, key)
-	return c
-}
-
-func (f *fleet) writeIdentity(dir string, cluster intent.Path, key *ecdsa.PrivateKey) {
-	f.t.Helper()
 	certificate, err := f.authority.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
 	if err != nil {
 		f.t.Fatal(err)
@@ -183,6 +185,34 @@ func startRelay(t testing.TB, c Config) *Relay {
 	}
 	t.Cleanup(func() { _ = r.Stop() })
 	return r
+}
+
+// startInSync starts a relay, and waits until it has the hub's configuration.
+func (f *fleet) startInSync(c Config, h *hub) *Relay {
+	f.t.Helper()
+	r := startRelay(f.t, c)
+	f.waitInSync(r, h)
+	return r
+}
+
+// startHubAndRelay starts a hub, and a relay of cluster 1 that is in sync with it.
+func (f *fleet) startHubAndRelay() (*hub, *Relay) {
+	f.t.Helper()
+	h := f.startHub("")
+	return h, f.startInSync(f.config(fleettest.ClusterPath(1), h), h)
+}
+
+func mustStop(t testing.TB, r *Relay) {
+	t.Helper()
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// permitDeletions lets the relay of cluster 1 apply the deletions so far.
+func (f *fleet) permitDeletions() {
+	f.t.Helper()
+	f.store.MustApply(f.t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
 }
 
 // waitInSync waits until a relay has the current configuration of its cluster.
@@ -206,20 +236,10 @@ func versions(snap *snapshot.Snapshot) string {
 	return out
 }
 
-// connectIstiod subscribes to a type like a stock istiod, and returns the stream.
-func connectIstiod(t *testing.T, addr net.Addr, typeURL string) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
+// connectIstiod subscribes to the VirtualServices of a relay like a stock istiod.
+func connectIstiod(t *testing.T, r *Relay) *xdstest.Istiod {
 	t.Helper()
-	conn, err := grpc.NewClient("passthrough:///"+addr.String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL}); err != nil {
-		t.Fatal(err)
-	}
-	return stream
+	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, r.XDSAddr().String()))
+	istiod.Ask("networking.istio.io/v1/VirtualService")
+	return istiod
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
-	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // FuzzDecodeLastKnownGood checks that a file is refused, or decoded to a value that would be written
@@ -57,13 +56,7 @@ func TestStoredConfiguration(t *testing.T) {
 	c, other := f.config(fleettest.ClusterPath(1), h), f.config(fleettest.ClusterPath(0), h)
 	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
 	read := func(path string) []byte { return []byte(testfile.Read(t, path)) }
-	run := func(c Config) {
-		r := startRelay(t, c)
-		f.waitInSync(r, h)
-		if err := r.Stop(); err != nil {
-			t.Fatal(err)
-		}
-	}
+	run := func(c Config) { mustStop(t, f.startInSync(c, h)) }
 	run(c)
 	run(other)
 	older := read(path)
@@ -92,7 +85,7 @@ func TestStoredConfiguration(t *testing.T) {
 			if r.mirror.IsReady() != (test.want == "") {
 				t.Errorf("the relay is ready: %t", r.mirror.IsReady())
 			}
-			if status := get(t, r, "/status"); !strings.Contains(status, test.want) {
+			if status := statusOf(t, r); !strings.Contains(status, test.want) {
 				t.Errorf("status %s, want %q", status, test.want)
 			}
 			if refused := testutil.ToFloat64(r.metrics.refusedFiles); (refused > 0) != (test.want != "") {
@@ -109,8 +102,7 @@ func TestFullDisk(t *testing.T) {
 	putRoutes(t, f, "first", 1, 5)
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
+	r := f.startInSync(c, h)
 	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 
 	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
@@ -121,7 +113,7 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	putRoutes(t, f, "second", 1, 1)
-	wait.True(t, "the relay can't store the update", func() bool { return strings.Contains(get(t, r, "/status"), "can't be stored") })
+	waitForStatus(t, r, "the relay can't store the update", "can't be stored")
 	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 		t.Error("the relay serves a configuration that it has not stored")
 	}
@@ -143,7 +135,7 @@ func TestUnfinishedFiles(t *testing.T) {
 	for _, name := range []string{".last-known-good1234", ".revision1234"} {
 		testfile.Write(t, filepath.Join(dir, name), "half of it")
 	}
-	f.waitInSync(startRelay(t, c), h)
+	f.startInSync(c, h)
 	files, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)

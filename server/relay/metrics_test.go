@@ -11,9 +11,7 @@ import (
 // dashboard of relays.
 func TestMetrics(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	_, r := f.startHubAndRelay()
 	metricstest.CheckTable(t, r.registry, "meshwright_relay_", "../../docs/relay.md")
 	metricstest.CheckFiles(t, r.registry, "../../deploy/monitoring/relay/*", "../../docs/troubleshooting.md")
 }

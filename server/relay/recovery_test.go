@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
@@ -42,9 +40,7 @@ func regionRole(t *testing.T, i int) intent.Op {
 func TestIstioRevision(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 3)
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	h, r := f.startHubAndRelay()
 	spec := fleettest.ClusterSpec(1)
 	spec.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"}
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
@@ -69,11 +65,7 @@ func TestNewAuthority(t *testing.T) {
 		t.Fatal(err)
 	}
 	next.Certificates = append(next.Certificates, f.authority.Certificates...)
-	spec, err := next.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	f.store.MustApply(t, fleettest.PutOp(t, intent.RelayAuthorityPath, spec))
+	f.store.MustApply(t, putAuthority(t, next))
 	wait.True(t, "the first relay knows the authority without any change", func() bool {
 		return slices.ContainsFunc(region.identity.current.Load().authorities, next.Certificates[0].Equal)
 	})
@@ -86,43 +78,19 @@ func TestNewAuthority(t *testing.T) {
 func TestNewStore(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 30)
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
-	istiod := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService")
-	first, err := istiod.Recv()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := istiod.Send(&discovery.DiscoveryRequest{TypeUrl: first.TypeUrl, ResponseNonce: first.Nonce, VersionInfo: first.VersionInfo}); err != nil {
-		t.Fatal(err)
-	}
+	h, r := f.startHubAndRelay()
+	istiod := connectIstiod(t, r)
+	istiod.Ack(istiod.Next())
 	h.stop()
 
 	other := &fleet{t: t, store: testStore{fleettest.Fleet(t, 2)}, authority: f.authority, servers: f.servers}
-	spec, err := f.authority.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	ops := []intent.Op{fleettest.PutOp(t, intent.RelayAuthorityPath, spec)}
+	ops := []intent.Op{putAuthority(t, f.authority)}
 	for i := 1; i <= 30; i++ {
 		ops = append(ops, route(t, i, "second"))
 	}
 	other.store.MustApply(t, ops...)
 	other.waitInSync(r, other.startHub(h.addr))
-	received := make(chan error, 1)
-	go func() {
-		_, err := istiod.Recv()
-		received <- err
-	}()
-	select {
-	case err := <-received:
-		if err != nil {
-			t.Error(err)
-		}
-	case <-time.After(wait.Limit):
-		t.Error("the istiod does not get the new configuration")
-	}
+	istiod.Next()
 }
 
 // TestRefusedCluster checks that a relay which may not have one of its clusters any more
@@ -132,7 +100,7 @@ func TestRefusedCluster(t *testing.T) {
 	f.store.MustApply(t, regionRole(t, 1))
 	h := f.startHub("")
 	r := startRelay(t, f.region([]int{1}, h))
-	wait.True(t, "both clusters are connected", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
+	wait.True(t, "both clusters are connected", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
 	own := func() time.Time {
 		s := r.startedLinks()[0].status
 		s.mu.Lock()
@@ -141,9 +109,9 @@ func TestRefusedCluster(t *testing.T) {
 	}
 	since := own()
 	f.store.MustApply(t, fleettest.RemoveOp("/v2/role-bindings/region-1"))
-	wait.True(t, "one cluster is refused", func() bool { return strings.Contains(get(t, r, "/status"), "the role edge") })
+	waitForStatus(t, r, "one cluster is refused", "the role edge")
 	f.store.MustApply(t, regionRole(t, 1))
-	wait.True(t, "both clusters are connected again", func() bool { return strings.Count(get(t, r, "/status"), `"connected":true`) == 2 })
+	wait.True(t, "both clusters are connected again", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
 	if own() != since {
 		t.Error("the other cluster was interrupted")
 	}
@@ -161,21 +129,8 @@ func TestManyClusters(t *testing.T) {
 	}
 	f.store.MustApply(t, ops...)
 	r := startRelay(t, f.region(others, f.startHub("")))
-	wait.True(t, "all clusters have their configuration", func() bool { return strings.Count(get(t, r, "/status"), `"revision":2`) == 11 })
-	received := make(chan error, 1)
-	istiod := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService")
-	go func() {
-		_, err := istiod.Recv()
-		received <- err
-	}()
-	select {
-	case err := <-received:
-		if err != nil {
-			t.Error(err)
-		}
-	case <-time.After(wait.Limit):
-		t.Error("the istiod is not served")
-	}
+	wait.True(t, "all clusters have their configuration", func() bool { return strings.Count(statusOf(t, r), `"revision":2`) == 11 })
+	connectIstiod(t, r).Next()
 }
 
 // TestLongList checks that a relay with more resources than it can list in a request still
@@ -189,27 +144,22 @@ func TestLongList(t *testing.T) {
 	maxListBytes = 3 << 10
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	r := f.startInSync(c, h)
+	mustStop(t, r)
 	f.store.MustApply(t, fleettest.RemoveOp(fleettest.IstioResourcePath(0, 1)))
-	f.waitInSync(startRelay(t, c), h)
+	f.startInSync(c, h)
 }
 
 // TestBundleDelivery checks that a relay follows when its cluster takes bundles instead, and
 // back.
 func TestBundleDelivery(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	h, r := f.startHubAndRelay()
 	spec := fleettest.ClusterSpec(1)
 	spec.Delivery = intent.DeliverBundle
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1"))
-	wait.True(t, "the relay holds the update back", func() bool { return strings.Contains(get(t, r, "/status"), "permit-deletes") })
-	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{DeletionsPermittedUntil: intent.ThisRevision}))
+	waitForStatus(t, r, "the relay holds the update back", "permit-deletes")
+	f.permitDeletions()
 	f.waitInSync(r, h)
 	f.store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1), "index", "1"))
 	f.waitInSync(r, h)

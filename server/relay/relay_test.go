@@ -2,8 +2,6 @@ package relay
 
 import (
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -39,21 +38,17 @@ func TestOffline(t *testing.T) {
 	putRoutes(t, f, "first", 1, 200)
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
+	r := f.startInSync(c, h)
 	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 	h.stop()
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, r)
 
 	r = startRelay(t, c)
 	if !r.mirror.IsReady() || versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 		t.Fatal("without a hub, the relay does not serve its stored configuration")
 	}
-	response, err := connectIstiod(t, r.XDSAddr(), "networking.istio.io/v1/VirtualService").Recv()
-	if err != nil || len(response.Resources) < 200 {
-		t.Fatalf("an istiod gets %d resources, %v", len(response.GetResources()), err)
+	if n := len(connectIstiod(t, r).Next().Resources); n < 200 {
+		t.Fatalf("an istiod gets %d resources", n)
 	}
 
 	putRoutes(t, f, "second", 1, 3)
@@ -72,18 +67,20 @@ func TestOffline(t *testing.T) {
 	}
 }
 
-func get(t *testing.T, r *Relay, path string) string {
+// statusOf returns the status page of a relay.
+func statusOf(t *testing.T, r *Relay) string {
 	t.Helper()
-	response, err := http.Get("http://" + r.HTTPAddr().String() + path)
+	page, err := process.Get("http://" + r.HTTPAddr().String() + "/status")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(body)
+	return page
+}
+
+// waitForStatus waits until the status page has the text that shows a condition.
+func waitForStatus(t *testing.T, r *Relay, condition, text string) {
+	t.Helper()
+	wait.True(t, condition, func() bool { return strings.Contains(statusOf(t, r), text) })
 }
 
 // TestThreeDaysAway checks that a relay that was away for three days and 10,000 changes gets
@@ -93,11 +90,8 @@ func TestThreeDaysAway(t *testing.T) {
 	putRoutes(t, f, "first", 1, 100)
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	r := f.startInSync(c, h)
+	mustStop(t, r)
 	h.stop()
 
 	for i := range 10_000 {
@@ -118,14 +112,8 @@ func TestChain(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 20)
 	h := f.startHub("")
-	c := f.config(fleettest.ClusterPath(0), h)
-	c.Clusters, c.XDSTLSAddr = []string{"edge/c1"}, "127.0.0.1:0"
-	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
-	f.store.MustApply(t, fleettest.PutOp(t, "/v2/role-bindings/region", &intent.RoleBindingSpec{
-		Role: intent.Edge, Cluster: "edge/c1", Subjects: []intent.Subject{{User: "spiffe://meshwright/edge/edge/c0"}},
-	}))
-	region := startRelay(t, c)
-	f.waitInSync(region, h)
+	f.store.MustApply(t, regionRole(t, 1))
+	region := f.startInSync(f.region([]int{1}, h), h)
 
 	var leaves []*Relay
 	for i := range 2 {
@@ -135,9 +123,8 @@ func TestChain(t *testing.T) {
 	}
 	putRoutes(t, f, "second", 1, 3)
 	f.waitInSync(leaves[1], h)
-	response, err := connectIstiod(t, leaves[1].XDSAddr(), "networking.istio.io/v1/VirtualService").Recv()
-	if err != nil || len(response.Resources) < 20 {
-		t.Errorf("an istiod at the end gets %d resources, %v", len(response.GetResources()), err)
+	if n := len(connectIstiod(t, leaves[1]).Next().Resources); n < 20 {
+		t.Errorf("an istiod at the end gets %d resources", n)
 	}
 
 	// The hub gets the report of a relay that it does not see.
@@ -151,8 +138,8 @@ func TestChain(t *testing.T) {
 
 	// A revocation also reaches relays that the hub does not see.
 	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{CertificatesValidFrom: time.Now().Add(time.Second)}))
-	wait.True(t, "the revoked relay is refused", func() bool { return strings.Contains(get(t, leaves[1], "/status"), "revoked") })
-	if status := get(t, leaves[0], "/status"); !strings.Contains(status, `"connected":true`) {
+	waitForStatus(t, leaves[1], "the revoked relay is refused", "revoked")
+	if status := statusOf(t, leaves[0]); !strings.Contains(status, `"connected":true`) {
 		t.Errorf("the relay of the other cluster: %s", status)
 	}
 }

@@ -82,8 +82,7 @@ func TestSlowLink(t *testing.T) {
 	if err := os.Remove(c.identityPath()); err != nil {
 		t.Fatal(err)
 	}
-	r := startRelay(t, c)
-	f.waitInSync(r, h)
+	r := f.startInSync(c, h)
 	wait.True(t, "the timeouts are short again", func() bool {
 		r.upstream.mu.Lock()
 		defer r.upstream.mu.Unlock()

@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
@@ -21,9 +22,7 @@ import (
 // does not ask for it again and again.
 func TestNewerHub(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	h, r := f.startHubAndRelay()
 	h.stop()
 
 	c := r.downstream.configurations[fleettest.ClusterPath(1)]
@@ -43,9 +42,7 @@ func TestNewerHub(t *testing.T) {
 // checkpoint describes, and not again and again if that does not help.
 func TestWrongCheckpoint(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
-	h := f.startHub("")
-	r := startRelay(t, f.config(fleettest.ClusterPath(1), h))
-	f.waitInSync(r, h)
+	h, r := f.startHubAndRelay()
 	h.stop()
 	c := r.downstream.configurations[fleettest.ClusterPath(1)]
 	described := proto.CloneOf(c.latest().checkpoint)
@@ -95,20 +92,13 @@ func TestOlderRelay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).DeltaAggregatedResources(metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, typeURL := range []string{"networking.istio.io/v1/VirtualService", checkpoint.TypeURL} {
-		if err := stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: typeURL}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	var last *discovery.DeltaDiscoveryResponse
-	for last.GetTypeUrl() != checkpoint.TypeURL {
-		if last, err = stream.Recv(); err != nil {
-			t.Fatal(err)
-		}
+	ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version)
+	older := xdstest.NewDelta(ctx, t, discovery.NewAggregatedDiscoveryServiceClient(conn))
+	older.Ask("networking.istio.io/v1/VirtualService", nil)
+	older.Ask(checkpoint.TypeURL, nil)
+	last := older.Next()
+	for last.TypeUrl != checkpoint.TypeURL {
+		last = older.Next()
 	}
 	signed := &relaypb.SignedCheckpoint{}
 	if err := last.Resources[0].Resource.UnmarshalTo(signed); err != nil {

@@ -33,7 +33,7 @@ func TestUnreadyHub(t *testing.T) {
 	unready.store.Ready = make(chan struct{})
 	other := unready.startHub("")
 	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // it most likely begins with the other one
-	f.waitInSync(startRelay(t, c), h)
+	f.startInSync(c, h)
 }
 
 // TestHubBehind checks that a relay does not stay with a hub that is behind it.
@@ -42,15 +42,12 @@ func TestHubBehind(t *testing.T) {
 	f.store.MustApply(t, regionRole(t, 1))
 	h, current := f.startHub(""), f.startHub("")
 	region := startRelay(t, f.region([]int{1}, h))
-	wait.True(t, "both clusters have their configuration", func() bool { return strings.Count(get(t, region, "/status"), `"revision":0`) == 0 })
+	wait.True(t, "both clusters have their configuration", func() bool { return strings.Count(statusOf(t, region), `"revision":0`) == 0 })
 	h.stop()
 	putRoutes(t, f, "second", 1, 1)
 	c := f.config(fleettest.ClusterPath(1), current)
-	r := startRelay(t, c)
-	f.waitInSync(r, current)
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	r := f.startInSync(c, current)
+	mustStop(t, r)
 	behind := region.XDSTLSAddr().String()
 	c.Hubs = []string{behind, behind, behind, current.addr} // it most likely begins with the one that is behind
 	r = startRelay(t, c)
@@ -64,21 +61,16 @@ func TestHubCutOff(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	cutOff := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), cutOff)
-	r := startRelay(t, c)
-	f.waitInSync(r, cutOff)
+	r := f.startInSync(c, cutOff)
 	cutOff.isCutOff.Store(true)
-	wait.True(t, "the relay has left the hub", func() bool { return strings.Contains(get(t, r, "/status"), "may be behind") })
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	waitForStatus(t, r, "the relay has left the hub", "may be behind")
+	mustStop(t, r)
 	putRoutes(t, f, "second", 1, 1)
 	r = startRelay(t, c)
 	f.waitInSync(r, cutOff)
-	if err := r.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, r)
 	c.Hubs = append(c.Hubs, f.startHub("").addr)
 	r = startRelay(t, c)
-	wait.True(t, "the other hub serves the relay", func() bool { return strings.Contains(get(t, r, "/status"), `"connected":true`) })
-	f.waitInSync(startRelay(t, f.config(fleettest.ClusterPath(0), cutOff)), cutOff)
+	waitForStatus(t, r, "the other hub serves the relay", `"connected":true`)
+	f.startInSync(f.config(fleettest.ClusterPath(0), cutOff), cutOff)
 }

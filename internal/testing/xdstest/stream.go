@@ -1,0 +1,93 @@
+package xdstest
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/testing/wait"
+)
+
+// Stream is the client's end of a stream, for either protocol.
+type Stream[Request, Response any] struct {
+	Responses chan *Response // that have arrived; closed when the stream ends
+
+	t      testing.TB
+	stream grpc.BidiStreamingClient[Request, Response]
+	err    error // read it when Responses is closed
+}
+
+func open[Request, Response any, S grpc.BidiStreamingClient[Request, Response]](
+	ctx context.Context, t testing.TB, method func(context.Context, ...grpc.CallOption) (S, error), options ...grpc.CallOption,
+) *Stream[Request, Response] {
+	t.Helper()
+	stream, err := method(ctx, options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &Stream[Request, Response]{t: t, stream: stream, Responses: make(chan *Response, 1000)}
+	go func() {
+		defer close(s.Responses)
+		for {
+			r, err := stream.Recv()
+			if err != nil {
+				s.err = err
+				return
+			}
+			s.Responses <- r
+		}
+	}()
+	return s
+}
+
+// Send sends a request.
+func (s *Stream[Request, Response]) Send(r *Request) {
+	s.t.Helper()
+	if err := s.stream.Send(r); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// Next waits for the next response.
+func (s *Stream[Request, Response]) Next() *Response {
+	s.t.Helper()
+	select {
+	case r, ok := <-s.Responses:
+		if !ok {
+			s.t.Fatalf("the stream ended: %v", s.err)
+		}
+		return r
+	case <-time.After(wait.Limit):
+		s.t.Fatal("no response")
+	}
+	return nil
+}
+
+// End waits for the end of the stream and returns its status.
+func (s *Stream[Request, Response]) End() codes.Code {
+	s.t.Helper()
+	timeout := time.After(wait.Limit)
+	for {
+		select {
+		case _, ok := <-s.Responses:
+			if !ok {
+				return status.Code(s.err)
+			}
+		case <-timeout:
+			s.t.Fatal("the stream does not end")
+		}
+	}
+}
+
+// Close ends the stream from the client's side, and waits until the server has ended it.
+func (s *Stream[Request, Response]) Close() {
+	s.t.Helper()
+	if err := s.stream.CloseSend(); err != nil {
+		s.t.Fatal(err)
+	}
+	s.End()
+}
