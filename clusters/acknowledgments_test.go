@@ -5,7 +5,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestAcknowledgedByAllConnections checks that a cluster has acknowledged a
@@ -75,7 +74,7 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	want[1] = intent.Acknowledgment{Cluster: clusterA, Type: virtualServices, Version: "v3", Revision: 6, At: at(9)}
 	taken = tr.TakeAcknowledgments()
 	diff(t, "acknowledgments after a failure", want, taken)
-	m.apply(t, state.Command{Kind: state.Acknowledge, Acknowledgments: taken})
+	storeAcknowledgments(t, m, taken)
 
 	tr = NewTracker(TrackerConfig{Store: m, Now: newClock()})
 	diff(t, "status after a restart", response.XDSStatus{

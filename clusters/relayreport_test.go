@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
 // TestRelayReports checks which reports of relays are stored, and when: a change at once,
 // other numbers of proxies after a minute, and no news after an hour.
 func TestRelayReports(t *testing.T) {
-	m, now := newStore(t, map[string][]string{"a": nil}), epoch
+	m, now := newStore(t, map[string][]string{"a": nil}), fleettest.Epoch
 	tr := NewTracker(TrackerConfig{Store: m, Now: func() time.Time { return now }})
 	report := func(proxies, used int) *intent.RelayReport {
 		r := &intent.RelayReport{Version: "1", Istiods: []intent.Istiod{{Name: "i", Version: "1.29.6", Proxies: proxies, SyncedProxies: proxies}}, Objects: 2, Used: used}
@@ -24,7 +24,7 @@ func TestRelayReports(t *testing.T) {
 	take := func() *intent.RelayReport {
 		taken := tr.TakeAcknowledgments()
 		if len(taken) > 0 {
-			m.apply(t, state.Command{Kind: state.Acknowledge, Acknowledgments: taken})
+			storeAcknowledgments(t, m, taken)
 			stored++
 		}
 		return m.Set().Acknowledged(clusterA)[intent.RelayType].Relay
@@ -66,7 +66,7 @@ func TestRelayReports(t *testing.T) {
 		tr.RecordReport(clusterA, "hash", 3, failing(text))
 		diff(t, "an error is news, and another text is not", failing("reset from port 1"), take())
 	}
-	m.deleteCluster(t, "a")
+	m.MustApply(t, fleettest.RemoveOp(clusterA))
 	tr.RecordReport(clusterA, "hash", 3, report(1, 1))
 	take()
 	if len(tr.pending) != 0 {

@@ -1,52 +1,22 @@
 package clusters
 
 import (
-	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-var epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-
-// memoryStore is a store without a log. It applies commands to a real Set.
-type memoryStore struct{ set atomic.Pointer[state.Set] }
-
-func (m *memoryStore) Set() *state.Set { return m.set.Load() }
-
-func (m *memoryStore) apply(t testing.TB, c state.Command) {
-	t.Helper()
-	c.At = epoch
-	next, _, err := m.Set().Apply(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	m.set.Store(next)
-}
-
 // newStore returns a store with clusters, each with its authorities.
-func newStore(t testing.TB, clusters map[string][]string) *memoryStore {
+func newStore(t testing.TB, clusters map[string][]string) *fleettest.MemoryStore {
 	t.Helper()
-	m := &memoryStore{}
-	m.set.Store(state.NewSet())
+	m := fleettest.NewMemoryStore()
 	for name, authorities := range clusters {
-		o := &intent.Object{Path: intent.ClusterPath("edge", name), Metadata: intent.Metadata{Name: name}, Spec: &intent.ClusterSpec{Authorities: authorities}}
-		o.Normalize()
-		if err := o.Validate(); err != nil {
-			t.Fatal(err)
-		}
-		m.apply(t, state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+		m.MustApply(t, fleettest.PutOp(t, intent.ClusterPath("edge", name), &intent.ClusterSpec{Authorities: authorities}))
 	}
 	return m
-}
-
-func (m *memoryStore) deleteCluster(t testing.TB, name string) {
-	t.Helper()
-	m.apply(t, state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", name)}}})
 }
 
 func TestResolve(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 const virtualServices, serviceEntries = "networking.istio.io/VirtualService", "networking.istio.io/ServiceEntry"
@@ -17,17 +19,24 @@ var clusterA = intent.ClusterPath("edge", "a")
 
 // newClock returns a clock that moves on by a second at each call.
 func newClock() func() time.Time {
-	now := epoch
+	now := fleettest.Epoch
 	return func() time.Time {
 		now = now.Add(time.Second)
 		return now
 	}
 }
 
-func at(second int) time.Time { return epoch.Add(time.Duration(second) * time.Second) }
+func at(second int) time.Time { return fleettest.Epoch.Add(time.Duration(second) * time.Second) }
 
-func newTracker(m *memoryStore) *Tracker {
+func newTracker(m *fleettest.MemoryStore) *Tracker {
 	return NewTracker(TrackerConfig{Store: m, Member: "hub-0", Now: newClock()})
+}
+
+func storeAcknowledgments(t *testing.T, m *fleettest.MemoryStore, taken []intent.Acknowledgment) {
+	t.Helper()
+	if err := m.Run(state.Command{Kind: state.Acknowledge, At: fleettest.Epoch, Acknowledgments: taken}); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func diff(t *testing.T, what string, want, got any) {
@@ -48,14 +57,14 @@ func TestDeletedClustersAreForgotten(t *testing.T) {
 	keep := tr.Connect(intent.ClusterPath("edge", "keep"), response.Peer{})
 	defer keep.Close()
 	for i := range 20 {
-		c := tr.Connect(intent.ClusterPath("edge", fmt.Sprint("c", i)), response.Peer{})
+		c := tr.Connect(fleettest.ClusterPath(i), response.Peer{})
 		c.Sent(virtualServices, "v1", 1)
 		c.Acknowledged(virtualServices, "v1")
 		if i%2 == 0 { // its connection ends before the cluster does
 			c.Close()
-			m.deleteCluster(t, fmt.Sprint("c", i))
+			m.MustApply(t, fleettest.RemoveOp(fleettest.ClusterPath(i)))
 		} else {
-			m.deleteCluster(t, fmt.Sprint("c", i))
+			m.MustApply(t, fleettest.RemoveOp(fleettest.ClusterPath(i)))
 			c.Close()
 		}
 	}

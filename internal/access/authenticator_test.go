@@ -343,10 +343,7 @@ func TestInvalidConfig(t *testing.T) {
 func FuzzToken(f *testing.F) {
 	f.Add("eyJhbGciOiJub25lIn0.eyJpc3MiOiJodHRwczovL2EifQ.")
 	f.Add("a.b.c")
-	v, err := access.New(access.Config{Issuers: []string{"https://a"}, JWKS: "/dev/null", Audiences: []string{"a"}, Logger: slog.New(slog.DiscardHandler), Now: time.Now})
-	if err != nil {
-		f.Fatal(err)
-	}
+	v := newAuthenticator(f, func(c *access.Config) { c.Issuers, c.JWKS = []string{"https://a"}, "/dev/null" })
 	f.Fuzz(func(t *testing.T, token string) {
 		if id, err := v.Authenticate(context.Background(), nil, []string{"Bearer " + token}); err == nil {
 			t.Fatalf("the token %q is accepted for %+v", token, id)
@@ -361,10 +358,7 @@ func FuzzCertificate(f *testing.F) {
 	f.Add("alice", "admins", "")
 	f.Add("https://a#b", "https://a#b", "spiffe://a/edge/acme/shop-1")
 	f.Add("", "", "spiffe://a/edge/acme/shop-1/x")
-	v, err := access.New(access.Config{Logger: slog.New(slog.DiscardHandler), Now: time.Now})
-	if err != nil {
-		f.Fatal(err)
-	}
+	v := newAuthenticator(f, func(*access.Config) {})
 	f.Fuzz(func(t *testing.T, common, organization, id string) {
 		leaf := &x509.Certificate{Subject: pkix.Name{CommonName: common, Organization: []string{organization}}, NotAfter: time.Now().Add(time.Hour)}
 		if u, err := url.Parse(id); err == nil && id != "" {

@@ -46,6 +46,16 @@ func newKey(t *testing.T) *ecdsa.PrivateKey {
 	return key
 }
 
+// mustIssue returns the certificate of a relay with a new key.
+func mustIssue(t *testing.T, a *access.Authority, cluster string, now time.Time) *x509.Certificate {
+	t.Helper()
+	certificate, err := a.IssueEdgeCertificate(cluster, newKey(t).Public(), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return certificate
+}
+
 func pemOf(kind string, der []byte) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 }
@@ -59,10 +69,7 @@ func TestEdgeCertificate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	certificate, err := a.IssueEdgeCertificate("acme/shop-1", newKey(t).Public(), now)
-	if err != nil {
-		t.Fatal(err)
-	}
+	certificate := mustIssue(t, a, "acme/shop-1", now)
 	pool := x509.NewCertPool()
 	pool.AddCert(a.Certificates[0])
 	chains, err := certificate.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
@@ -93,10 +100,7 @@ func TestEdgeCertificate(t *testing.T) {
 func TestEdgeCertificateEnds(t *testing.T) {
 	a := newRelayAuthority(t, time.Now())
 	end := a.Certificates[0].NotAfter
-	certificate, err := a.IssueEdgeCertificate("acme/a", newKey(t).Public(), end.Add(-time.Hour))
-	if err != nil {
-		t.Fatal(err)
-	}
+	certificate := mustIssue(t, a, "acme/a", end.Add(-time.Hour))
 	if !certificate.NotAfter.Equal(end) {
 		t.Errorf("the certificate is valid until %s, its authority until %s", certificate.NotAfter, end)
 	}
@@ -213,15 +217,12 @@ func TestRevocation(t *testing.T) {
 		{time.Hour, "created revoked; created revoked recreated"},
 		{2 * time.Hour, "created revoked recreated; created revoked recreated"},
 	} {
-		certificate, err := authority.IssueEdgeCertificate("acme/a", newKey(t).Public(), now.Add(test.issuedAfter))
-		if err != nil {
-			t.Fatal(err)
-		}
+		certificate := mustIssue(t, authority, "acme/a", now.Add(test.issuedAfter))
 		relay, err := authority.IdentifyRelay(certificate, now.Add(3*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}
-		other, err := own.Authenticate(t.Context(), &tls.ConnectionState{PeerCertificates: []*x509.Certificate{certificate}, VerifiedChains: [][]*x509.Certificate{{certificate}}}, nil)
+		other, err := own.Authenticate(t.Context(), connection(tls.Certificate{Leaf: certificate}), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -251,10 +252,7 @@ func TestRevocation(t *testing.T) {
 func TestIdentifyRelay(t *testing.T) {
 	now := time.Now()
 	a := newRelayAuthority(t, now)
-	certificate, err := a.IssueEdgeCertificate("acme/a", newKey(t).Public(), now)
-	if err != nil {
-		t.Fatal(err)
-	}
+	certificate := mustIssue(t, a, "acme/a", now)
 	for name, test := range map[string]struct {
 		authority *access.Authority
 		at        time.Time
