@@ -8,7 +8,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/admission"
-	"github.com/meshwright/meshwright/snapshot/affected"
 )
 
 // BenchmarkOneChange measures the build after a change of one access point, which affects
@@ -19,8 +18,7 @@ func BenchmarkOneChange(b *testing.B) {
 		b.Run(fmt.Sprint(intents), func(b *testing.B) {
 			clusters := max(2, intents/20)
 			m := largeFleet(b, intents, clusters)
-			cache := newWatchedCache(m)
-			cache.buildAll(m.Set())
+			cache := newBuiltCache(m)
 			ap := fleettest.InboundPath(0, 0) + "/clients/c/access-points/ap"
 			before := counters(b, cache.metrics)["meshwright_snapshot_clusters_changed_total"]
 			b.ReportAllocs()
@@ -84,11 +82,9 @@ func heap() float64 {
 // BenchmarkValidate measures the validation of a write before it is proposed.
 func BenchmarkValidate(b *testing.B) {
 	m := largeFleet(b, 1_000, 50)
-	old := m.Set()
-	m.MustApply(b, fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
-	transactions, _ := m.Since(old.Revision())
+	old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
 	for b.Loop() {
-		if _, err := admission.ValidateChanges(old, m.Set(), affected.ChangesOf(transactions), nil); err != nil {
+		if _, err := admission.ValidateChanges(old, next, changes, nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -98,24 +94,20 @@ func BenchmarkValidate(b *testing.B) {
 // clusters call one service. It measures the validation and the build.
 func BenchmarkServiceWithManyClients(b *testing.B) {
 	for _, clusters := range []int{100, 400, 1_600} {
-		m := fleettest.NewMemoryStore()
-		group := fleettest.GroupSpec("shop", 0, 0)
-		for i := range clusters {
-			m.MustApply(b, fleettest.PutOp(b, fleettest.ClusterPath(i), fleettest.ClusterSpec(i)))
-			group.Placements[1].Clusters = append(group.Placements[1].Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: fmt.Sprint("c", i+1)})
+		m, group := fleettest.Clusters(b, clusters), fleettest.GroupSpec("shop", 0, 0)
+		for i := 1; i < clusters-1; i++ {
+			group.Placements[1].Clusters = append(group.Placements[1].Clusters, fleettest.ClusterRefs(i)...)
 		}
-		group.Placements[1].Clusters = group.Placements[1].Clusters[:clusters-1]
-		m.MustApply(b, fleettest.PutOp(b, fleettest.GroupPath(0), group), fleettest.PutOp(b, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+		m.MustApply(b, fleettest.GroupOps(b, 0, group)...)
 		m.MustApply(b, fleettest.ServiceOps(b, 0, 0)...)
 		b.Run(fmt.Sprint(clusters), func(b *testing.B) {
 			cache := newCache(m)
 			cache.buildAll(m.Set())
 			for b.Loop() {
-				old, spec := m.Set(), fleettest.ClusterSpec(1)
-				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(old.Revision())%1000}
-				m.MustApply(b, fleettest.PutOp(b, fleettest.ClusterPath(1), spec))
-				transactions, _ := m.Since(old.Revision())
-				if _, err := admission.ValidateChanges(old, m.Set(), affected.ChangesOf(transactions), nil); err != nil {
+				spec := fleettest.ClusterSpec(1)
+				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(m.Set().Revision())%1000}
+				old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.ClusterPath(1), spec))
+				if _, err := admission.ValidateChanges(old, next, changes, nil); err != nil {
 					b.Fatal(err)
 				}
 				cache.buildAll(m.Set())
@@ -128,15 +120,9 @@ func BenchmarkServiceWithManyClients(b *testing.B) {
 // intents each. The groups are spread over the clusters.
 func largeFleet(b testing.TB, n, clusters int) *fleettest.MemoryStore {
 	b.Helper()
-	m := fleettest.NewMemoryStore()
-	for i := range clusters {
-		m.MustApply(b, fleettest.PutOp(b, fleettest.ClusterPath(i), fleettest.ClusterSpec(i)))
-	}
+	m := fleettest.Clusters(b, clusters)
 	for g, made := 0, 0; made < n; g++ {
-		ops := []intent.Op{
-			fleettest.PutOp(b, fleettest.GroupPath(g), fleettest.GroupSpec(fmt.Sprint("ns", g), g%clusters, (g+1)%clusters)),
-			fleettest.PutOp(b, fleettest.GroupPath(g)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
-		}
+		ops := fleettest.GroupOps(b, g, fleettest.GroupSpec(fmt.Sprint("ns", g), g%clusters, (g+1)%clusters))
 		for i := 0; i < 10 && made < n; i++ {
 			ops = append(ops, fleettest.ServiceOps(b, g, i)...)
 			made += 3

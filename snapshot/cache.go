@@ -95,6 +95,16 @@ func New(config Config) *Cache {
 	}
 }
 
+// entry returns the entry of a cluster, and adds one if there is none. The caller holds mu.
+func (c *Cache) entry(cluster intent.Path) *clusterEntry {
+	entry := c.clusters[cluster]
+	if entry == nil {
+		entry = &clusterEntry{}
+		c.clusters[cluster] = entry
+	}
+	return entry
+}
+
 // Snapshot returns the current snapshot of a watched cluster. It is nil until Run has
 // built it, and for an unknown cluster.
 func (c *Cache) Snapshot(cluster intent.Path) *Snapshot {

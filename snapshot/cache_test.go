@@ -14,7 +14,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -22,6 +21,13 @@ import (
 // startCache runs a Cache and waits until it has built everything in the store.
 func startCache(t testing.TB, m *fleettest.MemoryStore) *Cache {
 	t.Helper()
+	cache := runCache(t, m)
+	waitUntilBuilt(t, m, cache)
+	return cache
+}
+
+// runCache runs a Cache until the test ends.
+func runCache(t testing.TB, m *fleettest.MemoryStore) *Cache {
 	cache := newWatchedCache(m)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -32,7 +38,6 @@ func startCache(t testing.TB, m *fleettest.MemoryStore) *Cache {
 		}
 	}()
 	t.Cleanup(func() { cancel(); <-done })
-	waitUntilBuilt(t, m, cache)
 	return cache
 }
 
@@ -111,11 +116,7 @@ func TestChangeWakesAffectedClusters(t *testing.T) {
 func TestNoSnapshotBeforeStoreIsReady(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	m.Ready = make(chan struct{})
-	cache := newWatchedCache(m)
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() { defer close(done); _ = cache.Run(ctx) }()
-	t.Cleanup(func() { cancel(); <-done })
+	cache := runCache(t, m)
 
 	w := cache.Watch(fleettest.ClusterPath(0))
 	defer w.Stop()
@@ -206,17 +207,14 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 	for _, path := range [][2]intent.Path{{fleettest.IstioResourcePath(0, 0), fleettest.IstioResourcePath(0, 1)}, {fleettest.IstioResourcePath(0, 1), fleettest.IstioResourcePath(0, 0)}} {
 		m := fleettest.Fleet(t, 2)
 		m.MustApply(t, fleettest.PutOp(t, path[0], fleettest.IstioResourceSpec("x", 0)))
-		cache := newWatchedCache(m)
-		cache.buildAll(m.Set())
-		old := m.Set()
-		m.MustApply(t, fleettest.RemoveOp(path[0]), fleettest.PutOp(t, path[1], fleettest.IstioResourceSpec("x", 0)))
+		cache := newBuiltCache(m)
+		old, next, changes := m.MustChange(t, fleettest.RemoveOp(path[0]), fleettest.PutOp(t, path[1], fleettest.IstioResourceSpec("x", 0)))
 		cache.buildAll(m.Set())
 		if o := cache.Snapshot(fleettest.ClusterPath(0)).Resources(resource.VirtualService).Get("shop/x"); o == nil || o.Origins[0] != path[1] {
 			t.Errorf("from %s to %s: the object is %v", path[0].Name(), path[1].Name(), o)
 		}
 
-		transactions, _ := m.Since(old.Revision())
-		diff, err := Preview(old, m.Set(), affected.ChangesOf(transactions), nil)
+		diff, err := Preview(old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -232,8 +230,7 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 func TestPanicKeepsLastObjects(t *testing.T) {
 	m := fleettest.Fleet(t, 2)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("x", 1)))
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache := newBuiltCache(m)
 
 	newSpec := resource.Types[resource.VirtualService].NewSpec
 	resource.Types[resource.VirtualService].NewSpec = func() proto.Message { panic("a defect") }
@@ -267,8 +264,7 @@ func TestPanicInFirstBuild(t *testing.T) {
 	newSpec := resource.Types[resource.VirtualService].NewSpec
 	defer func() { resource.Types[resource.VirtualService].NewSpec = newSpec }()
 	resource.Types[resource.VirtualService].NewSpec = func() proto.Message { panic("a defect") }
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache := newBuiltCache(m)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), fleettest.IstioResourceSpec("y", 1)))
 	cache.buildAll(m.Set()) // panics again
 	if !cache.Snapshot(fleettest.ClusterPath(0)).IsComplete() || cache.Snapshot(fleettest.ClusterPath(1)).IsComplete() {
@@ -292,6 +288,13 @@ func newWatchedCache(m *fleettest.MemoryStore) *Cache {
 	for cluster := range m.Set().List(intent.KindCluster, "") {
 		cache.Watch(cluster.Path)
 	}
+	return cache
+}
+
+// newBuiltCache is like newWatchedCache, and builds all snapshots.
+func newBuiltCache(m *fleettest.MemoryStore) *Cache {
+	cache := newWatchedCache(m)
+	cache.buildAll(m.Set())
 	return cache
 }
 
@@ -319,11 +322,8 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 	for i, name := range []intent.Path{"a", "b", "c"} {
 		ops = append(ops, fleettest.PutOp(t, tg+"/outbound-intents/"+name, host(8080+i)))
 	}
-	if err := m.Apply(ops...); err != nil {
-		t.Fatal(err)
-	}
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	m.MustApply(t, ops...)
+	cache := newBuiltCache(m)
 	affected := plan.ClustersOf(m.Set(), tg+"/outbound-intents/a")
 	if len(affected) == 0 {
 		t.Fatal("no cluster is affected")

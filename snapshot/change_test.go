@@ -14,7 +14,6 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -24,8 +23,7 @@ import (
 func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 	const clusters = 30
 	m := largeFleet(t, 10*3*clusters, clusters)
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache := newBuiltCache(m)
 	in := fleettest.InboundPath(7, 3)
 	policy := fleettest.InboundSpec(3)
 	policy.TrafficPolicy = &routing.TrafficPolicy{CircuitBreaking: &routing.CircuitBreaking{MaxConnections: 9}}
@@ -97,8 +95,7 @@ func TestWriteChangesOnlyAffectedTypes(t *testing.T) {
 		spec.Gateways = append(spec.Gateways, more)
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(cluster), spec))
 	}
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache := newBuiltCache(m)
 	before := versionsOf(m.Set(), cache)
 	for _, test := range typeChangeTests(t) {
 		m.MustApply(t, test.op)
@@ -203,8 +200,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), spec))
 	m.MustApply(t, fleettest.PutOp(t, other, in))
 	m.MustApply(t, fleettest.PutOp(t, mirrored+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: other.Name()}}))
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache := newBuiltCache(m)
 	isMirrored := func() bool {
 		for o := range cache.Snapshot(fleettest.ClusterPath(1)).Objects() {
 			if o.Type.ID != resource.VirtualService || !slices.Contains(o.Origins, mirrored) {
@@ -234,14 +230,12 @@ func TestMirrorFollowsReachability(t *testing.T) {
 		{[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(2), fleettest.ClusterSpec(2))}, true},
 		{[]intent.Op{fleettest.RemoveOp(other + "/clients/c")}, false},
 	} {
-		old := m.Set()
-		m.MustApply(t, step.ops...)
+		old, next, changes := m.MustChange(t, step.ops...)
 		cache.buildAll(m.Set())
 		if isMirrored() != step.want {
 			t.Errorf("after %s, calls are mirrored: %v", step.ops[0].Path, !step.want)
 		}
-		transactions, _ := m.Since(old.Revision())
-		diff, err := Preview(old, m.Set(), affected.ChangesOf(transactions), nil)
+		diff, err := Preview(old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

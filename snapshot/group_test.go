@@ -29,8 +29,7 @@ func TestSharedNamespaceHasOneOwner(t *testing.T) {
 			m.MustApply(t, ops...)
 		}
 		cache.buildAll(m.Set())
-		fresh := newWatchedCache(m)
-		fresh.buildAll(m.Set())
+		fresh := newBuiltCache(m)
 		if diff := cmp.Diff(describeSnapshot(fresh.Snapshot(fleettest.ClusterPath(0))), describeSnapshot(cache.Snapshot(fleettest.ClusterPath(0)))); diff != "" {
 			t.Errorf("%s (-built at once +kept current):\n%s", what, diff)
 		}

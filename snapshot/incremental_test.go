@@ -29,10 +29,7 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 		cache.buildAll(m.Set())
 		some.buildAll(m.Set())
 		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
-			var ops []intent.Op
-			for range rapid.IntRange(1, 4).Draw(rt, "operations") {
-				ops = append(ops, randomOp(t, rt, m.Set())...)
-			}
+			ops := randomTransaction(t, rt, m.Set())
 			old := m.Set()
 			if len(ops) == 0 || m.Apply(ops...) != nil {
 				continue
@@ -73,8 +70,7 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 // checkPartlyWatched compares the summaries of all clusters, and the snapshots of watched
 // ones, with those of a new Cache.
 func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, some *Cache, watches map[intent.Path]*Watch) {
-	fresh := newWatchedCache(m)
-	fresh.buildAll(m.Set())
+	fresh := newBuiltCache(m)
 	for cluster := range m.Set().List(intent.KindCluster, "") {
 		want, got := fresh.Snapshot(cluster.Path), some.Snapshot(cluster.Path)
 		if diff := cmp.Diff(want.Summary(), some.Summary(cluster.Path), cmp.AllowUnexported(Summary{}, viewSummary{}, typeSummary{}), cmpopts.IgnoreFields(Summary{}, "Revision"), cmpopts.EquateEmpty()); diff != "" {
@@ -98,8 +94,7 @@ func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, som
 
 // checkWatched compares the snapshots of a Cache with those of a new one.
 func checkWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, cache *Cache) {
-	fresh := newWatchedCache(m)
-	fresh.buildAll(m.Set())
+	fresh := newBuiltCache(m)
 	for i := range 5 {
 		got, want := cache.Snapshot(fleettest.ClusterPath(i)), fresh.Snapshot(fleettest.ClusterPath(i))
 		if (got == nil) != (want == nil) {
@@ -157,10 +152,7 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 		}
 		snapshots := map[key]any{}
 		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
-			var ops []intent.Op
-			for range rapid.IntRange(1, 4).Draw(rt, "operations") {
-				ops = append(ops, randomOp(t, rt, m.Set())...)
-			}
+			ops := randomTransaction(t, rt, m.Set())
 			if len(ops) == 0 || m.Apply(ops...) != nil {
 				continue
 			}

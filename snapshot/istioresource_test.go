@@ -25,22 +25,13 @@ func FuzzIstioResource(f *testing.F) {
 	f.Add(byte(resource.AuthorizationPolicy), "security.istio.io/v1", []byte(`{"rules":[{"to":[{"operation":{"paths":["/{*}"]}}]}]}`))
 	f.Add(byte(resource.ServiceEntry), "networking.istio.io/v1", []byte(`{"hosts":[""]}`))
 	f.Add(byte(resource.ServiceEntry), "networking.istio.io/v1", []byte(`{"hosts":["a"],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`))
-	cluster := fleettest.PutOp(f, fleettest.ClusterPath(0), fleettest.ClusterSpec(0))
 	scoped := fleettest.GroupSpec("shop", 0, 0)
 	scoped.SidecarScope = true
-	group := fleettest.PutOp(f, fleettest.GroupPath(0), scoped)
-	traffic := fleettest.PutOp(f, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})
+	group := fleettest.GroupOps(f, 0, scoped)
 	f.Fuzz(func(t *testing.T, id byte, apiVersion string, spec []byte) {
-		o := &intent.Object{
-			Path:     fleettest.GroupPath(0) + "/traffic-group-intents/tg/istio-resources/r",
-			Metadata: intent.Metadata{Name: "r"},
-			Spec: &intent.IstioResourceSpec{
-				Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "c0"}}},
-				Resource: intent.KubernetesObject{
-					APIVersion: apiVersion, Kind: resource.Types[int(id)%len(resource.Types)].Kind, Metadata: intent.KubernetesMetadata{Name: "r"}, Spec: spec,
-				},
-			},
-		}
+		raw := fleettest.IstioResourceSpec("r", 0)
+		raw.Resource.APIVersion, raw.Resource.Kind, raw.Resource.Spec = apiVersion, resource.Types[int(id)%len(resource.Types)].Kind, spec
+		o := &intent.Object{Path: fleettest.IstioResourcePath(0, 0), Metadata: intent.Metadata{Name: "r0"}, Spec: raw}
 		if !json.Valid(spec) {
 			return // the REST layer refuses it before
 		}
@@ -48,8 +39,8 @@ func FuzzIstioResource(f *testing.F) {
 		if o.Validate() != nil {
 			return
 		}
-		m := fleettest.NewMemoryStore()
-		m.MustApply(t, cluster, group, traffic)
+		m := fleettest.Clusters(t, 1)
+		m.MustApply(t, group...)
 		before := m.Set()
 		if m.Apply(intent.Op{Method: intent.Put, Path: o.Path, Object: o}) != nil {
 			return
@@ -72,8 +63,7 @@ func FuzzIstioResource(f *testing.F) {
 // manifest.
 func checkManifests(t *testing.T, m *fleettest.MemoryStore) {
 	t.Helper()
-	cache := newWatchedCache(m)
-	cache.buildAll(m.Set())
+	cache := newBuiltCache(m)
 	snap := cache.Snapshot(fleettest.ClusterPath(0))
 	if snap.Len() != 3 { // with the group's Namespace and Sidecar
 		t.Fatalf("with the accepted resource there are %d objects, problems %v", snap.Len(), snap.Problems(""))

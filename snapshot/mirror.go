@@ -64,11 +64,7 @@ func (m *Mirror) Publish(next *Snapshot) {
 	c := m.cache
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	entry := c.clusters[next.Cluster]
-	if entry == nil {
-		entry = &clusterEntry{}
-		c.clusters[next.Cluster] = entry
-	}
+	entry := c.entry(next.Cluster)
 	types := difference(entry.snapshot, next)
 	entry.snapshot = next
 	for w := range entry.watches {

@@ -52,11 +52,7 @@ func (p *resourcePool) apply(from *ResourceSet, changes []objectChange) *Resourc
 	return p.derive(from, changes, nil)
 }
 
-// applyRetained is apply for the result of RetainFrom.
-func (p *resourcePool) applyRetained(next *ResourceSet, changes []objectChange) *ResourceSet {
-	return p.derive(next, changes, next)
-}
-
+// derive is like apply. The target is from itself for a result of RetainFrom, else nil.
 func (p *resourcePool) derive(from *ResourceSet, changes []objectChange, target *ResourceSet) *ResourceSet {
 	return p.getOrCreate(from.Type, from.hash.after(changes), func() *ResourceSet {
 		next := &ResourceSet{objects: from.objects.Copy(), delta: setDelta{from: from.version, target: target}}

@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -99,10 +100,8 @@ func (m objectsByCluster) add(t *transition, set *state.Set, path intent.Path, c
 }
 
 // sortedClusters lists the clusters that are in a or b.
-func sortedClusters[V any](a, b map[intent.Path]V) []intent.Path {
-	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	slices.Sort(keys)
-	return slices.Compact(keys)
+func sortedClusters(a, b objectsByCluster) []intent.Path {
+	return sorted.Unique(slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)))
 }
 
 // compareObjects adds the differences between two states of the cluster.

@@ -14,6 +14,19 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
+// randomTransaction returns the operations of a few random writes. There may be none.
+func randomTransaction(t *testing.T, rt *rapid.T, set *state.Set) (ops []intent.Op) {
+	for range rapid.IntRange(1, 4).Draw(rt, "operations") {
+		ops = append(ops, randomOp(t, rt, set)...)
+	}
+	return ops
+}
+
+// drawOne draws one of some texts.
+func drawOne(rt *rapid.T, label string, of ...string) string {
+	return rapid.SampledFrom(of).Draw(rt, label)
+}
+
 // randomOp returns the operations of a random write. It never deletes a missing object,
 // because that would refuse the whole transaction.
 func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
@@ -42,13 +55,13 @@ func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 	case 8:
 		spec := fleettest.ClientSpec()
 		if rapid.Bool().Draw(rt, "of another group") {
-			spec.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: rapid.SampledFrom([]string{"g0", "g1", "g2"}).Draw(rt, "group")}
+			spec.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: drawOne(rt, "group", "g0", "g1", "g2")}
 		}
 		spec.Namespaces = rapid.SampledFrom([][]string{{}, {"shop"}, {"bank", "shop"}}).Draw(rt, "client namespaces")
-		spec.ServiceAccount = rapid.SampledFrom([]string{"", "client"}).Draw(rt, "account")
+		spec.ServiceAccount = drawOne(rt, "account", "", "client")
 		return []intent.Op{fleettest.PutOp(t, in+"/clients/c", spec)}
 	case 9:
-		spec := fleettest.AccessPointSpec(rapid.SampledFrom([]string{"GET", "POST"}).Draw(rt, "method"))
+		spec := fleettest.AccessPointSpec(drawOne(rt, "method", "GET", "POST"))
 		if rapid.Bool().Draw(rt, "users") {
 			spec.Users = []intent.User{{Issuer: "i"}}
 		}
@@ -89,7 +102,7 @@ func randomRoutingRule(t *testing.T, rt *rapid.T, in intent.Path) intent.Op {
 	for _, weight := range []int{70, 30} {
 		s := routing.Split{Weight: weight, Cluster: fmt.Sprint("edge/c", rapid.IntRange(0, 3).Draw(rt, "split"))}
 		if rapid.Bool().Draw(rt, "versioned") {
-			s.Version = &routing.Version{Labels: map[string]string{"version": rapid.SampledFrom([]string{"v1", "v2"}).Draw(rt, "version")}}
+			s.Version = &routing.Version{Labels: map[string]string{"version": drawOne(rt, "version", "v1", "v2")}}
 		}
 		spec.Split = append(spec.Split, s)
 	}
@@ -104,43 +117,42 @@ func outboundPath(group, n int) intent.Path {
 }
 
 func randomCluster(t *testing.T, rt *rapid.T, i int) intent.Op {
-	one := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }
 	spec := fleettest.ClusterSpec(i)
-	switch one("gateway", "there", "without address", "gone") {
+	switch drawOne(rt, "gateway", "there", "without address", "gone") {
 	case "without address":
 		spec.Gateways[0].Addresses = nil
 	case "gone":
 		spec.Gateways = nil
 	}
 	if rapid.Bool().Draw(rt, "egress") {
-		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: one("egress name", "out", "Out_1"), Role: intent.Egress})
+		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: drawOne(rt, "egress name", "out", "Out_1"), Role: intent.Egress})
 	}
-	spec.ClusterDomain = one("cluster domain", "", "k8s.local")
-	spec.TrustDomain = one("trust domain", "", "td.example.com")
-	switch one("families", "shown", "IPv6", "both") {
+	spec.ClusterDomain = drawOne(rt, "cluster domain", "", "k8s.local")
+	spec.TrustDomain = drawOne(rt, "trust domain", "", "td.example.com")
+	switch drawOne(rt, "families", "shown", "IPv6", "both") {
 	case "IPv6":
 		spec.IPFamilies = []intent.IPFamily{intent.IPv6}
 	case "both":
 		spec.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6}
 	}
-	setIngress(one, i, spec)
+	setIngress(rt, i, spec)
 	if rapid.Bool().Draw(rt, "revision") {
 		spec.Istio = &intent.IstioInstall{Revision: "canary"}
 	}
-	return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "index", one("index", "0", "1", "2"), "tier", one("tier", "a", "b"))
+	return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "index", drawOne(rt, "index", "0", "1", "2"), "tier", drawOne(rt, "tier", "a", "b"))
 }
 
 // randomSelector returns a selector with one or two labels.
 func randomSelector(rt *rapid.T) *intent.Selector {
-	labels := map[string]string{"index": rapid.SampledFrom([]string{"0", "1", "2"}).Draw(rt, "select index")}
+	labels := map[string]string{"index": drawOne(rt, "select index", "0", "1", "2")}
 	if rapid.Bool().Draw(rt, "select tier") {
-		labels["tier"] = rapid.SampledFrom([]string{"a", "b"}).Draw(rt, "tier selected")
+		labels["tier"] = drawOne(rt, "tier selected", "a", "b")
 	}
 	return &intent.Selector{MatchLabels: labels}
 }
 
 func randomGroup(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
-	spec := fleettest.GroupSpec(rapid.SampledFrom([]string{"shop", "bank"}).Draw(rt, "namespace"),
+	spec := fleettest.GroupSpec(drawOne(rt, "namespace", "shop", "bank"),
 		rapid.IntRange(0, 4).Draw(rt, "server"), rapid.IntRange(0, 3).Draw(rt, "client"))
 	for p := range spec.Placements {
 		if rapid.Bool().Draw(rt, "by label") {
@@ -159,21 +171,20 @@ func randomGroup(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
 }
 
 func randomIstioResource(t *testing.T, rt *rapid.T, path intent.Path) intent.Op {
-	spec := fleettest.IstioResourceSpec(rapid.SampledFrom([]string{"x", "y"}).Draw(rt, "name"))
+	spec := fleettest.IstioResourceSpec(drawOne(rt, "name", "x", "y"))
 	switch rapid.IntRange(0, 3).Draw(rt, "resource kind") {
 	case 0, 1:
 		spec.Resource.Kind = "ServiceEntry"
-		spec.Resource.Spec = json.RawMessage(`{"hosts":["` + rapid.SampledFrom([]string{"one", "two"}).Draw(rt, "resource host") + `.example.com"],"resolution":"DNS","ports":[{"number":80,"name":"http","protocol":"HTTP"}]}`)
+		spec.Resource.Spec = json.RawMessage(`{"hosts":["` + drawOne(rt, "resource host", "one", "two") + `.example.com"],"resolution":"DNS","ports":[{"number":80,"name":"http","protocol":"HTTP"}]}`)
 	case 2:
 		spec.Resource.Kind = "Sidecar"
 		spec.Resource.Spec = json.RawMessage(`{"egress":[{"hosts":["./*"]}]}`)
 	}
-	spec.Resource.Metadata.Namespace = rapid.SampledFrom([]string{"", "shop"}).Draw(rt, "resource namespace")
+	spec.Resource.Metadata.Namespace = drawOne(rt, "resource namespace", "", "shop")
 	if rapid.Bool().Draw(rt, "resource by label") {
 		spec.Clusters.Selector = randomSelector(rt)
 	} else {
-		i := rapid.IntRange(0, 3).Draw(rt, "resource cluster")
-		spec.Clusters.Clusters = []intent.ClusterRef{{ClusterProvider: "edge", Cluster: fmt.Sprint("c", i)}}
+		spec.Clusters.Clusters = fleettest.ClusterRefs(rapid.IntRange(0, 3).Draw(rt, "resource cluster"))
 	}
 	return fleettest.PutOp(t, path, spec)
 }
@@ -192,7 +203,7 @@ func randomGeneratorResult(t *testing.T, rt *rapid.T, generator, cluster intent.
 	for range rapid.IntRange(0, 3).Draw(rt, "objects") {
 		o := randomIstioResource(t, rt, fleettest.IstioResourcePath(0, 0)).Object.Spec.(*intent.IstioResourceSpec).Resource
 		o.Metadata.Namespace = "shop"
-		host := rapid.SampledFrom([]string{"svc0.shop.global", "svc0.shop.svc.cluster.local", "a.example", "h.example.com"}).Draw(rt, "generated host")
+		host := drawOne(rt, "generated host", "svc0.shop.global", "svc0.shop.svc.cluster.local", "a.example", "h.example.com")
 		o.Spec = bytes.ReplaceAll(bytes.ReplaceAll(o.Spec, []byte("one.example.com"), []byte(host)), []byte("h.example.com"), []byte(host))
 		if name := o.Kind + o.Metadata.Name; !names[name] {
 			names[name] = true
@@ -210,14 +221,14 @@ func randomInbound(rt *rapid.T, in intent.Path, n int) *intent.InboundSpec {
 		spec = fleettest.InboundSpec(0)
 		spec.Ports = []intent.ServicePort{{Port: 9000 + n, Protocol: "TCP"}}
 		spec.Headless = rapid.Bool().Draw(rt, "headless")
-		setExposure(func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }, spec)
+		setExposure(rt, spec)
 		return spec
 	}
 	if rapid.Bool().Draw(rt, "shared service name") {
 		spec = fleettest.InboundSpec(0)
 		spec.GlobalName = in.Name() + "." + in.Group().Name() + ".example"
 	}
-	switch rapid.SampledFrom([]string{"", "no sidecar", "none"}).Draw(rt, "mesh") {
+	switch drawOne(rt, "mesh", "", "no sidecar", "none") {
 	case "no sidecar":
 		spec.Management = &intent.Management{SidecarProxy: "no"}
 	case "none":
@@ -231,19 +242,18 @@ func randomInbound(rt *rapid.T, in intent.Path, n int) *intent.InboundSpec {
 		spec.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
 	}
 	if spec.IsInMesh() {
-		setExposure(func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }, spec)
+		setExposure(rt, spec)
 	}
 	return spec
 }
 
 // randomOutbound returns an outbound for one of two hosts, so that some share one.
 func randomOutbound(rt *rapid.T) *intent.OutboundSpec {
-	one := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }
 	o := &intent.OutboundSpec{
-		App: one("calling app", "server", "client"), AppLabel: "app=" + one("calling label", "web", "job"),
-		ExternalServiceName: one("external host", "a.example", "b.example"),
+		App: drawOne(rt, "calling app", "server", "client"), AppLabel: "app=" + drawOne(rt, "calling label", "web", "job"),
+		ExternalServiceName: drawOne(rt, "external host", "a.example", "b.example"),
 		Port:                rapid.SampledFrom([]int{80, 443, 5432}).Draw(rt, "external port"),
-		Protocol:            intent.Protocol(one("external protocol", "HTTP", "GRPC", "TCP", "TLS")),
+		Protocol:            intent.Protocol(drawOne(rt, "external protocol", "HTTP", "GRPC", "TCP", "TLS")),
 		EgressGateway:       rapid.Bool().Draw(rt, "egress gateway"),
 	}
 	if rapid.IntRange(0, 3).Draw(rt, "static") == 0 {
@@ -252,7 +262,7 @@ func randomOutbound(rt *rapid.T) *intent.OutboundSpec {
 	if o.Protocol == "TLS" {
 		return o
 	}
-	switch one("external TLS", "", "none", "simple", "mutual") {
+	switch drawOne(rt, "external TLS", "", "none", "simple", "mutual") {
 	case "none":
 		o.TLS = &intent.OutboundTLS{Mode: intent.TLSNone}
 	case "simple":
@@ -264,10 +274,10 @@ func randomOutbound(rt *rapid.T) *intent.OutboundSpec {
 }
 
 // setExposure chooses whether and how external clients reach a service.
-func setExposure(one func(label string, of ...string) string, in *intent.InboundSpec) {
-	in.ExternalSupport = one("external", "yes", "no") == "yes"
-	in.ExternalName = one("external name", "", "x.example", "y.example")
-	switch one("certificates", "none", "named", "given", "mutual") {
+func setExposure(rt *rapid.T, in *intent.InboundSpec) {
+	in.ExternalSupport = drawOne(rt, "external", "yes", "no") == "yes"
+	in.ExternalName = drawOne(rt, "external name", "", "x.example", "y.example")
+	switch drawOne(rt, "certificates", "none", "named", "given", "mutual") {
 	case "named":
 		in.External = &intent.External{ExternalCerts: &intent.Certificates{CredentialName: "cert"}}
 	case "given":
@@ -280,10 +290,10 @@ func setExposure(one func(label string, of ...string) string, in *intent.Inbound
 }
 
 // setIngress chooses a cluster's ingress gateways, Istio release, DNS zone and delivery.
-func setIngress(one func(label string, of ...string) string, i int, c *intent.ClusterSpec) {
-	for n := range map[string]int{"none": 0, "one": 1, "two": 2}[one("ingress gateways", "none", "one", "two")] {
-		g := intent.Gateway{Name: fmt.Sprint("in", n), Role: intent.Ingress, Namespace: one("ingress namespace", "", "ns0", "shop")}
-		switch one("ingress address", "ip", "host", "none") {
+func setIngress(rt *rapid.T, i int, c *intent.ClusterSpec) {
+	for n := range map[string]int{"none": 0, "one": 1, "two": 2}[drawOne(rt, "ingress gateways", "none", "one", "two")] {
+		g := intent.Gateway{Name: fmt.Sprint("in", n), Role: intent.Ingress, Namespace: drawOne(rt, "ingress namespace", "", "ns0", "shop")}
+		switch drawOne(rt, "ingress address", "ip", "host", "none") {
 		case "ip":
 			g.Addresses = []string{fmt.Sprintf("203.0.113.%d", 10*i+n)}
 		case "host":
@@ -291,14 +301,14 @@ func setIngress(one func(label string, of ...string) string, i int, c *intent.Cl
 		}
 		c.Gateways = append(c.Gateways, g)
 	}
-	if release := one("release", "", "1.30.1", "1.31.0"); release != "" {
+	if release := drawOne(rt, "release", "", "1.30.1", "1.31.0"); release != "" {
 		if c.Istio == nil {
 			c.Istio = &intent.IstioInstall{}
 		}
 		c.Istio.Version = release
 	}
-	if zone := one("zone", "", "example", "x.example"); zone != "" {
-		c.DNS = &intent.DNSZone{Provider: one("provider", "aws", "coredns", intent.ProviderRFC2136), Zone: zone}
+	if zone := drawOne(rt, "zone", "", "example", "x.example"); zone != "" {
+		c.DNS = &intent.DNSZone{Provider: drawOne(rt, "provider", "aws", "coredns", intent.ProviderRFC2136), Zone: zone}
 	}
-	c.Delivery = intent.Delivery(one("delivery", "", "bundle", "xds"))
+	c.Delivery = intent.Delivery(drawOne(rt, "delivery", "", "bundle", "xds"))
 }

@@ -96,11 +96,7 @@ func (c *Cache) publish(u *stateUpdate) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for cluster := range u.changed {
-		entry := c.clusters[cluster]
-		if entry == nil {
-			entry = &clusterEntry{}
-			c.clusters[cluster] = entry
-		}
+		entry := c.entry(cluster)
 		was, next := entry.snapshot, u.snapshots[cluster]
 		entry.snapshot, entry.summary = next, u.summaries[cluster]
 		if types := difference(was, next); types != 0 {
@@ -171,21 +167,15 @@ func (c *Cache) Run(ctx context.Context) error {
 
 // debounce waits until no change has come for DebounceAfter, at most for DebounceMax.
 func (c *Cache) debounce(ctx context.Context) {
-	deadline := time.NewTimer(c.config.DebounceMax)
-	defer deadline.Stop()
+	ctx, cancel := context.WithTimeout(ctx, c.config.DebounceMax)
+	defer cancel()
 	for {
-		idle := time.NewTimer(c.config.DebounceAfter)
 		select {
 		case <-ctx.Done():
-			idle.Stop()
 			return
-		case <-deadline.C:
-			idle.Stop()
-			return
-		case <-idle.C:
+		case <-time.After(c.config.DebounceAfter):
 			return
 		case <-c.config.Source.Changed():
-			idle.Stop()
 		}
 	}
 }

@@ -45,12 +45,21 @@ func additions(objects ...*resource.Resource) []objectChange {
 	return out
 }
 
+// objectVersions returns the versions of a set's objects, by namespace/name.
+func objectVersions(set *ResourceSet) map[string]string {
+	out := map[string]string{}
+	for o := range set.All() {
+		out[o.FullName()] = o.Version
+	}
+	return out
+}
+
 // TestStateOfTheWorld decodes the response with the protobuf library. It must be a
 // DiscoveryResponse with resources that istiod can decode.
 func TestStateOfTheWorld(t *testing.T) {
 	s := newResourcePool()
 	a, b := newEntry(t, "a", "a.global"), newEntry(t, "b", "b.global")
-	set := s.apply(s.emptySet(resource.Types[resource.ServiceEntry]), additions(b, a))
+	set := setOf(s, resource.ServiceEntry, b, a)
 	const url = "networking.istio.io/v1alpha3/ServiceEntry"
 
 	var got discovery.DiscoveryResponse
@@ -92,7 +101,7 @@ func TestDelta(t *testing.T) {
 	s := newResourcePool()
 	a, b, c := newEntry(t, "a", "a.global"), newEntry(t, "b", "b.global"), newEntry(t, "c", "c.global")
 	b2 := newEntry(t, "b", "b2.global")
-	first := s.apply(s.emptySet(resource.Types[resource.ServiceEntry]), additions(a, b))
+	first := setOf(s, resource.ServiceEntry, a, b)
 	second := s.apply(first, []objectChange{{new: c}})
 	third := s.apply(second, []objectChange{{old: b, new: b2}, {old: a}})
 	const url = "networking.istio.io/v1/ServiceEntry"
@@ -164,7 +173,7 @@ func TestEqualSetsAreShared(t *testing.T) {
 func TestUnusedSetsAreForgotten(t *testing.T) {
 	s := newResourcePool()
 	for i := range 5000 {
-		s.apply(s.emptySet(resource.Types[resource.ServiceEntry]), additions(newEntry(t, fmt.Sprint("e", i), "a.global")))
+		setOf(s, resource.ServiceEntry, newEntry(t, fmt.Sprint("e", i), "a.global"))
 		if i%250 == 0 {
 			runtime.GC()
 		}
@@ -205,10 +214,7 @@ func TestDeltasLeadToSet(t *testing.T) {
 		}
 		from := rapid.SampledFrom(history).Draw(t, "from")
 		to := history[len(history)-1]
-		have := map[string]string{}
-		for o := range from.All() {
-			have[o.FullName()] = o.Version
-		}
+		have := objectVersions(from)
 		var response discovery.DeltaDiscoveryResponse
 		if err := proto.Unmarshal(to.EncodeDelta(from, "networking.istio.io/v1/ServiceEntry"), &response); err != nil {
 			t.Fatal(err)
@@ -219,11 +225,7 @@ func TestDeltasLeadToSet(t *testing.T) {
 		for _, r := range response.Resources {
 			have[r.Name] = r.Version
 		}
-		want := map[string]string{}
-		for o := range to.All() {
-			want[o.FullName()] = o.Version
-		}
-		if diff := cmp.Diff(want, have); diff != "" {
+		if diff := cmp.Diff(objectVersions(to), have); diff != "" {
 			t.Fatalf("after the delta (-want +got):\n%s", diff)
 		}
 	})
@@ -270,7 +272,7 @@ func TestVersionDependsOnContent(t *testing.T) {
 func TestObjectIsReplaced(t *testing.T) {
 	s := newResourcePool()
 	one, other := newEntry(t, "a", "one.global"), newEntry(t, "a", "other.global")
-	before := s.apply(s.emptySet(resource.Types[resource.ServiceEntry]), additions(one))
+	before := setOf(s, resource.ServiceEntry, one)
 	for _, replacements := range [][]objectChange{
 		{{old: one}, {new: other}},
 		{{new: other}, {old: one}},

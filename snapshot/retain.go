@@ -10,6 +10,7 @@ import (
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -42,7 +43,7 @@ func (s *ResourceSet) RetainFrom(old *ResourceSet) *ResourceSet {
 	}
 	result := s
 	if kept := retainers[s.Type.ID](old, s); len(kept) > 0 {
-		result = s.pool.applyRetained(s, kept)
+		result = s.pool.derive(s, kept, s)
 	}
 	if s.retained == nil || len(s.retained) == maxRetained {
 		s.retained = map[string]weak.Pointer[ResourceSet]{}
@@ -272,7 +273,7 @@ func addHosts(to, from *networking.Sidecar) (added bool) {
 				continue
 			}
 			if slices.ContainsFunc(other.Hosts, func(host string) bool { return !slices.Contains(l.Hosts, host) }) {
-				l.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(l.Hosts, other.Hosts))))
+				l.Hosts = sorted.Unique(slices.Concat(l.Hosts, other.Hosts))
 				added = true
 			}
 		}

@@ -133,7 +133,7 @@ func describeSet(t testing.TB, set *ResourceSet) []string {
 		if o.Namespace != "shop" {
 			name = o.Namespace + "/" + name
 		}
-		switch spec := must(o.Spec()).(type) {
+		switch spec := specOf[proto.Message](o).(type) {
 		case *networking.ServiceEntry:
 			name += " " + strings.Join(spec.Hosts, ",")
 			for _, p := range spec.Ports {
@@ -160,13 +160,6 @@ func describeSet(t testing.TB, set *ResourceSet) []string {
 		out = append(out, name)
 	}
 	return out
-}
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
 }
 
 // setOf returns a set of objects of one type.
@@ -398,7 +391,7 @@ func BenchmarkRetainFrom(b *testing.B) {
 func routeTargets(set *ResourceSet) map[string]bool {
 	out := map[string]bool{}
 	for o := range set.All() {
-		switch spec := must(o.Spec()).(type) {
+		switch spec := specOf[proto.Message](o).(type) {
 		case *networking.ServiceEntry:
 			for _, h := range spec.Hosts {
 				for _, p := range spec.Ports {
@@ -487,7 +480,7 @@ func checkRetained(rt *rapid.T, old, next, retained *ResourceSet) {
 		checkRetainedObject(rt, o, retained.Get(o.FullName()))
 	}
 	for o := range retained.All() {
-		r := &resource.Config{Type: o.Type, Namespace: o.Namespace, Name: o.Name, Labels: o.Labels, Annotations: o.Annotations, Spec: must(o.Spec())}
+		r := &resource.Config{Type: o.Type, Namespace: o.Namespace, Name: o.Name, Labels: o.Labels, Annotations: o.Annotations, Spec: specOf[proto.Message](o)}
 		if err := check.Validate(r); err != nil {
 			rt.Fatalf("%s: %v", o.FullName(), err)
 		}
@@ -496,10 +489,7 @@ func checkRetained(rt *rapid.T, old, next, retained *ResourceSet) {
 		}
 	}
 	for _, pair := range [][2]*ResourceSet{{old, retained}, {retained, next}, {old, next}} {
-		got := map[string]string{}
-		for o := range pair[0].All() {
-			got[o.FullName()] = o.Version
-		}
+		got := objectVersions(pair[0])
 		changed, removed := pair[1].changesSince(pair[0])
 		for _, name := range removed {
 			delete(got, name)
@@ -507,11 +497,7 @@ func checkRetained(rt *rapid.T, old, next, retained *ResourceSet) {
 		for _, o := range changed {
 			got[o.FullName()] = o.Version
 		}
-		want := map[string]string{}
-		for o := range pair[1].All() {
-			want[o.FullName()] = o.Version
-		}
-		if diff := cmp.Diff(want, got); diff != "" && pair[0] != pair[1] {
+		if diff := cmp.Diff(objectVersions(pair[1]), got); diff != "" && pair[0] != pair[1] {
 			rt.Fatalf("after a delta (-want +got):\n%s", diff)
 		}
 	}
@@ -526,16 +512,16 @@ func checkRetainedObject(rt *rapid.T, o, retained *resource.Resource) {
 	if sameObject(o, retained) {
 		return
 	}
-	if want, ok := must(o.Spec()).(*networking.ServiceEntry); ok {
-		got := must(retained.Spec()).(*networking.ServiceEntry)
+	if want, ok := specOf[proto.Message](o).(*networking.ServiceEntry); ok {
+		got := specOf[*networking.ServiceEntry](retained)
 		got.Ports = got.Ports[:min(len(got.Ports), len(want.Ports))]
 		if !proto.Equal(want, got) {
 			rt.Fatalf("%s: %v, want %v", o.FullName(), got, want)
 		}
 		return
 	}
-	want := must(o.Spec()).(*networking.DestinationRule)
-	got := must(retained.Spec()).(*networking.DestinationRule)
+	want := specOf[*networking.DestinationRule](o)
+	got := specOf[*networking.DestinationRule](retained)
 	if len(got.Subsets) <= len(want.Subsets) {
 		rt.Fatalf("%s is changed without more subsets", o.FullName())
 	}

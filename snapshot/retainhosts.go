@@ -126,7 +126,8 @@ func (h *hostIndex) addMissingPorts(o *resource.Resource, from *networking.Servi
 			entries = entries[i : i+1]
 		}
 		for _, port := range from.Ports {
-			if !slices.ContainsFunc(entries, func(e *newerEntry) bool { return findPort(e.spec, port.Number) != nil }) {
+			isSame := func(p *networking.ServicePort) bool { return p.Number == port.Number }
+			if !slices.ContainsFunc(entries, func(e *newerEntry) bool { return slices.ContainsFunc(e.spec.Ports, isSame) }) {
 				addPort(entries[0].spec, from, port)
 				entries[0].changed = true
 			}
@@ -170,13 +171,4 @@ func commonTarget(ep *networking.WorkloadEntry) (target uint32) {
 		target = t
 	}
 	return target
-}
-
-func findPort(e *networking.ServiceEntry, number uint32) *networking.ServicePort {
-	for _, p := range e.Ports {
-		if p.Number == number {
-			return p
-		}
-	}
-	return nil
 }

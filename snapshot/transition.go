@@ -2,7 +2,6 @@ package snapshot
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -32,8 +31,7 @@ func transitions(old, next *state.Set, changes []state.Change) []*transition {
 		progress := o.Spec.(*intent.RolloutSpec).Progress
 		for _, step := range progress.Steps[:progress.Reached] {
 			for _, name := range step.Clusters {
-				provider, name, _ := strings.Cut(name, "/")
-				cluster := intent.ClusterPath(provider, name)
+				cluster := intent.ParseClusterName(name)
 				if all[cluster] != nil {
 					continue
 				}

@@ -6,6 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -75,7 +76,7 @@ func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf af
 	was, is := u.old.unitBuild(t.old, path, clustersOf), u.next.unitBuild(t.next, path, clustersOf)
 	clusters := is.clusters
 	if !slices.Equal(was.clusters, is.clusters) {
-		clusters = slices.Compact(slices.Sorted(slices.Values(slices.Concat(was.clusters, is.clusters))))
+		clusters = sorted.Unique(slices.Concat(was.clusters, is.clusters))
 	}
 	var out []rebuild
 	for _, cluster := range clusters {
@@ -153,7 +154,7 @@ func (u *stateUpdate) rebuildAll() {
 func (u *stateUpdate) regenerate(snap *Snapshot) clusterDelta {
 	set := u.next.set.ForCluster(snap.Cluster)
 	is := plan.ClusterUnits(set, snap.Cluster)
-	units := slices.Compact(slices.Sorted(slices.Values(slices.Concat(is, snap.units.Keys()))))
+	units := sorted.Unique(slices.Concat(is, snap.units.Keys()))
 	made := make([]*generated, len(units))
 	forEach(len(units), maxWorkers(), func(i int) {
 		if _, concerned := slices.BinarySearch(is, units[i]); concerned {

@@ -2,11 +2,11 @@ package snapshot
 
 import (
 	"runtime"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -28,11 +28,7 @@ func (c *Cache) Watch(cluster intent.Path) *Watch {
 	w.C = w.wake
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	entry := c.clusters[cluster]
-	if entry == nil {
-		entry = &clusterEntry{}
-		c.clusters[cluster] = entry
-	}
+	entry := c.entry(cluster)
 	if entry.watches == nil {
 		entry.watches = map[*Watch]struct{}{}
 	}
@@ -129,7 +125,7 @@ func (c *Cache) takeRequested(most int, have map[intent.Path]*Snapshot) (cluster
 			clusters = append(clusters, cluster)
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(clusters)))
+	return sorted.Unique(clusters)
 }
 
 func (c *Cache) isWatched(cluster intent.Path) bool {

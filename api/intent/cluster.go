@@ -101,12 +101,11 @@ func (c *ClusterSpec) normalize() {
 }
 
 func (c *ClusterSpec) validate(v *field.Violations) {
-	for _, d := range []struct{ field, value string }{{"trustDomain", c.TrustDomain}, {"clusterDomain", c.ClusterDomain}} {
-		v.In(d.field).Check(field.CheckHost(d.value))
-	}
-	for _, t := range []struct{ field, value string }{{"network", c.Network}, {"region", c.Region}, {"zone", c.Zone}} {
-		v.In(t.field).Check(field.CheckLabelValue(t.value))
-	}
+	v.In("trustDomain").Check(field.CheckHost(c.TrustDomain))
+	v.In("clusterDomain").Check(field.CheckHost(c.ClusterDomain))
+	v.In("network").Check(field.CheckLabelValue(c.Network))
+	v.In("region").Check(field.CheckLabelValue(c.Region))
+	v.In("zone").Check(field.CheckLabelValue(c.Zone))
 	switch c.Delivery {
 	case DeliverXDS, DeliverBundle, DeliverBoth:
 	default:

@@ -19,9 +19,7 @@ type Exposure struct {
 
 // IsPassthrough reports whether the gateway forwards the service's own TLS
 // without terminating it.
-func (e *Exposure) IsPassthrough() bool {
-	return e.Port.Protocol == "TLS" || e.Port.Protocol == "HTTPS"
-}
+func (e *Exposure) IsPassthrough() bool { return e.Port.Protocol.IsTLS() }
 
 // IsTerminated reports whether the gateway terminates the clients' TLS with the
 // certificate of the intent.

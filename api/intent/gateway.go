@@ -54,14 +54,9 @@ func (g *Gateway) normalize() {
 	if g.Role == AmbientEastWest && g.Ports.TLS == 0 {
 		g.Ports.TLS = 15008
 	}
-	for _, p := range []struct {
-		port     *int
-		standard int
-	}{{&g.Ports.TLS, 15443}, {&g.Ports.HTTP, 80}, {&g.Ports.HTTPS, 443}} {
-		if *p.port == 0 {
-			*p.port = p.standard
-		}
-	}
+	g.Ports.TLS = cmp.Or(g.Ports.TLS, 15443)
+	g.Ports.HTTP = cmp.Or(g.Ports.HTTP, 80)
+	g.Ports.HTTPS = cmp.Or(g.Ports.HTTPS, 443)
 }
 
 func (g *Gateway) validate(v *field.Violations) {
@@ -92,10 +87,7 @@ func (g *Gateway) validate(v *field.Violations) {
 	if g.Ports == nil {
 		return
 	}
-	for _, p := range []struct {
-		field string
-		port  int
-	}{{"tls", g.Ports.TLS}, {"http", g.Ports.HTTP}, {"https", g.Ports.HTTPS}} {
-		v.In("ports").In(p.field).Check(field.CheckPort(p.port))
-	}
+	v.In("ports").In("tls").Check(field.CheckPort(g.Ports.TLS))
+	v.In("ports").In("http").Check(field.CheckPort(g.Ports.HTTP))
+	v.In("ports").In("https").Check(field.CheckPort(g.Ports.HTTPS))
 }

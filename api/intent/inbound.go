@@ -2,6 +2,7 @@ package intent
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -96,12 +97,7 @@ func PortName(p Protocol, port int) string {
 
 // IsHTTP reports whether any port of the service speaks HTTP.
 func (s *InboundSpec) IsHTTP() bool {
-	for _, p := range s.AllPorts() {
-		if p.Protocol.IsHTTP() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.Protocol.IsHTTP() })
 }
 
 // TLSMode returns the TLS type of the service. The default is MUTUAL, or NONE

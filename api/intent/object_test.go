@@ -154,16 +154,7 @@ func leaves(pointer string, t reflect.Type) []string {
 }
 
 func matches(pattern, pointer string) bool {
-	want, got := strings.Split(pattern, "/"), strings.Split(pointer, "/")
-	if len(want) != len(got) {
-		return false
-	}
-	for i := range want {
-		if want[i] != "*" && want[i] != got[i] {
-			return false
-		}
-	}
-	return true
+	return slices.EqualFunc(strings.Split(pattern, "/"), strings.Split(pointer, "/"), func(want, got string) bool { return want == "*" || want == got })
 }
 
 // TestSizes checks the limits of lists, maps and texts in all places. An object
@@ -214,11 +205,7 @@ func FuzzDecodeObjectValidate(f *testing.F) {
 		kind := 0
 		for line := range strings.Lines(testfile.Read(f, file)) {
 			if p, ok := strings.CutPrefix(line, "path "); ok {
-				for i, k := range Kinds {
-					if Path(strings.TrimSpace(p)).Kind() == k {
-						kind = i
-					}
-				}
+				kind = max(0, slices.Index(Kinds, Path(strings.TrimSpace(p)).Kind()))
 			}
 			if line = strings.TrimPrefix(line, "base "); !strings.HasPrefix(line, "{") {
 				continue

@@ -67,9 +67,7 @@ func (o *OutboundSpec) TargetPort() int {
 
 // IsOpaque reports whether the protocol does not name the called host. HTTP
 // names it in the Host header, TLS in the server name.
-func (o *OutboundSpec) IsOpaque() bool {
-	return !o.Protocol.IsHTTP() && o.Protocol != "TLS" && o.Protocol != "HTTPS"
-}
+func (o *OutboundSpec) IsOpaque() bool { return !o.Protocol.IsHTTP() && !o.Protocol.IsTLS() }
 
 // Addresses returns the IP addresses by which calls of an opaque service are
 // recognized. Without any, the service gets all calls to its port.
@@ -125,7 +123,7 @@ func (o *OutboundSpec) validateOrigination(v *field.Violations) {
 		return
 	}
 	at := v.In("tls")
-	if o.Protocol == "TLS" || o.Protocol == "HTTPS" {
+	if o.Protocol.IsTLS() {
 		at.In("mode").Add("%s would put TLS into the TLS that the app opens itself with protocol %s: give the protocol inside it, such as HTTP or TCP, or leave tls out", o.TLS.Mode, o.Protocol)
 	}
 	switch {

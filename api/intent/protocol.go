@@ -23,6 +23,9 @@ var protocols = map[string]bool{
 // have methods, paths and headers.
 func (p Protocol) IsHTTP() bool { return protocols[string(p)] }
 
+// IsTLS reports whether the apps themselves use TLS with the protocol.
+func (p Protocol) IsTLS() bool { return p == "TLS" || p == "HTTPS" }
+
 func checkProtocol(p Protocol) string {
 	if _, ok := protocols[string(p)]; !ok {
 		return fmt.Sprintf("%q is not one of %s", field.Clip(string(p)), strings.Join(slices.Sorted(maps.Keys(protocols)), ", "))

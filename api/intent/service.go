@@ -84,14 +84,15 @@ func (p ServicePort) hasSameNumber(other ServicePort) bool {
 
 // leadsToSamePort reports whether two ports of a service lead to the same port of its pods.
 func (p ServicePort) leadsToSamePort(other ServicePort) bool {
-	return p.podPort() == other.podPort() && (p.Protocol == "UDP") == (other.Protocol == "UDP")
+	return p.PodPort() == other.PodPort() && (p.Protocol == "UDP") == (other.Protocol == "UDP")
 }
 
-func (p ServicePort) podPort() int { return cmp.Or(p.TargetPort, p.Port) }
+// PodPort returns the port of the pods to which the port leads.
+func (p ServicePort) PodPort() int { return cmp.Or(p.TargetPort, p.Port) }
 
 // describe returns the properties of the port that the inbounds of one service must agree on.
 func (p ServicePort) describe() string {
-	return fmt.Sprintf("%s, named %s, to port %d of the pods", p.Protocol, p.Name, p.podPort())
+	return fmt.Sprintf("%s, named %s, to port %d of the pods", p.Protocol, p.Name, p.PodPort())
 }
 
 // CheckAgreement adds a violation for each field in which an inbound contradicts another one
@@ -148,7 +149,7 @@ func (s *InboundSpec) checkSameCallers(other *Object, v *field.Violations) {
 	if i < 0 {
 		return
 	}
-	shared := s.AllPorts()[i].podPort()
+	shared := s.AllPorts()[i].PodPort()
 	switch isOpen := s.Authorization == AuthorizeOpen; {
 	case isOpen != (theirs.Authorization == AuthorizeOpen):
 		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are open or none is", other.Path, shared, theirs.Authorization)

@@ -16,8 +16,18 @@ func Fleet(t testing.TB, n int) *MemoryStore {
 	for i := range n {
 		m.MustApply(t, PutOp(t, ClusterPath(i), ClusterSpec(i), "index", fmt.Sprint(i)))
 	}
-	m.MustApply(t, PutOp(t, GroupPath(0), GroupSpec("shop", 0, 1)), PutOp(t, GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	m.MustApply(t, GroupOps(t, 0, GroupSpec("shop", 0, 1))...)
 	m.MustApply(t, ServiceOps(t, 0, 0)...)
+	return m
+}
+
+// Clusters returns a store with n clusters that have no labels, and nothing else.
+func Clusters(t testing.TB, n int) *MemoryStore {
+	t.Helper()
+	m := NewMemoryStore()
+	for i := range n {
+		m.MustApply(t, PutOp(t, ClusterPath(i), ClusterSpec(i)))
+	}
 	return m
 }
 
@@ -46,6 +56,14 @@ func RemoveOp(path intent.Path) intent.Op {
 // ClusterPath returns the path of a cluster, c0, c1 and so on.
 func ClusterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("c", i)) }
 
+// ClusterRefs returns the references to some clusters.
+func ClusterRefs(clusters ...int) (refs []intent.ClusterRef) {
+	for _, i := range clusters {
+		refs = append(refs, intent.ClusterRef{ClusterProvider: "edge", Cluster: ClusterPath(i).Name()})
+	}
+	return refs
+}
+
 // ClusterSpec returns a cluster with an east-west gateway.
 func ClusterSpec(i int) *intent.ClusterSpec {
 	return &intent.ClusterSpec{
@@ -61,12 +79,14 @@ func GroupPath(i int) intent.Path {
 
 // GroupSpec returns a group whose apps, server and client, run on one cluster each.
 func GroupSpec(namespace string, server, client int) *intent.GroupSpec {
-	ref := func(i int) []intent.ClusterRef {
-		return []intent.ClusterRef{{ClusterProvider: "edge", Cluster: fmt.Sprint("c", i)}}
-	}
 	return &intent.GroupSpec{Namespace: namespace, Placements: []intent.Placement{
-		{App: "server", Clusters: ref(server)}, {App: "client", Clusters: ref(client)},
+		{App: "server", Clusters: ClusterRefs(server)}, {App: "client", Clusters: ClusterRefs(client)},
 	}}
+}
+
+// GroupOps returns the operations that store a group with its traffic group intent.
+func GroupOps(t testing.TB, i int, spec *intent.GroupSpec) []intent.Op {
+	return []intent.Op{PutOp(t, GroupPath(i), spec), PutOp(t, GroupPath(i)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})}
 }
 
 // InboundPath returns the path of an inbound in a group.
@@ -111,8 +131,6 @@ func IstioResourceSpec(name string, clusters ...int) *intent.IstioResourceSpec {
 		APIVersion: "networking.istio.io/v1", Kind: "VirtualService", Metadata: intent.KubernetesMetadata{Name: name},
 		Spec: json.RawMessage(`{"hosts":["h.example.com"],"http":[{"route":[{"destination":{"host":"h.example.com"}}]}]}`),
 	}}
-	for _, i := range clusters {
-		spec.Clusters.Clusters = append(spec.Clusters.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: fmt.Sprint("c", i)})
-	}
+	spec.Clusters.Clusters = ClusterRefs(clusters...)
 	return spec
 }

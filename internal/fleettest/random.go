@@ -99,14 +99,14 @@ func (b *FleetBuilder) cluster(i int) {
 	b.put(ClusterPath(i), spec, labels)
 	switch b.one("then", "stays", "stays", "loses its addresses", "loses its gateways") {
 	case "loses its addresses":
-		spec = copyOf(ClusterPath(i), spec)
+		spec = CopySpec(ClusterPath(i), spec)
 		for g := range spec.Gateways {
 			spec.Gateways[g].Addresses = nil
 			spec.Gateways[g].Ports.TLS += 1000 * b.roll("and moves", 2)
 		}
 		b.put(ClusterPath(i), spec, labels)
 	case "loses its gateways":
-		spec = copyOf(ClusterPath(i), spec)
+		spec = CopySpec(ClusterPath(i), spec)
 		spec.Gateways = nil
 		b.put(ClusterPath(i), spec, labels)
 	}
@@ -118,7 +118,7 @@ func (b *FleetBuilder) group(g int) {
 		p := intent.Placement{App: app}
 		first, n := b.roll(app+" from", b.size.Clusters), 1+b.roll(app+" on", 3)
 		for i := range n {
-			p.Clusters = append(p.Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: ClusterPath((first + i) % b.size.Clusters).Name()})
+			p.Clusters = append(p.Clusters, ClusterRefs((first+i)%b.size.Clusters)...)
 		}
 		spec.Placements = append(spec.Placements, p)
 	}
@@ -138,7 +138,7 @@ func (b *FleetBuilder) inbound(g, i int) {
 	}
 	b.children(p, spec)
 	if b.roll("another inbound of the service", 4) == 0 {
-		more := fill(b, p, copyOf(p, spec), sameServiceFields)
+		more := fill(b, p, CopySpec(p, spec), sameServiceFields)
 		if p += "-more"; b.put(p, more, nil) {
 			b.children(p, more)
 		}
@@ -225,11 +225,11 @@ func fill[S intent.Spec](b *FleetBuilder, p intent.Path, base S, fields []option
 		if b.roll(f.name+"?", 100) >= f.odds {
 			continue
 		}
-		next := copyOf(p, have)
+		next := CopySpec(p, have)
 		f.set(b, next)
 		b.tally.propose(next)
 		row := b.tally.row(string(p.Kind()), f.name)
-		if err := newNormalized(p, copyOf(p, next)).Validate(); err != nil {
+		if err := newNormalized(p, CopySpec(p, next)).Validate(); err != nil {
 			row.refuse(err)
 			continue
 		}
@@ -239,8 +239,8 @@ func fill[S intent.Spec](b *FleetBuilder, p intent.Path, base S, fields []option
 	return have
 }
 
-// copyOf returns a deep copy of a spec.
-func copyOf[S intent.Spec](p intent.Path, spec S) S {
+// CopySpec returns a deep copy of the spec of the object at a path.
+func CopySpec[S intent.Spec](p intent.Path, spec S) S {
 	body, err := json.Marshal(map[string]any{"metadata": map[string]any{}, "spec": spec})
 	if err != nil {
 		panic(err) // of values of these tests alone

@@ -33,11 +33,7 @@ func ReadFleet(t testing.TB, file string) *state.Set {
 			t.Fatalf("document %d of %s: %v", i, file, err)
 		}
 		if object.Deleted {
-			next, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{RemoveOp(intent.Path(object.Anchor))}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			set = next
+			set = MustTransact(t, set, time.Time{}, RemoveOp(intent.Path(object.Anchor)))
 			continue
 		}
 		body, err := json.Marshal(map[string]json.RawMessage{
@@ -75,10 +71,13 @@ func PutJSON(t testing.TB, set *state.Set, i int, anchor string, body []byte) *s
 	if err := o.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	next, _, err := set.Apply(state.Command{
-		Kind: state.Transact, At: time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC),
-		Ops: []intent.Op{{Method: intent.Put, Path: path, Object: o}},
-	})
+	return MustTransact(t, set, time.Date(2026, 1, 1, 0, 0, i, 0, time.UTC), intent.Op{Method: intent.Put, Path: path, Object: o})
+}
+
+// MustTransact returns the Set after a transaction that must be accepted.
+func MustTransact(t testing.TB, set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
+	t.Helper()
+	next, _, err := set.Apply(state.Command{Kind: state.Transact, At: at, Ops: ops})
 	if err != nil {
 		t.Fatal(err)
 	}

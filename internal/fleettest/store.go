@@ -111,5 +111,16 @@ func (m *MemoryStore) MustApply(t testing.TB, ops ...intent.Op) {
 	}
 }
 
+// MustChange is like MustApply, and returns the Sets before and after the transaction, and its changes.
+func (m *MemoryStore) MustChange(t testing.TB, ops ...intent.Op) (old, next *state.Set, changes []state.Change) {
+	t.Helper()
+	old = m.Set()
+	m.MustApply(t, ops...)
+	if transactions, _ := m.Since(old.Revision()); len(transactions) > 0 {
+		changes = transactions[0].Changes
+	}
+	return old, m.Set(), changes
+}
+
 // Epoch is when all objects of a fleet are created.
 var Epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)

@@ -65,7 +65,7 @@ func (t *Tally) checkSet(tb testing.TB, typ reflect.Type) {
 	for i := range typ.NumField() {
 		f := typ.Field(i)
 		if !t.proposed[typ.Name()+"."+f.Name] {
-			tb.Errorf("no random fleet ever sets %s.%s: add it to a table in fields.go or inboundfields.go", typ.Name(), f.Name)
+			tb.Errorf("no random fleet ever sets %s.%s: add it to a table in fields.go", typ.Name(), f.Name)
 		} else if inner := structIn(f.Type); inner != nil {
 			t.checkSet(tb, inner)
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -330,7 +332,7 @@ func (s *scenario) ask(word, rest string) string {
 		fmt.Fprintf(&b, "\t%s\n", relay)
 	case "ACKNOWLEDGED":
 		confirmed := s.set.Acknowledged(lengthen(rest))
-		for _, typ := range sortedKeys(confirmed) {
+		for _, typ := range slices.Sorted(maps.Keys(confirmed)) {
 			c := confirmed[typ]
 			fmt.Fprintf(&b, "\t%s %s r%s at %s\n", typ, c.Version, c.Revision, c.At.Format(time.TimeOnly))
 		}

@@ -21,16 +21,12 @@ func fleet(b *testing.B, n int) *Set {
 		if err != nil {
 			b.Fatal(err)
 		}
-		next, _, err := s.Apply(decodeCommand(b, entry)) // through the log, as objects come to be in memory
-		if err != nil {
-			b.Fatal(err)
-		}
-		s, ops = next, nil
+		s, ops = mustApply(b, s, decodeCommand(b, entry)), nil // through the log, as objects come to be in memory
 	}
 	add := func(p intent.Path, spec intent.Spec, labels map[string]string) {
-		o := &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}
-		o.Normalize()
-		if ops = append(ops, intent.Op{Method: intent.Put, Path: p, Object: o}); len(ops) == intent.MaxOps {
+		op := putOp(p, spec, labels)
+		op.Object.Normalize()
+		if ops = append(ops, op); len(ops) == intent.MaxOps {
 			flush()
 		}
 	}
@@ -134,19 +130,12 @@ func BenchmarkFromRecords(b *testing.B) {
 	for _, n := range benchSizes {
 		b.Run(fmt.Sprintf("intents=%d", n), func(b *testing.B) {
 			records := slices.Collect(fleet(b, n).Records())
-			yield := func(yield func(Record, error) bool) {
-				for _, r := range records {
-					if !yield(r, nil) {
-						return
-					}
-				}
-			}
 			var set *Set
 			before := heap()
 			for b.Loop() {
 				set = nil // so that one Set is held at a time
 				var err error
-				if set, err = FromRecords(yield); err != nil {
+				if set, err = FromRecords(withoutErrors(records)); err != nil {
 					b.Fatal(err)
 				}
 			}

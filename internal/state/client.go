@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -48,8 +49,8 @@ func (s *Set) ClientsInNamespace(namespace string, cluster intent.Path) []*inten
 		}
 	}
 	var out []*intent.Object
-	for _, p := range sortedKeys(found) {
-		out = append(out, s.Get(intent.Path(p)))
+	for _, p := range slices.Sorted(maps.Keys(found)) {
+		out = append(out, s.Get(p))
 	}
 	return out
 }

@@ -228,8 +228,7 @@ func FuzzDecodeCommand(f *testing.F) {
 		f.Add(entry)
 	}
 	f.Add(entryOf(NewestFormat, inCBOR(f, `{"kind":"transact","ops":[{"method":"PUT","path":"/v2/cluster-providers/a/clusters/b","object":null}]}`)))
-	base := NewSet()
-	grow(f, &base)
+	base := seededSet(f)
 	f.Fuzz(func(t *testing.T, entry []byte) {
 		c, err := DecodeCommand(entry, NewestFormat)
 		if err != nil {

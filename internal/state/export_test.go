@@ -16,23 +16,17 @@ import (
 func TestObjectsWithStateInAnotherStore(t *testing.T) {
 	restrictions := 0
 	rapid.Check(t, func(rt *rapid.T) {
-		from := NewSet()
-		grow(rt, &from)
+		from := seededSet(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			from, _, _ = from.Apply(randomCommand(rt))
 		}
 		settings := from.Settings()
-		to, _, err := NewSet().Apply(Command{Kind: Configure, Settings: &settings})
-		if err != nil {
-			rt.Fatal(err)
-		}
+		to := mustApply(rt, NewSet(), Command{Kind: Configure, Settings: &settings})
 		var ops []intent.Op
 		states := func(s *Set) map[intent.Path]*intent.ObjectState {
 			out := map[intent.Path]*intent.ObjectState{}
-			for _, k := range intent.Kinds {
-				for o := range s.List(k, "") {
-					out[o.Path] = s.StateOf(o)
-				}
+			for _, p := range allPaths(s) {
+				out[p] = s.StateOf(s.Get(p))
 			}
 			return out
 		}
@@ -46,9 +40,7 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 				ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: state})
 			}
 		}
-		if to, _, err = to.Apply(Command{Kind: Transact, Ops: ops}); err != nil {
-			rt.Fatal(err)
-		}
+		to = mustApply(rt, to, transaction(ops...))
 		if diff := cmp.Diff(states(from), states(to), cmpopts.EquateComparable(netip.Addr{})); diff != "" {
 			rt.Fatalf("(-from +to):\n%s", diff)
 		}

@@ -20,8 +20,7 @@ import (
 func TestAsOfProperties(t *testing.T) {
 	compared, lost := 0, 0
 	rapid.Check(t, func(rt *rapid.T) {
-		s := NewSet()
-		grow(rt, &s)
+		s := seededSet(rt)
 		sets := map[intent.Revision]*Set{s.Revision(): s}
 		for i := range rapid.IntRange(10, 50).Draw(rt, "commands") {
 			commands := []Command{randomCommand(rt)}
@@ -104,9 +103,7 @@ func generated(t testingT, s *Set) string {
 func TestExactSince(t *testing.T) {
 	a, b := intent.ClusterPath("acme", "a"), intent.ClusterPath("acme", "b")
 	generator := intent.Path("/v2/dtc-controllers/g")
-	put := func(p intent.Path, spec intent.Spec) Command {
-		return Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}}}}
-	}
+	put := func(p intent.Path, spec intent.Spec) Command { return transaction(putOp(p, spec, nil)) }
 	result := &intent.GeneratorResultSpec{Objects: []intent.GeneratedObject{{}}}
 	s := InitialSet()
 	for _, step := range []struct {
@@ -184,13 +181,8 @@ func TestHistoryIsLimitedInBytes(t *testing.T) {
 	const size = 1 << 20
 	s, p := NewSet(), intent.ClusterPath("acme", "a")
 	for i := range 3 * maxHistoryBytes / size {
-		next, _, err := s.Apply(Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{
-			Authorities: []string{fmt.Sprint(i, strings.Repeat("x", size))},
-		}}}}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		s = next
+		spec := &intent.ClusterSpec{Authorities: []string{fmt.Sprint(i, strings.Repeat("x", size))}}
+		s = mustApply(t, s, transaction(putOp(p, spec, nil)))
 	}
 	if kept := len(revisionsOf(s.history)); kept < maxHistoryBytes/size/2 || kept > maxHistoryBytes/size+2 {
 		t.Errorf("%d entries of %d bytes are kept, of %d bytes together", kept, size, maxHistoryBytes)

@@ -33,11 +33,6 @@ func specHosts(o *intent.KubernetesObject) []string {
 	return spec.Hosts
 }
 
-// routedInbounds returns the inbounds whose calls an Istio resource may route.
-func (tx *txn) routedInbounds(o *intent.Object) []intent.Path {
-	return tx.next.inboundsRoutedBy(&o.Spec.(*intent.IstioResourceSpec).Resource, tx.next.ResourceNamespace(o))
-}
-
 // inboundsRoutedBy returns the inbounds whose calls a VirtualService in a namespace may
 // route, and nothing for other kinds.
 func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {

@@ -14,9 +14,7 @@ func TestIdempotencyKeysAreLimited(t *testing.T) {
 	p := intent.ClusterPath("acme", "a")
 	put := func(i int) Result {
 		t.Helper()
-		next, r, err := s.Apply(Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{
-			Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{Network: fmt.Sprint("n", i)}},
-		}}})
+		next, r, err := s.Apply(Command{Kind: Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{putOp(p, &intent.ClusterSpec{Network: fmt.Sprint("n", i)}, nil)}})
 		if err != nil {
 			t.Fatal(err)
 		}

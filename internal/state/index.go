@@ -2,8 +2,6 @@ package state
 
 import (
 	"iter"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -119,9 +117,7 @@ func (s *Set) keysOf(o *intent.Object) []string {
 			add(byClientNamespace, ns+string(intent.ClientGroup(o)))
 		}
 	case *intent.OutboundSpec:
-		for _, k := range outboundKeys(s.Namespace(o.Path), spec) {
-			add(k.class, k.value)
-		}
+		addOutboundKeys(s.Namespace(o.Path), spec, add)
 	case *intent.IstioResourceSpec:
 		s.addResourceKeys(o, spec, add)
 	case *intent.GeneratorResultSpec:
@@ -246,14 +242,4 @@ func (tx *txn) reindex(was, is map[string]intent.Path) {
 			tx.index().Set(key, p)
 		}
 	}
-}
-
-// sortedKeys returns the keys of a map in order.
-func sortedKeys[K ~string, V any](m map[K]V) []string {
-	keys := make([]string, 0, len(m))
-	for k := range maps.Keys(m) {
-		keys = append(keys, string(k))
-	}
-	slices.Sort(keys)
-	return keys
 }

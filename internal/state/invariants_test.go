@@ -185,3 +185,13 @@ type testingT interface {
 	Fatal(args ...any)
 	Fatalf(format string, args ...any)
 }
+
+// mustApply returns the set after a command that must be accepted.
+func mustApply(t testingT, s *Set, c Command) *Set {
+	t.Helper()
+	next, _, err := s.Apply(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}

@@ -30,20 +30,15 @@ func collidesWith(o *intent.OutboundSpec, other *intent.OutboundSpec) bool {
 	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })
 }
 
-// indexValue is a class and value of the index.
-type indexValue struct {
-	class indexClass
-	value string
-}
-
-// outboundKeys returns the index values of an outbound in its namespace.
-func outboundKeys(namespace string, o *intent.OutboundSpec) []indexValue {
+// addOutboundKeys adds the keys of an outbound in its namespace.
+func addOutboundKeys(namespace string, o *intent.OutboundSpec, add func(indexClass, string)) {
 	host := o.ExternalServiceName
-	keys := []indexValue{{byOutbound, namespace + "/" + host}, {byOutboundHost, host}, {byOutboundPort, outboundPortKey(o, namespace, o.IsOpaque())}}
+	add(byOutbound, namespace+"/"+host)
+	add(byOutboundHost, host)
+	add(byOutboundPort, outboundPortKey(o, namespace, o.IsOpaque()))
 	if service := serviceOfHost(host); service != "" {
-		keys = append(keys, indexValue{byOutboundService, service})
+		add(byOutboundService, service)
 	}
-	return keys
 }
 
 // serviceOfHost returns namespace/service if a host is the Kubernetes name of a
@@ -87,11 +82,8 @@ func (tx *txn) checkOutbound(o *intent.Object) error {
 	for other := range tx.next.lookup(byHost, host) {
 		at.Add("host %q is the global name of %s: call that as its client", host, other)
 	}
-	for _, k := range outboundKeys("", spec) {
-		if k.class != byOutboundService {
-			continue
-		}
-		for other := range tx.next.lookup(byService, k.value) {
+	if service := serviceOfHost(host); service != "" {
+		for other := range tx.next.lookup(byService, service) {
 			at.Add("host %q is the Kubernetes name of the service of %s: call that as its client", host, other)
 		}
 	}

@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -54,7 +55,7 @@ func (s *Set) clustersByLabel(sel *intent.Selector) []intent.Path {
 	if sel == nil || len(sel.MatchLabels) == 0 {
 		return nil
 	}
-	first := sortedKeys(sel.MatchLabels)[0]
+	first := slices.Sorted(maps.Keys(sel.MatchLabels))[0]
 	var out []intent.Path
 	for p := range s.lookup(byLabel, first+"="+sel.MatchLabels[first]) {
 		if len(sel.MatchLabels) == 1 || sel.Matches(s.Get(p).Metadata.Labels) {

@@ -22,9 +22,7 @@ var smallRange = netip.MustParsePrefix("10.9.0.0/30")
 func TestApplyProperties(t *testing.T) {
 	var applied, refused, restored int
 	rapid.Check(t, func(rt *rapid.T) {
-		one, two := NewSet(), NewSet()
-		grow(rt, &one)
-		grow(rt, &two)
+		one, two := seededSet(rt), seededSet(rt)
 		backup, parts := one, []Command{}
 		for i := range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			c := randomCommand(rt)
@@ -149,52 +147,33 @@ func decodeCommand(t testingT, entry []byte) Command {
 	return c
 }
 
-// grow adds the clusters and groups that the random commands refer to.
-func grow(t testingT, s **Set) {
+// seededSet returns a set with the clusters and groups that the random commands refer to.
+func seededSet(t testingT) *Set {
 	t.Helper()
 	var ops []intent.Op
-	add := func(p intent.Path, spec intent.Spec, labels map[string]string) {
-		ops = append(ops, intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}})
-	}
 	for _, c := range someClusters {
-		add(intent.ClusterPath("acme", c), &intent.ClusterSpec{}, map[string]string{"env": "x"})
+		ops = append(ops, putOp(intent.ClusterPath("acme", c), &intent.ClusterSpec{}, map[string]string{"env": "x"}))
 	}
 	for _, g := range someGroups {
-		add(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil)
-		add(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil)
+		ops = append(ops, putOp(lengthen("G/"+g), &intent.GroupSpec{Namespace: "x"}, nil), putOp(lengthen("G/"+g+"/T/t"), &intent.TrafficGroupSpec{}, nil))
 	}
-	next, _, err := (*s).Apply(Command{Kind: Transact, Ops: ops})
-	if err != nil {
-		t.Fatal(err)
-	}
-	*s = next
+	return mustApply(t, NewSet(), transaction(ops...))
 }
 
 // TestConcurrentApply builds on a chain of sets as the log does, while previews
 // build on each of them and readers read them all. It is for the race detector.
 func TestConcurrentApply(t *testing.T) {
-	s := NewSet()
-	grow(t, &s)
+	s := seededSet(t)
 	inbound := func(name string) Command {
-		p := lengthen("G/web/T/t/I/" + name)
-		return Command{Kind: Transact, ID: name, Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{
-			Path: p, Metadata: intent.Metadata{Name: name},
-			Spec: &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"},
-		}}}}
+		spec := &intent.InboundSpec{App: "x", AppLabel: "app=x", ServiceName: name, Port: 80, Protocol: "HTTP"}
+		return Command{Kind: Transact, ID: name, Ops: []intent.Op{putOp(lengthen("G/web/T/t/I/"+name), spec, nil)}}
 	}
 	var wg sync.WaitGroup
 	sets := []*Set{s}
 	for i := range 50 {
-		next, _, err := s.Apply(inbound(fmt.Sprint("in-", i)))
-		if err != nil {
-			t.Fatal(err)
-		}
+		next := mustApply(t, s, inbound(fmt.Sprint("in-", i)))
 		sets = append(sets, next) // shares its inbounds with the one after it
-		next, _, err = next.Apply(Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: intent.ClusterPath("acme", "a"), Type: fmt.Sprint(i), Version: "v"}}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		s = next
+		s = mustApply(t, next, Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: intent.ClusterPath("acme", "a"), Type: fmt.Sprint(i), Version: "v"}}})
 		sets = append(sets, s)
 		for _, old := range sets[max(0, len(sets)-4):] {
 			count := old.Len(intent.KindInbound)

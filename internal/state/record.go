@@ -106,39 +106,33 @@ func (s *Set) Records() iter.Seq[Record] {
 				}
 			}
 		}
-		more := true
-		open(s.vips).Scan(func(host string, vip intent.VIP) bool {
-			more = yield(Record{VIP: &StoredVIP{host, vip}})
-			return more
-		})
-		if !more {
-			return
+		for host, vip := range open(s.vips).Scan {
+			if !yield(Record{VIP: &StoredVIP{host, vip}}) {
+				return
+			}
 		}
-		open(s.acknowledged).Scan(func(_ string, c intent.Acknowledgment) bool {
-			more = yield(Record{Acknowledgment: &c})
-			return more
-		})
-		if !more {
-			return
+		for _, a := range open(s.acknowledged).Scan {
+			if !yield(Record{Acknowledgment: &a}) {
+				return
+			}
 		}
 		for l := range s.Leases() {
 			if !yield(Record{Lease: &l}) {
 				return
 			}
 		}
-		open(s.restrictions).Scan(func(p intent.Path, _ struct{}) bool {
-			more = yield(Record{Restriction: p})
-			return more
-		})
-		if !more {
-			return
+		for p := range open(s.restrictions).Scan {
+			if !yield(Record{Restriction: p}) {
+				return
+			}
 		}
-		open(s.bySeq).Scan(func(_ uint64, id string) bool {
+		for _, id := range open(s.bySeq).Scan {
 			m, _ := open(s.byID).Get(id)
-			more = yield(Record{Command: &AppliedCommand{id, m.Digest, m.Revision, m.Effects}})
-			return more
-		})
-		if more && s.yieldHistory(yield) && s.pendingRestore != nil && yield(Record{PendingRestore: s.pendingRestore}) {
+			if !yield(Record{Command: &AppliedCommand{id, m.Digest, m.Revision, m.Effects}}) {
+				return
+			}
+		}
+		if s.yieldHistory(yield) && s.pendingRestore != nil && yield(Record{PendingRestore: s.pendingRestore}) {
 			s.pendingRestore.set.Records()(yield)
 		}
 	}
@@ -155,12 +149,12 @@ func (s *Set) yieldHistory(yield func(Record) bool) bool {
 			return false
 		}
 	}
-	more := true
-	open(s.gaps).Scan(func(cluster intent.Path, r intent.Revision) bool {
-		more = yield(Record{HistoryGap: &HistoryGap{cluster, r}})
-		return more
-	})
-	return more
+	for cluster, r := range open(s.gaps).Scan {
+		if !yield(Record{HistoryGap: &HistoryGap{cluster, r}}) {
+			return false
+		}
+	}
+	return true
 }
 
 // WithoutPendingRestore returns s without the parts of an unfinished restore.

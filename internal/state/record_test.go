@@ -2,6 +2,7 @@ package state
 
 import (
 	"encoding/json"
+	"iter"
 	"strings"
 	"testing"
 
@@ -18,13 +19,7 @@ func TestFromRecordsRefuses(t *testing.T) {
 		"no header": {[]Record{{VIP: &StoredVIP{}}}, "read stored set: its header is missing"},
 		"newer":     {[]Record{header, {}}, "read stored set: a record of unknown content: a newer release wrote it"},
 	} {
-		s, err := FromRecords(func(yield func(Record, error) bool) {
-			for _, r := range test.records {
-				if !yield(r, nil) {
-					return
-				}
-			}
-		})
+		s, err := FromRecords(withoutErrors(test.records))
 		if s != nil || err == nil || err.Error() != test.want {
 			t.Errorf("%s: %v, want %s", name, err, test.want)
 		}
@@ -55,4 +50,15 @@ func inCBOR(t testing.TB, text string) []byte {
 		t.Fatal(err)
 	}
 	return data
+}
+
+// withoutErrors yields records as [FromRecords] reads them.
+func withoutErrors(records []Record) iter.Seq2[Record, error] {
+	return func(yield func(Record, error) bool) {
+		for _, r := range records {
+			if !yield(r, nil) {
+				return
+			}
+		}
+	}
 }

@@ -13,13 +13,7 @@ func TestRestoreIntoNewStore(t *testing.T) {
 	old, p := NewSet(), intent.ClusterPath("acme", "a")
 	old.storeID = "old"
 	for _, network := range []string{"n1", "n2"} {
-		next, _, err := old.Apply(Command{Kind: Transact, By: "ann", Ops: []intent.Op{{Method: intent.Put, Path: p, Object: &intent.Object{
-			Path: p, Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{Network: network},
-		}}}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		old = next
+		old = mustApply(t, old, Command{Kind: Transact, By: "ann", Ops: []intent.Op{putOp(p, &intent.ClusterSpec{Network: network}, nil)}})
 	}
 	s, r, err := NewSet().Restore(old, time.Now())
 	if err != nil {

@@ -284,7 +284,7 @@ func (tx *txn) checkLostAccounts(c Change) error {
 			v.In("spec").In("serviceAccounts").In(app).Add("can't be removed while the client %s is identified by it: give the client a serviceAccount first, or delete it", client.Path)
 		}
 	}
-	for _, app := range sortedKeys(c.Old.Spec.(*intent.GroupSpec).ServiceAccounts) {
+	for _, app := range slices.Sorted(maps.Keys(c.Old.Spec.(*intent.GroupSpec).ServiceAccounts)) {
 		if c.New.Spec.(*intent.GroupSpec).ServiceAccounts[app] != "" {
 			continue
 		}

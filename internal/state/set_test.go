@@ -2,6 +2,7 @@ package state
 
 import (
 	"iter"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,21 +11,12 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// testSet applies objects, given as short paths and specs, in one transaction.
-func testSet(t *testing.T, ops ...intent.Op) *Set {
-	t.Helper()
-	for i := range ops {
-		ops[i].Method, ops[i].Object.Path, ops[i].Object.Metadata.Name = intent.Put, ops[i].Path, ops[i].Path.Name()
-	}
-	s, _, err := NewSet().Apply(Command{Kind: Transact, Ops: ops})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
-}
+// transaction returns the command with some operations.
+func transaction(ops ...intent.Op) Command { return Command{Kind: Transact, Ops: ops} }
 
-func with(short string, spec intent.Spec, labels map[string]string) intent.Op {
-	return intent.Op{Path: lengthen(short), Object: &intent.Object{Metadata: intent.Metadata{Labels: labels}, Spec: spec}}
+// putOp returns the operation that stores an object as it is given, without defaults.
+func putOp(p intent.Path, spec intent.Spec, labels map[string]string) intent.Op {
+	return intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name(), Labels: labels}, Spec: spec}}
 }
 
 // short lists the short paths of values.
@@ -42,33 +34,25 @@ func TestSetQueries(t *testing.T) {
 		return &intent.GroupSpec{Namespace: ns, Placements: placements}
 	}
 	web := &intent.GroupRef{Project: "p", CompositeApp: "a", Version: "v1", Group: "web"}
-	s := testSet(t,
-		with("C/acme/c", &intent.ClusterSpec{}, labels("prod")), with("C/acme/a", &intent.ClusterSpec{}, labels("prod")),
-		with("C/acme/b", &intent.ClusterSpec{}, labels("test")), with("C/acme/d", &intent.ClusterSpec{}, nil),
-		with("G/web", group("shop",
+	s := mustApply(t, NewSet(), transaction(
+		putOp(lengthen("C/acme/c"), &intent.ClusterSpec{}, labels("prod")), putOp(lengthen("C/acme/a"), &intent.ClusterSpec{}, labels("prod")),
+		putOp(lengthen("C/acme/b"), &intent.ClusterSpec{}, labels("test")), putOp(lengthen("C/acme/d"), &intent.ClusterSpec{}, nil),
+		putOp(lengthen("G/web"), group("shop",
 			intent.Placement{App: "cart", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "d"}, {ClusterProvider: "acme", Cluster: "a"}}, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "edge", "env": "prod"}}},
 			intent.Placement{App: "front", Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "b"}}}), nil),
-		with("G/web-1", group("pay", intent.Placement{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
-		with("G/web/T/t", &intent.TrafficGroupSpec{}, nil), with("G/web-1/T/t", &intent.TrafficGroupSpec{}, nil),
-		with("G/web/T/t/I/cart", &intent.InboundSpec{App: "cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
-		with("G/web/T/t/I/cart-2", &intent.InboundSpec{App: "none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
-		with("G/web-1/T/t/I/pay", &intent.InboundSpec{App: "front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
-		with("G/web/T/t/I/cart/K/front", &intent.ClientSpec{App: "front"}, nil),
-		with("G/web-1/T/t/I/pay/K/front", &intent.ClientSpec{App: "front", Group: web}, nil),
-		with("G/web/T/t/X/one", &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
-		with("G/web/T/t/X/two", &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
-	)
+		putOp(lengthen("G/web-1"), group("pay", intent.Placement{App: "front", Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}), nil),
+		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil), putOp(lengthen("G/web-1/T/t"), &intent.TrafficGroupSpec{}, nil),
+		putOp(lengthen("G/web/T/t/I/cart"), &intent.InboundSpec{App: "cart", ServiceName: "cart", Port: 80, Protocol: "HTTP", Ports: []intent.ServicePort{{Port: 9, Protocol: "TCP"}, {Name: "x", Port: 10}}}, nil),
+		putOp(lengthen("G/web/T/t/I/cart-2"), &intent.InboundSpec{App: "none", ServiceName: "cart-2", Protocol: "TCP"}, nil),
+		putOp(lengthen("G/web-1/T/t/I/pay"), &intent.InboundSpec{App: "front", ServiceName: "pay", GlobalName: "pay.example"}, nil),
+		putOp(lengthen("G/web/T/t/I/cart/K/front"), &intent.ClientSpec{App: "front"}, nil),
+		putOp(lengthen("G/web-1/T/t/I/pay/K/front"), &intent.ClientSpec{App: "front", Group: web}, nil),
+		putOp(lengthen("G/web/T/t/X/one"), &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: map[string]string{"env": "test"}}}, Resource: intent.KubernetesObject{Kind: "Gateway"}}, nil),
+		putOp(lengthen("G/web/T/t/X/two"), &intent.IstioResourceSpec{Clusters: intent.ClusterChoice{Clusters: []intent.ClusterRef{{ClusterProvider: "acme", Cluster: "a"}}}, Resource: intent.KubernetesObject{Kind: "Gateway", Metadata: intent.KubernetesMetadata{Name: "g", Namespace: "other"}}}, nil),
+	))
 	object := func(o *intent.Object) intent.Path { return o.Path }
 	self := func(p intent.Path) intent.Path { return p }
-	paths := func(list []intent.Path) string {
-		return short(func(yield func(intent.Path) bool) {
-			for _, p := range list {
-				if !yield(p) {
-					return
-				}
-			}
-		}, self)
-	}
+	paths := func(list []intent.Path) string { return short(slices.Values(list), self) }
 	get := func(shortPath string) *intent.Object { return s.Get(lengthen(shortPath)) }
 	cart := get("G/web/T/t/I/cart")
 	cartSpec := cart.Spec.(*intent.InboundSpec)
@@ -110,7 +94,7 @@ func TestSetQueries(t *testing.T) {
 // TestStoreIDIsSetOnce checks that a store keeps its first id, even across
 // snapshots, and that setting it makes no revision.
 func TestStoreIDIsSetOnce(t *testing.T) {
-	s := testSet(t, with("C/acme/a", &intent.ClusterSpec{}, nil))
+	s := mustApply(t, NewSet(), transaction(putOp(lengthen("C/acme/a"), &intent.ClusterSpec{}, nil)))
 	for _, id := range []string{"one", "two"} {
 		next, r, err := s.Apply(Command{Kind: SetStoreID, StoreID: id})
 		if err != nil {

@@ -123,10 +123,8 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 
 // checkParent requires that the object's parent exists.
 func (tx *txn) checkParent(p intent.Path) error {
-	for parent := p.Parent(); parent != ""; parent = parent.Parent() {
-		if parent.Kind() == intent.KindGroup && tx.next.Get(parent) == nil {
-			return intent.Errorf(intent.NotFound, "the deployment intent group %s does not exist: create it first", parent)
-		}
+	if group := p.Parent().Group(); group != "" && tx.next.Get(group) == nil {
+		return intent.Errorf(intent.NotFound, "the deployment intent group %s does not exist: create it first", group)
 	}
 	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
 		return intent.Errorf(intent.Conflict, "its parent, the %s %s, does not exist: create it first", parent.Kind().Noun(), parent)

@@ -13,8 +13,7 @@ import (
 // random order. No object, address, restriction or index key may be left.
 func TestDeleteEverything(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		s := NewSet()
-		grow(rt, &s)
+		s := seededSet(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			if next, _, err := s.Apply(randomCommand(rt)); err == nil {
 				s = next

@@ -27,14 +27,14 @@ func (tx *txn) validateChanges(ops []intent.Op) error {
 			return withOp(err, lastOpOn(ops, c.Path), c.Path)
 		}
 	}
-	for _, p := range sortedKeys(inbounds) {
-		if err := tx.checkInbound(tx.next.Get(intent.Path(p))); err != nil {
-			return inbounds.attribute(err, ops, intent.Path(p))
+	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
+		if err := tx.checkInbound(tx.next.Get(p)); err != nil {
+			return inbounds.attribute(err, ops, p)
 		}
 	}
-	for _, p := range sortedKeys(resources) {
-		if err := tx.checkOutboundOrResource(tx.next.Get(intent.Path(p))); err != nil {
-			return resources.attribute(err, ops, intent.Path(p))
+	for _, p := range slices.Sorted(maps.Keys(resources)) {
+		if err := tx.checkOutboundOrResource(tx.next.Get(p)); err != nil {
+			return resources.attribute(err, ops, p)
 		}
 	}
 	if host, err := tx.allocateVIPs(inbounds); err != nil {
@@ -124,10 +124,7 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 		if err := conflictError(&v, "it names a cluster that does not exist: register it first"); err != nil {
 			return err
 		}
-		resources.add(c.Path, c.Path)
-		for _, in := range tx.routedInbounds(c.New) {
-			inbounds.add(in, c.Path)
-		}
+		tx.addAffected(c.New, c.Path, inbounds, resources)
 	case *intent.OutboundSpec:
 		resources.add(c.Path, c.Path)
 	case *intent.GeneratorResultSpec:
@@ -143,12 +140,14 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
 		resources.add(o.Path, cause)
-		for _, in := range tx.routedInbounds(o) {
+		for _, in := range tx.next.inboundsRoutedBy(&o.Spec.(*intent.IstioResourceSpec).Resource, tx.next.ResourceNamespace(o)) {
 			inbounds.add(in, cause)
 		}
 		return
 	}
-	tx.addAffectedCallees(o.Path, cause, inbounds)
+	for client := range tx.next.CrossGroupClients(o.Path) { // the routes of their calls may have changed
+		inbounds.add(client.Inbound(), cause)
+	}
 	for in := range tx.next.List(intent.KindInbound, o.Path) {
 		inbounds.add(in.Path, cause)
 	}
@@ -156,10 +155,7 @@ func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resour
 		resources.add(out.Path, cause)
 	}
 	for r := range tx.next.List(intent.KindIstioResource, o.Path) {
-		resources.add(r.Path, cause)
-		for _, in := range tx.routedInbounds(r) {
-			inbounds.add(in, cause)
-		}
+		tx.addAffected(r, cause, inbounds, resources)
 	}
 	for r := range tx.competingSidecars(o) {
 		resources.add(r.Path, cause)
@@ -205,12 +201,4 @@ func firstCommon(a, b []intent.Path) intent.Path {
 		}
 	}
 	return ""
-}
-
-// addAffectedCallees marks the inbounds of other groups that a group's apps
-// call as affected, because the routes of these calls may have changed.
-func (tx *txn) addAffectedCallees(group, cause intent.Path, inbounds affectedObjects) {
-	for client := range tx.next.CrossGroupClients(group) {
-		inbounds.add(client.Inbound(), cause)
-	}
 }

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -31,14 +32,14 @@ func (tx *txn) allocateVIPs(inbounds affectedObjects) (intent.Path, error) {
 		}
 	}
 	tx.allocateWantedVIPs()
-	for _, p := range sortedKeys(inbounds) {
-		host := tx.next.Host(tx.next.Get(intent.Path(p)))
+	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
+		host := tx.next.Host(tx.next.Get(p))
 		if _, ok := open(tx.next.vips).Get(host); ok {
 			continue
 		}
 		vip, err := tx.chooseVIP(host)
 		if err != nil {
-			return intent.Path(p), err
+			return p, err
 		}
 		tx.setVIP(host, vip)
 	}
@@ -60,7 +61,7 @@ func (tx *txn) releasedHosts(inbounds affectedObjects) []string {
 	for _, p := range tx.changedPaths {
 		check(p)
 	}
-	return slices.DeleteFunc(sortedKeys(lost), func(host string) bool { return tx.next.has(byHost, host) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(lost)), func(host string) bool { return tx.next.has(byHost, host) })
 }
 
 // nextFreeVIP returns the next pair of addresses of which neither is in use. It
@@ -107,8 +108,8 @@ func vipKeys(v intent.VIP, host string) []string {
 // allocateWantedVIPs gives new hosts the addresses that their inbounds had in another store,
 // as far as they are free.
 func (tx *txn) allocateWantedVIPs() {
-	for _, p := range sortedKeys(tx.wantedVIPs) {
-		inbound, vip := tx.next.Get(intent.Path(p)), tx.wantedVIPs[intent.Path(p)]
+	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
+		inbound, vip := tx.next.Get(p), tx.wantedVIPs[p]
 		if inbound == nil {
 			continue
 		}

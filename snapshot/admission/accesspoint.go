@@ -172,12 +172,12 @@ func (w *accessPointWarner) allPorts(ap *intent.AccessPointSpec) []string {
 
 // allWithin reports whether each element of some is within an element of all. An empty
 // list stands for everything.
-func allWithin(some, all []string, in func(a, b string) bool) bool {
+func allWithin[T any](some, all []T, in func(a, b T) bool) bool {
 	if len(all) == 0 {
 		return true
 	}
-	outside := func(s string) bool {
-		return !slices.ContainsFunc(all, func(a string) bool { return in(s, a) })
+	outside := func(s T) bool {
+		return !slices.ContainsFunc(all, func(a T) bool { return in(s, a) })
 	}
 	return len(some) > 0 && !slices.ContainsFunc(some, outside)
 }

@@ -94,7 +94,7 @@ func maySharePods(a, b *intent.InboundSpec) bool {
 	keyA, _ := intent.SplitLabel(a.AppLabel)
 	keyB, _ := intent.SplitLabel(b.AppLabel)
 	return keyA != keyB && slices.ContainsFunc(a.AllPorts(), func(x intent.ServicePort) bool {
-		return slices.ContainsFunc(b.AllPorts(), func(y intent.ServicePort) bool { return plan.TargetPort(x) == plan.TargetPort(y) })
+		return slices.ContainsFunc(b.AllPorts(), func(y intent.ServicePort) bool { return x.PodPort() == y.PodPort() })
 	})
 }
 
@@ -150,22 +150,14 @@ func limitationWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if limitation == "" {
 		return nil
 	}
-	var concerned []string
-	for _, path := range plan.UnitClusters(set, unit) {
-		cluster, groups := set.Get(path), set.GroupsInNamespace(r.Namespace, path)
-		record := cluster.Spec.(*intent.ClusterSpec)
+	return warnWhere(set, unit, limitation, func(cluster *intent.Object) bool {
+		record, groups := cluster.Spec.(*intent.ClusterSpec), set.GroupsInNamespace(r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
-			groups = slices.Collect(set.SelectingCluster(path))
+			groups = slices.Collect(set.SelectingCluster(cluster.Path))
 		}
-		if isDefault || slices.ContainsFunc(groups, func(g *intent.Object) bool { return plan.UsesAmbient(set, g, cluster) }) {
-			concerned = append(concerned, path.ClusterName())
-		}
-	}
-	if len(concerned) == 0 {
-		return nil
-	}
-	return []plan.Problem{plan.NewProblem(unit.Path, "on %s, %s", clusterList(concerned), limitation)}
+		return isDefault || slices.ContainsFunc(groups, func(g *intent.Object) bool { return plan.UsesAmbient(set, g, cluster) })
+	})
 }
 
 // sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
@@ -173,10 +165,7 @@ func sidecarScopeWarnings(set *state.Set, group *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
 		return nil
 	}
-	return warnByCluster(set, group, func(cluster *intent.Object) []string {
-		if !plan.UsesAmbient(set, group, cluster) {
-			return nil
-		}
-		return []string{"sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone"}
+	return warnWhere(set, group, "sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
+		return plan.UsesAmbient(set, group, cluster)
 	})
 }

@@ -1,7 +1,6 @@
 package admission
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/check/analysis"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -24,10 +22,7 @@ import (
 // routes the calls of a host to a destination.
 func putVirtualService(t testing.TB, name, host, destination string, clusters ...int) intent.Op {
 	spec := fleettest.IstioResourceSpec(name, clusters...)
-	spec.Resource = intent.KubernetesObject{
-		APIVersion: "networking.istio.io/v1", Kind: "VirtualService", Metadata: intent.KubernetesMetadata{Name: name},
-		Spec: json.RawMessage(fmt.Sprintf(`{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, host, destination)),
-	}
+	spec.Resource.Spec = fmt.Appendf(nil, `{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, host, destination)
 	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/istio-resources/"+intent.Path(name), spec)
 }
 
@@ -35,10 +30,7 @@ func putVirtualService(t testing.TB, name, host, destination string, clusters ..
 // analyzers.
 func write(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) bool, ops ...intent.Op) []string {
 	t.Helper()
-	before := m.Set()
-	m.MustApply(t, ops...)
-	transactions, _ := m.Since(before.Revision())
-	warnings, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), canRead)
+	warnings, err := validateWrite(t, m, canRead, ops...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -176,9 +168,7 @@ func BenchmarkNewFindings(b *testing.B) {
 			"service":  fleettest.PutOp(b, fleettest.InboundPath(0, services), fleettest.InboundSpec(services)),
 			"policy":   fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")),
 		} {
-			before := m.Set()
-			m.MustApply(b, op)
-			next := m.Set()
+			before, next, _ := m.MustChange(b, op)
 			b.Run(fmt.Sprint(name, "/", services), func(b *testing.B) {
 				for b.Loop() {
 					newWriteWarnings([]intent.Path{op.Path}, nil).addFindings(before, next, []intent.Path{plan.UnitOf(op.Path)}, plan.UnitClusters)

@@ -14,10 +14,9 @@ import (
 // TestOverlappingSelectorWarnings checks the warnings about two inbounds with the same
 // pods: when one limits the callers of the other, and when both have the same port.
 func TestOverlappingSelectorWarnings(t *testing.T) {
-	m := fleettest.NewMemoryStore()
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0)))
+	m := fleettest.Clusters(t, 1)
 	for i := range 2 { // two groups, one namespace
-		m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(i), fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.GroupPath(i)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+		m.MustApply(t, fleettest.GroupOps(t, i, fleettest.GroupSpec("shop", 0, 0))...)
 	}
 	a, b := fleettest.InboundPath(0, 0), fleettest.InboundPath(1, 1)
 	other := fleettest.InboundSpec(1)

@@ -17,10 +17,7 @@ import (
 // validation refuses it. The error is an [intent.Error] of kind Invalid whose violations
 // point into the intent.
 func validateIstioResource(set *state.Set, unit *intent.Object) error {
-	r, violation := generate.Decode(plan.IstioResource(set, unit))
-	if violation == nil {
-		violation = validateRawObject(r)
-	}
+	_, violation := decodeValid(plan.IstioResource(set, unit))
 	if violation == nil {
 		return nil
 	}
@@ -35,10 +32,7 @@ func validateIstioResource(set *state.Set, unit *intent.Object) error {
 // that can't be delivered to a cluster.
 func ValidateGeneratorResult(result, cluster *intent.Object) error {
 	for i, o := range plan.GeneratedObjects(result) {
-		r, violation := generate.Decode(o)
-		if violation == nil {
-			violation = validateRawObject(r)
-		}
+		r, violation := decodeValid(o)
 		if violation == nil {
 			if err := check.ValidateRelease(r.Type, r.Spec, cluster); err != nil {
 				violation = &field.Violation{Message: err.Error()}
@@ -51,16 +45,16 @@ func ValidateGeneratorResult(result, cluster *intent.Object) error {
 	return nil
 }
 
-// validateRawObject returns the fault that Istio's own validation finds in an object that somebody
-// else wrote, or nil.
-func validateRawObject(r *resource.Config) *field.Violation {
-	if err := check.ValidateSize(r); err != nil {
-		return &field.Violation{Field: "/spec/resource/spec", Message: err.Error()}
+// decodeValid decodes and validates an object that somebody else wrote, or returns its fault.
+func decodeValid(o plan.RawObject) (*resource.Config, *field.Violation) {
+	r, violation := generate.Decode(o)
+	if violation != nil {
+		return nil, violation
 	}
-	if err := check.Validate(r); err != nil {
-		return &field.Violation{Field: "/spec/resource/spec", Message: "is refused by Istio: " + err.Error()}
+	if err := check.ValidateDeliverable(r); err != nil {
+		return nil, &field.Violation{Field: "/spec/resource/spec", Message: err.Error()}
 	}
-	return nil
+	return r, nil
 }
 
 // istioResourceWarnings warns of an Istio resource that no cluster gets, and passes on the
@@ -88,15 +82,7 @@ func wasmPluginWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
 		return nil
 	}
-	var concerned []string
-	for _, path := range set.SelectClusters(spec.Clusters) {
-		cluster := set.Get(path)
-		if cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins {
-			concerned = append(concerned, path.ClusterName())
-		}
-	}
-	if len(concerned) == 0 {
-		return nil
-	}
-	return []plan.Problem{plan.NewProblem(unit.Path, "on %s, istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", clusterList(concerned))}
+	return warnWhere(set, unit, "istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
+		return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
+	})
 }

@@ -19,16 +19,9 @@ func egressWaypointWarnings(set *state.Set, unit *intent.Object) []plan.Problem 
 	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
 		return nil
 	}
-	var concerned []string
-	for _, cluster := range set.OutboundClusters(unit) {
-		if plan.WaypointOf(set, unit, set.Get(cluster)) != "" {
-			concerned = append(concerned, cluster.ClusterName())
-		}
-	}
-	if len(concerned) == 0 {
-		return nil
-	}
-	return []plan.Problem{plan.NewProblem(unit.Path, "on %s, calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", clusterList(concerned))}
+	return warnWhere(set, unit, "calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", func(cluster *intent.Object) bool {
+		return plan.WaypointOf(set, unit, cluster) != ""
+	})
 }
 
 // ambientNeighborWarnings warns of an outbound that changes the calls of other apps, too.

@@ -36,26 +36,16 @@ func routeWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 // coversRule reports whether a rule certainly matches every call that another one
 // matches: each match block of the other is within one of its own.
 func coversRule(wide, narrow *intent.RoutingRuleSpec) bool {
-	if len(wide.Match) == 0 {
-		return true
-	}
-	if len(narrow.Match) == 0 {
-		return false
-	}
-	for _, n := range narrow.Match {
-		if !slices.ContainsFunc(wide.Match, func(w routing.Match) bool { return coversMatch(w, n) }) {
-			return false
-		}
-	}
-	return true
+	return allWithin(narrow.Match, wide.Match, matchWithin)
 }
 
-func coversMatch(wide, narrow routing.Match) bool {
+// matchWithin reports whether one match block certainly matches every call that another one matches.
+func matchWithin(narrow, wide routing.Match) bool {
 	if wide.Path != nil && (narrow.Path == nil || !coversString(*wide.Path, *narrow.Path)) {
 		return false
 	}
 	return coversStrings(lowerKeys(wide.Headers), lowerKeys(narrow.Headers)) && coversStrings(wide.QueryParams, narrow.QueryParams) &&
-		coversList(wide.Methods, narrow.Methods) && coversList(wide.Clients, narrow.Clients)
+		allWithin(narrow.Methods, wide.Methods, equal) && allWithin(narrow.Clients, wide.Clients, equal)
 }
 
 func coversString(wide, narrow routing.StringMatch) bool {
@@ -72,15 +62,6 @@ func coversStrings(wide, narrow map[string]routing.StringMatch) bool {
 		}
 	}
 	return true
-}
-
-// coversList compares conditions that one element of a list has to satisfy. An empty
-// list has no condition.
-func coversList(wide, narrow []string) bool {
-	if len(wide) == 0 {
-		return true
-	}
-	return len(narrow) > 0 && !slices.ContainsFunc(narrow, func(s string) bool { return !slices.Contains(wide, s) })
 }
 
 // lowerKeys writes the names of headers in lower case.

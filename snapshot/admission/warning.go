@@ -76,6 +76,16 @@ func warnByCluster(set *state.Set, unit *intent.Object, messagesOf func(cluster 
 	return out
 }
 
+// warnWhere returns one message about a unit, with those of its clusters to which it applies.
+func warnWhere(set *state.Set, unit *intent.Object, message string, appliesTo func(cluster *intent.Object) bool) []plan.Problem {
+	return warnByCluster(set, unit, func(cluster *intent.Object) []string {
+		if !appliesTo(cluster) {
+			return nil
+		}
+		return []string{message}
+	})
+}
+
 // clusterList lists clusters for a message: the first three, and how many more there are.
 func clusterList(names []string) string {
 	const most = 3

@@ -13,11 +13,17 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
+
+// validateWrite applies operations that the store accepts, and validates their changes.
+func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) bool, ops ...intent.Op) ([]string, error) {
+	t.Helper()
+	old, next, changes := m.MustChange(t, ops...)
+	return ValidateChanges(old, next, changes, canRead)
+}
 
 // TestLargeObjectsAreRefused checks that a small intent is refused if it would generate a
 // very large object, before Istio's validation spends time on that.
@@ -52,17 +58,9 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 		fleettest.InboundPath(0, 0):                                   {named, "would have proxies ask for a server name of 262 bytes, 255 at most"},
 		fleettest.IstioResourcePath(0, 0):                             {raw, "would generate a VirtualService with 1001 matches, the limit is 1000"},
 	} {
-		m := fleettest.NewMemoryStore()
-		for i := range 2 {
-			m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i)))
-		}
-		m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 1)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
-		m.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
+		m := fleettest.Fleet(t, 2)
 		m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))
-		before := m.Set()
-		m.MustApply(t, fleettest.PutOp(t, path, c.spec))
-		transactions, _ := m.Since(before.Revision())
-		_, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+		_, err := validateWrite(t, m, nil, fleettest.PutOp(t, path, c.spec))
 		var refusal *intent.Error
 		if !errors.As(err, &refusal) || refusal.Kind != intent.Invalid || !strings.HasPrefix(refusal.Violations[0].Message, c.want) {
 			t.Errorf("%s: %v, want it refused because it %s", path, err, c.want)
@@ -87,14 +85,10 @@ func TestLiftedRestrictionWarnings(t *testing.T) {
 		"open":          {change(intent.AuthorizeOpen), false},
 		"deleted":       {fleettest.RemoveOp(fleettest.InboundPath(0, 0)), true},
 	} {
-		m := fleettest.NewMemoryStore()
-		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0)))
-		m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)), fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+		m := fleettest.Clusters(t, 1)
+		m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 		m.MustApply(t, fleettest.ServiceOps(t, 0, 0)[:2]...)
-		before := m.Set()
-		m.MustApply(t, test.op)
-		transactions, _ := m.Since(before.Revision())
-		warnings, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+		warnings, err := validateWrite(t, m, nil, test.op)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -132,10 +126,7 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 				raw := fleettest.IstioResourceSpec("r", 0)
 				typ := resource.Types[slices.IndexFunc(resource.Types[:], func(t *resource.Type) bool { return t.Kind == test.kind && strings.Contains(t.Group, "istio.io") })]
 				raw.Resource.APIVersion, raw.Resource.Kind, raw.Resource.Spec = typ.APIVersion(), typ.Kind, json.RawMessage(test.spec)
-				before := m.Set()
-				m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
-				transactions, _ := m.Since(before.Revision())
-				_, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+				_, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
 
 				var major, minor int
 				_, _ = fmt.Sscanf(release, "%d.%d", &major, &minor)
@@ -159,18 +150,14 @@ func TestFieldsUnknownToRelease(t *testing.T) {
 // not know fields that the cluster already has. The response to the write and the cluster's
 // problems name the fields that have no effect.
 func TestOlderReleaseWarnings(t *testing.T) {
-	m := fleettest.NewMemoryStore()
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), fleettest.ClusterSpec(0)), fleettest.PutOp(t, fleettest.ClusterPath(1), fleettest.ClusterSpec(1)), fleettest.PutOp(t, fleettest.GroupPath(0), fleettest.GroupSpec("shop", 0, 0)))
-	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	m := fleettest.Clusters(t, 2)
+	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
 	raw := fleettest.IstioResourceSpec("r", 0, 1)
 	raw.Resource.Kind, raw.Resource.Spec = "DestinationRule", json.RawMessage(`{"host":"a.example.com","trafficPolicy":{"loadBalancer":{"backendUtilization":{}}}}`)
 	m.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), raw))
-	before := m.Set()
 	cluster := fleettest.ClusterSpec(0)
 	cluster.Istio = &intent.IstioInstall{Version: "1.30.4"}
-	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
-	transactions, _ := m.Since(before.Revision())
-	warnings, err := ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+	warnings, err := validateWrite(t, m, nil, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster))
 	if err != nil {
 		t.Fatal(err)
 	}

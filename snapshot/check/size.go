@@ -23,8 +23,8 @@ const (
 	maxServerName = 255
 )
 
-// ValidateSize refuses an object that is too large for Kubernetes or Envoy.
-func ValidateSize(r *resource.Config) error {
+// validateSize refuses an object that is too large for Kubernetes or Envoy.
+func validateSize(r *resource.Config) error {
 	if size := proto.Size(r.Spec); size > maxObject {
 		return fmt.Errorf("would generate an object of %d bytes, the limit is %d: split it into several services", size, maxObject)
 	}

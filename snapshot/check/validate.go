@@ -77,6 +77,17 @@ func RunValidator(r *resource.Config) (warning, refusal error) {
 	})
 }
 
+// ValidateDeliverable refuses an object that is too large, or that Istio's validation refuses.
+func ValidateDeliverable(r *resource.Config) error {
+	if err := validateSize(r); err != nil {
+		return err
+	}
+	if err := Validate(r); err != nil {
+		return fmt.Errorf("is refused by Istio: %w", err)
+	}
+	return nil
+}
+
 // maxValidated is how many hashes of valid specs are kept, at 32 bytes each.
 const maxValidated = 100_000
 
@@ -97,13 +108,7 @@ func ValidateForCluster(r *resource.Config, unit *intent.Object, cluster intent.
 	if known {
 		return nil
 	}
-	err := ValidateSize(r)
-	if err == nil {
-		if err = Validate(r); err != nil {
-			err = fmt.Errorf("is refused by Istio: %w", err)
-		}
-	}
-	if err != nil {
+	if err := ValidateDeliverable(r); err != nil {
 		return NewRefusal(r, unit, cluster, err)
 	}
 	validated.mu.Lock()

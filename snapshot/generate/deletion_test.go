@@ -1,7 +1,6 @@
 package generate_test
 
 import (
-	"encoding/json"
 	"errors"
 	"net/netip"
 	"slices"
@@ -27,6 +26,9 @@ const (
 	vault   = ledger + "-vault" // describes the same service
 )
 
+// A write returns an operation for the current content of a store.
+type write func(*testing.T, *fleettest.MemoryStore) intent.Op
+
 // TestDeletions checks for every deletion, and for every list of the intent language that
 // can become empty, that nobody may call a service who could not before. A write that
 // would admit more callers is refused. The few exceptions are marked as wider.
@@ -35,39 +37,37 @@ func TestDeletions(t *testing.T) {
 		narrower = "" // it is accepted, and admits no new caller
 		wider    = "it admits new callers"
 	)
-	edit := func(path intent.Path, change func(intent.Spec)) func(*testing.T, *fleettest.MemoryStore) intent.Op {
+	edit := func(path intent.Path, change func(intent.Spec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
 			o := *m.Set().Get(path)
-			o.Spec = copySpec(t, &o)
+			o.Spec = fleettest.CopySpec(path, o.Spec)
 			change(o.Spec)
 			return intent.Op{Method: intent.Put, Path: path, Object: &o}
 		}
 	}
-	inbound := func(change func(*intent.InboundSpec)) func(*testing.T, *fleettest.MemoryStore) intent.Op {
+	inbound := func(change func(*intent.InboundSpec)) write {
 		return edit(ledger, func(s intent.Spec) { change(s.(*intent.InboundSpec)) })
 	}
-	client := func(path intent.Path, change func(*intent.ClientSpec)) func(*testing.T, *fleettest.MemoryStore) intent.Op {
+	client := func(path intent.Path, change func(*intent.ClientSpec)) write {
 		return edit(path, func(s intent.Spec) { change(s.(*intent.ClientSpec)) })
 	}
-	point := func(path intent.Path, change func(*intent.AccessPointSpec)) func(*testing.T, *fleettest.MemoryStore) intent.Op {
+	point := func(path intent.Path, change func(*intent.AccessPointSpec)) write {
 		return edit(path, func(s intent.Spec) { change(s.(*intent.AccessPointSpec)) })
 	}
-	group := func(change func(*intent.GroupSpec)) func(*testing.T, *fleettest.MemoryStore) intent.Op {
+	group := func(change func(*intent.GroupSpec)) write {
 		return edit(bank, func(s intent.Spec) { change(s.(*intent.GroupSpec)) })
 	}
-	remove := func(paths ...intent.Path) []func(*testing.T, *fleettest.MemoryStore) intent.Op {
-		var out []func(*testing.T, *fleettest.MemoryStore) intent.Op
+	remove := func(paths ...intent.Path) []write {
+		var out []write
 		for _, p := range paths {
 			out = append(out, func(*testing.T, *fleettest.MemoryStore) intent.Op { return fleettest.RemoveOp(p) })
 		}
 		return out
 	}
-	one := func(f func(*testing.T, *fleettest.MemoryStore) intent.Op) []func(*testing.T, *fleettest.MemoryStore) intent.Op {
-		return []func(*testing.T, *fleettest.MemoryStore) intent.Op{f}
-	}
-	alsoDescribed := func(path intent.Path, change func(*intent.InboundSpec)) func(*testing.T, *fleettest.MemoryStore) intent.Op {
+	one := func(w write) []write { return []write{w} }
+	alsoDescribed := func(path intent.Path, change func(*intent.InboundSpec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
-			spec := copySpec(t, m.Set().Get(ledger)).(*intent.InboundSpec)
+			spec := fleettest.CopySpec(ledger, m.Set().Get(ledger).Spec.(*intent.InboundSpec))
 			spec.ExternalSupport = false
 			change(spec)
 			return fleettest.PutOp(t, path, spec)
@@ -76,8 +76,8 @@ func TestDeletions(t *testing.T) {
 	same := func(*intent.InboundSpec) {}
 	for _, c := range []struct {
 		name  string
-		steps []func(*testing.T, *fleettest.MemoryStore) intent.Op // one write each
-		want  string                                               // or a part of the error message
+		steps []write // one write each
+		want  string  // or a part of the error message
 	}{
 		{"a client", remove(teller), narrower},
 		{"the last client", remove(teller, clerk, auditor, office), narrower},
@@ -165,7 +165,7 @@ func bankFleet(t *testing.T, authorization string) *fleettest.MemoryStore {
 		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
 	}
 	on := func(app string, i int) intent.Placement {
-		return intent.Placement{App: app, Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: fleettest.ClusterPath(i).Name()}}}
+		return intent.Placement{App: app, Clusters: fleettest.ClusterRefs(i)}
 	}
 	known := intent.JWTRule{Issuer: "staff", JWKSURI: "https://staff.example/keys", Audiences: []string{"ledger"}}
 	public := intent.JWTRule{Issuer: "public", JWKSURI: "https://public.example/keys"}
@@ -290,18 +290,4 @@ func oneOf(patterns []string, value string) bool {
 		suffix, isSuffix := strings.CutPrefix(p, "*")
 		return value != "" && (value == p || isPrefix && strings.HasPrefix(value, prefix) || isSuffix && strings.HasSuffix(value, suffix))
 	})
-}
-
-// copySpec returns a deep copy of an object's spec.
-func copySpec(t *testing.T, o *intent.Object) intent.Spec {
-	t.Helper()
-	text, err := json.Marshal(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	same, err := intent.DecodeObject(o.Path, text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return same.Spec
 }

@@ -79,13 +79,10 @@ func podRule(s *plan.Service, host string) *networking.DestinationRule {
 func aliasRule(s *plan.Service) *networking.DestinationRule {
 	spec := &networking.DestinationRule{Host: s.Alias(), TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	for _, port := range s.Ports {
-		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
-			Port: &networking.PortSelector{Number: uint32(port.Port)},
-			Tls: &networking.ClientTLSSettings{
-				Mode: networking.ClientTLSSettings_ISTIO_MUTUAL,
-				Sni:  fmt.Sprintf("outbound_.%d_._.%s", port.Port, s.Host),
-			},
-		})
+		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, portTLS(port.Port, &networking.ClientTLSSettings{
+			Mode: networking.ClientTLSSettings_ISTIO_MUTUAL,
+			Sni:  fmt.Sprintf("outbound_.%d_._.%s", port.Port, s.Host),
+		}))
 	}
 	return spec
 }
@@ -133,7 +130,7 @@ func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 		return
 	}
 	for _, port := range s.Ports {
-		if plan.IsTLS(port) {
+		if port.Protocol.IsTLS() {
 			policy.PortLevelSettings = append(policy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
 				Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: none,
 				LoadBalancer: policy.LoadBalancer, ConnectionPool: policy.ConnectionPool, OutlierDetection: policy.OutlierDetection,

@@ -6,7 +6,6 @@ import (
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
-	apitype "istio.io/api/type/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
@@ -128,7 +127,7 @@ func authority(o *plan.Outbound) string {
 // call with the credentials of this outbound.
 func restrictAlias(e *plan.ExternalService, alias string) *security.AuthorizationPolicy {
 	return &security.AuthorizationPolicy{
-		Selector: &apitype.WorkloadSelector{MatchLabels: e.Gateway.Selector},
+		Selector: workloadSelector(e.Gateway.Selector),
 		Action:   security.AuthorizationPolicy_DENY,
 		Rules: []*security.Rule{{
 			From: []*security.Rule_From{{Source: &security.Source{NotNamespaces: []string{e.Namespace}}}},

@@ -1,6 +1,8 @@
 package generate
 
 import (
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 	gatewayv1 "sigs.k8s.io/gateway-api/apis/v1"
 
@@ -160,13 +162,11 @@ func gatewayAPIRoute(x *plan.Ingress, g *intent.Gateway, e *plan.Listener, t *ku
 // namespace.
 func addReferenceGrant(x *plan.Ingress, out output) {
 	var from []gatewayv1.ReferenceGrantFrom
-	seen := map[gatewayv1.ReferenceGrantFrom]bool{}
 	for _, namespace := range plan.GatewayNamespaces(x.Gateways) {
 		for _, e := range x.Listeners {
 			id, _ := routeType(&e)
 			f := gatewayv1.ReferenceGrantFrom{Group: resource.GatewayAPI, Kind: gatewayv1.Kind(resource.Types[id].Kind), Namespace: gatewayv1.Namespace(namespace)}
-			if namespace != x.Namespace && !seen[f] {
-				seen[f] = true
+			if namespace != x.Namespace && !slices.Contains(from, f) {
 				from = append(from, f)
 			}
 		}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -122,10 +121,7 @@ func TestExternalTokens(t *testing.T) {
 	spec := *inbound.Spec.(*intent.InboundSpec)
 	spec.JWT = []intent.JWTRule{{Issuer: "https://two.example", JWKSURI: "https://two.example/keys"}, {Issuer: "one", JWKS: `{"keys":[{}]}`}}
 	inbound.Spec = &spec
-	set, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Put, Path: inbound.Path, Object: &inbound}}})
-	if err != nil {
-		t.Fatal(err)
-	}
+	set = fleettest.MustTransact(t, set, fleettest.Epoch, intent.Op{Method: intent.Put, Path: inbound.Path, Object: &inbound})
 	resources, problems := clusterObjects(set, set.Get("/v2/cluster-providers/edge/clusters/a"))
 	var got *security.AuthorizationPolicy
 	for _, r := range resources {

@@ -3,6 +3,7 @@ package generate_test
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -72,7 +73,7 @@ func newGeneratedFleet(set *state.Set) *generatedFleet {
 
 // specsOf yields the generated objects of a cluster with one type of spec. It leaves out
 // Istio resources, which users write.
-func specsOf[S any](f *generatedFleet, cluster intent.Path) func(yield func(*resource.Config, S) bool) {
+func specsOf[S any](f *generatedFleet, cluster intent.Path) iter.Seq2[*resource.Config, S] {
 	return func(yield func(*resource.Config, S) bool) {
 		for i := range f.objects[cluster] {
 			r := &f.objects[cluster][i]

@@ -24,7 +24,7 @@ func addNetworkPolicy(in *plan.Inbound, out output) {
 		}
 		for _, port := range r.Ports {
 			rule.Ports = append(rule.Ports, networkingv1.NetworkPolicyPort{
-				Protocol: new(corev1.Protocol(plan.TransportProtocol(port))), Port: new(intstr.FromInt32(int32(plan.TargetPort(port)))),
+				Protocol: new(corev1.Protocol(plan.TransportProtocol(port))), Port: new(intstr.FromInt32(int32(port.PodPort()))),
 			})
 		}
 		spec.Ingress = append(spec.Ingress, rule)

@@ -82,7 +82,7 @@ func kubernetesPorts(ports []intent.ServicePort) []corev1.ServicePort {
 	for _, port := range ports {
 		out = append(out, corev1.ServicePort{
 			Name: port.Name, Protocol: corev1.Protocol(plan.TransportProtocol(port)), Port: int32(port.Port),
-			TargetPort: intstr.FromInt32(int32(plan.TargetPort(port))),
+			TargetPort: intstr.FromInt32(int32(port.PodPort())),
 		})
 	}
 	return out

@@ -177,12 +177,7 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 // is that of the global name, whose own entry listens there. Istio requires a port, so the
 // entry of a service without HTTP ports has one that nobody calls.
 func aliasEntry(s *plan.Service, exportTo []string) *networking.ServiceEntry {
-	var ports []intent.ServicePort
-	for _, port := range s.Ports {
-		if port.Protocol.IsHTTP() {
-			ports = append(ports, port)
-		}
-	}
+	ports := slices.DeleteFunc(slices.Clone(s.Ports), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() })
 	if len(ports) == 0 {
 		ports = []intent.ServicePort{unusedPort(s.Ports)}
 	}

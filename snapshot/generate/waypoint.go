@@ -109,7 +109,7 @@ func versionService(s *plan.Service, subset plan.Subset) proto.Message {
 	for _, port := range s.Ports {
 		if port.Protocol.IsHTTP() {
 			spec.Ports = append(spec.Ports, corev1.ServicePort{
-				Name: intent.PortName(port.Protocol, port.Port), Protocol: corev1.ProtocolTCP, Port: int32(port.Port), TargetPort: intstr.FromInt(plan.TargetPort(port)),
+				Name: intent.PortName(port.Protocol, port.Port), Protocol: corev1.ProtocolTCP, Port: int32(port.Port), TargetPort: intstr.FromInt(port.PodPort()),
 			})
 		}
 	}

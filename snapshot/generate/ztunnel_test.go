@@ -97,11 +97,7 @@ func TestGoldenCasesInAmbientMode(t *testing.T) {
 					spec.Gateways = append(slices.Clone(spec.Gateways), intent.Gateway{Name: "hbone", Role: intent.AmbientEastWest, Namespace: "istio-system", Addresses: []string{"gateway.example.com"}})
 					ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: &intent.Object{Metadata: o.Metadata, Spec: &spec}})
 				}
-				set, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: ops})
-				if err != nil {
-					t.Fatal(err)
-				}
-				checkFleet(t, set)
+				checkFleet(t, fleettest.MustTransact(t, set, fleettest.Epoch, ops...))
 			})
 		}
 	}

@@ -230,7 +230,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 			out.problem(p.inbound.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", e.Port.Port)
 			continue
 		}
-		ports = append(ports, strconv.Itoa(TargetPort(e.Port)))
+		ports = append(ports, strconv.Itoa(e.Port.PodPort()))
 	}
 	if len(ports) == 0 {
 		return nil

@@ -67,12 +67,10 @@ func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
 // OfClient returns the routes of a client's calls to a port. There are none if its app does not
 // run on the cluster, or can't reach the service from there.
 func (r *CallerRoutes) OfClient(path intent.Path, port intent.ServicePort) []CallRoute {
-	p := r.plan
-	i := slices.IndexFunc(p.clients, func(c Client) bool { return c.Path == path })
-	if i < 0 || !p.clients[i].runsHere || len(p.clients[i].Namespaces) == 0 {
+	p, c := r.plan, r.plan.client(path)
+	if c == nil || !c.runsHere || len(c.Namespaces) == 0 {
 		return nil
 	}
-	c := &p.clients[i]
 	switch {
 	case p.Ambient.IsServed() || !p.IsLocal && p.spec.HasSidecar() && p.planeOf(c).HasZtunnel() && (len(p.Endpoints) == 0 || !p.planeOf(c).HasSidecars()):
 		return ambientCallRoutes(p, c, port)
@@ -174,10 +172,8 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 // Identity returns the namespace and the service account by which a client's calls are recognized. The
 // account is "" if no intent says it.
 func (r *CallerRoutes) Identity(path intent.Path) (namespace, account string) {
-	for _, c := range r.plan.clients {
-		if c.Path == path && len(c.Namespaces) > 0 {
-			return c.Namespaces[0], c.ServiceAccount
-		}
+	if c := r.plan.client(path); c != nil && len(c.Namespaces) > 0 {
+		return c.Namespaces[0], c.ServiceAccount
 	}
 	return "", ""
 }
@@ -185,17 +181,14 @@ func (r *CallerRoutes) Identity(path intent.Path) (namespace, account string) {
 // NetworkPorts returns the ports that a client may call if the service has no sidecar, so that only the
 // network limits its callers. The path is "" for apps that are not declared as clients.
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
-	p := r.plan
-	i := slices.IndexFunc(p.clients, func(c Client) bool { return c.Path == path })
+	p, c := r.plan, r.plan.client(path)
 	switch {
-	case !hasNetworkPolicy(p.set, p.inbound):
+	case !hasNetworkPolicy(p.set, p.inbound), c == nil && p.spec.Authorization == intent.AuthorizeOpen:
 		return p.Ports
-	case i < 0 && p.spec.Authorization == intent.AuthorizeOpen:
-		return p.Ports
-	case i < 0 || !p.IsLocal && len(p.clients[i].Spec.CIDRs) == 0: // only addresses identify calls from other clusters
+	case c == nil || !p.IsLocal && len(c.Spec.CIDRs) == 0: // only addresses identify calls from other clusters
 		return nil
 	}
-	n := newNetworkClient(p, &p.clients[i], nil)
+	n := newNetworkClient(p, c, nil)
 	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool { return slices.Contains(n.denied, port) })
 }
 
@@ -227,7 +220,7 @@ func callRoutes(p *service, caller callerLocation, servers []Endpoint, c *Client
 // if it applies to all of them. canMatch is false if it applies to none.
 func (r RoutingRule) matchesOf(c *Client) (match []routing.Match, canMatch bool) {
 	for _, m := range r.Spec.Match {
-		if len(m.Clients) > 0 && (c == nil || c.Path.Inbound() != r.Path.Inbound() || !slices.Contains(m.Clients, c.Path.Name())) {
+		if len(m.Clients) > 0 && (c == nil || !r.namesClient(m, c)) {
 			continue
 		}
 		m.Clients = nil

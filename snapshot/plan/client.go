@@ -39,6 +39,14 @@ func NewClient(set *state.Set, o *intent.Object) Client {
 	return c
 }
 
+// client returns the service's client at a path, or nil.
+func (p *service) client(path intent.Path) *Client {
+	if i := slices.IndexFunc(p.clients, func(c Client) bool { return c.Path == path }); i >= 0 {
+		return &p.clients[i]
+	}
+	return nil
+}
+
 // SplitByAction returns the client's ALLOW and DENY access points.
 func (c *Client) SplitByAction() (allow, deny []AccessPoint) {
 	for _, ap := range c.AccessPoints {

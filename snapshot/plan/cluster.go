@@ -55,16 +55,13 @@ func localityName(record *intent.ClusterSpec, subzone string) string {
 
 // HasEastWestGateway reports whether a cluster has an east-west gateway, or has had one.
 func HasEastWestGateway(cluster *intent.Object) bool {
-	return cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) != nil || findGateway(cluster.LastGateways, intent.EastWest) != nil
+	return cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) != nil || lastGateway(cluster, intent.EastWest) != nil
 }
 
-func findGateway(gateways []intent.Gateway, r intent.GatewayRole) *intent.Gateway {
-	for i := range gateways {
-		if gateways[i].Role == r {
-			return &gateways[i]
-		}
-	}
-	return nil
+// lastGateway returns the last known gateway of a role that a cluster has lost, or nil.
+func lastGateway(cluster *intent.Object, r intent.GatewayRole) *intent.Gateway {
+	last := intent.ClusterSpec{Gateways: cluster.LastGateways}
+	return last.Gateway(r)
 }
 
 // DefaultTLSPort is the port on which east-west gateways listen by default.

@@ -70,11 +70,11 @@ func findEndpoints(p *service, servers []intent.Path, out *report) {
 func (p *service) localEndpoint() Endpoint {
 	e := Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec, "")}
 	for _, port := range p.Ports {
-		if p.IsHeadless && TargetPort(port) != port.Port {
+		if p.IsHeadless && port.PodPort() != port.Port {
 			if e.TargetPorts == nil {
 				e.TargetPorts = map[string]uint32{}
 			}
-			e.TargetPorts[port.Name] = uint32(TargetPort(port))
+			e.TargetPorts[port.Name] = uint32(port.PodPort())
 		}
 	}
 	return e
@@ -115,7 +115,7 @@ func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *repo
 		}
 	}
 	g := cluster.Spec.(*intent.ClusterSpec).Gateway(r)
-	last := findGateway(cluster.LastGateways, r)
+	last := lastGateway(cluster, r)
 	if last == nil || len(last.Addresses) == 0 {
 		out.problem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
 		return nil
@@ -211,10 +211,7 @@ func findIngressGateways(p *service, servers []intent.Path, out *report) {
 // keepOneAddressKind drops the endpoints that don't fit into one Kubernetes Service, which can
 // have either IP addresses or one host name.
 func keepOneAddressKind(p *service, out *report) {
-	keep := slices.IndexFunc(p.Endpoints, func(s Endpoint) bool { return !s.HasHostName() })
-	if keep < 0 {
-		keep = 0
-	}
+	keep := max(0, slices.IndexFunc(p.Endpoints, func(s Endpoint) bool { return !s.HasHostName() }))
 	var kept []Endpoint
 	for i, s := range p.Endpoints {
 		if i == keep || !s.HasHostName() {

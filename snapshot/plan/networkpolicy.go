@@ -83,12 +83,10 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServicePort) {
 	guarded := slices.Clone(p.Ports)
 	var theirs []intent.ServicePort
-	for other := range p.set.InboundsWithSamePods(p.inbound) {
-		switch {
-		case !slices.Contains(p.set.ServerClusters(other), p.cluster.Path):
-		case hasNetworkPolicy(p.set, other):
+	for _, other := range p.overlapping {
+		if hasNetworkPolicy(p.set, other) {
 			guarded = append(guarded, other.Spec.(*intent.InboundSpec).AllPorts()...)
-		default:
+		} else {
 			theirs = append(theirs, other.Spec.(*intent.InboundSpec).AllPorts()...)
 			others = append(others, other.Path)
 		}
@@ -184,7 +182,7 @@ func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 	for _, number := range ap.Spec.Ports {
 		before := len(ports)
 		for _, port := range p.Ports {
-			if port.Port == number || TargetPort(port) == number {
+			if port.Port == number || port.PodPort() == number {
 				ports = append(ports, port)
 			}
 		}
@@ -233,7 +231,7 @@ func peersOverlap(a, b Peer) bool {
 // policyPorts returns the service ports that are allowed and not denied, one for each port of
 // the pods.
 func policyPorts(allowed, denied []intent.ServicePort) []intent.ServicePort {
-	key := func(p intent.ServicePort) string { return fmt.Sprintf("%s %05d", TransportProtocol(p), TargetPort(p)) }
+	key := func(p intent.ServicePort) string { return fmt.Sprintf("%s %05d", TransportProtocol(p), p.PodPort()) }
 	closed := map[string]bool{}
 	for _, port := range denied {
 		closed[key(port)] = true

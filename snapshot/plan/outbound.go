@@ -95,7 +95,7 @@ func EgressGateway(set *state.Set, unit, cluster *intent.Object) (gateway *inten
 func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
 	g := cluster.Spec.(*intent.ClusterSpec).Gateway(intent.Egress)
 	if g == nil {
-		if g = findGateway(cluster.LastGateways, intent.Egress); g != nil {
+		if g = lastGateway(cluster, intent.Egress); g != nil {
 			out.problem(o.Path, "this cluster no longer has an egress gateway: the last known one is kept")
 		}
 	}

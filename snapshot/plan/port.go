@@ -10,19 +10,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// TargetPort returns the port of the pods to which a port of a service leads.
-func TargetPort(p intent.ServicePort) int {
-	if p.TargetPort != 0 {
-		return p.TargetPort
-	}
-	return p.Port
-}
-
 // TargetPorts returns the target ports of a service's ports, each once, in order.
 func TargetPorts(ports []intent.ServicePort) []string {
 	var out []string
 	for _, port := range ports {
-		out = append(out, strconv.Itoa(TargetPort(port)))
+		out = append(out, strconv.Itoa(port.PodPort()))
 	}
 	return sorted.Unique(out)
 }
@@ -32,9 +24,6 @@ func CommonPorts(ports []string, other *intent.Object) []string {
 	theirs := TargetPorts(other.Spec.(*intent.InboundSpec).AllPorts())
 	return slices.DeleteFunc(slices.Clone(ports), func(port string) bool { return !slices.Contains(theirs, port) })
 }
-
-// IsTLS reports whether the apps themselves use TLS on a port.
-func IsTLS(port intent.ServicePort) bool { return port.Protocol == "TLS" || port.Protocol == "HTTPS" }
 
 // TransportProtocol returns TCP or UDP.
 func TransportProtocol(p intent.ServicePort) string {

@@ -71,7 +71,7 @@ func kubernetesHostRoutes(p *service, out *report) *RouteTable {
 		return nil
 	}
 	hosts := []string{p.KubernetesHost}
-	if !p.IsHTTP && slices.ContainsFunc(p.Ports, IsTLS) {
+	if !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
 		// TLS is routed by its server name only, and callers may use a shorter one.
 		hosts = append(hosts, p.Name+"."+p.Namespace+".svc", p.Name+"."+p.Namespace)
 	}
@@ -91,7 +91,7 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 			t.HTTP = append(t.HTTP, httpRoutes(p, from, port, out)...)
 		case port.Protocol == "UDP":
 			// Istio routes no datagrams.
-		case IsTLS(port):
+		case port.Protocol.IsTLS():
 			for _, route := range connectionRoutes(p, from, port, out) {
 				if route.ServerNames = tlsHosts(p, hosts); len(route.ServerNames) > 0 {
 					t.Connections = append(t.Connections, route)
@@ -192,7 +192,7 @@ func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.S
 	}
 	var out []RouteMatch
 	for _, m := range blocks {
-		for _, match := range sourceMatches(p, caller, r.Path.Inbound(), m.Clients) {
+		for _, match := range sourceMatches(p, caller, r, m) {
 			match.Headers, match.QueryParams, match.Methods = m.Headers, m.QueryParams, sorted.Unique(m.Methods)
 			if m.Path != nil {
 				match.Path = *m.Path
@@ -206,15 +206,15 @@ func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.S
 	return out
 }
 
-// sourceMatches returns a match for each client of an inbound that a match block names and that calls
+// sourceMatches returns a match for each client that a match block of a rule names and that calls
 // from the location. Without names it returns one match for all callers.
-func sourceMatches(p *service, caller callerLocation, inbound intent.Path, names []string) []RouteMatch {
-	if len(names) == 0 {
+func sourceMatches(p *service, caller callerLocation, r RoutingRule, block routing.Match) []RouteMatch {
+	if len(block.Clients) == 0 {
 		return []RouteMatch{{SourceNamespace: caller.sourceNamespace()}}
 	}
 	var out []RouteMatch
 	for _, c := range p.clients {
-		if caller.isOutsideMesh || c.Path.Inbound() != inbound || !slices.Contains(names, c.Path.Name()) || !c.runsHere {
+		if caller.isOutsideMesh || !r.namesClient(block, &c) || !c.runsHere {
 			continue
 		}
 		for _, ns := range c.Namespaces {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -13,6 +14,12 @@ import (
 type RoutingRule struct {
 	Path intent.Path // "" for the default rule
 	Spec *intent.RoutingRuleSpec
+}
+
+// namesClient reports whether a match block of the rule names a client. Names are those below the rule's
+// own inbound: another inbound of the service may have a client of the same name.
+func (r RoutingRule) namesClient(m routing.Match, c *Client) bool {
+	return c.Path.Inbound() == r.Path.Inbound() && slices.Contains(m.Clients, c.Path.Name())
 }
 
 // defaultRule sends every call to the whole service.

@@ -293,7 +293,7 @@ func WorkloadPorts(service *intent.InboundSpec, ap *intent.AccessPointSpec) Acce
 		}
 		for _, port := range service.AllPorts() {
 			if port.Port == number {
-				target, http = TargetPort(port), port.Protocol.IsHTTP()
+				target, http = port.PodPort(), port.Protocol.IsHTTP()
 			}
 		}
 		if http {
@@ -310,7 +310,7 @@ func tcpPorts(service *intent.InboundSpec) []string {
 	var out []string
 	for _, port := range service.AllPorts() {
 		if !port.Protocol.IsHTTP() {
-			out = append(out, strconv.Itoa(TargetPort(port)))
+			out = append(out, strconv.Itoa(port.PodPort()))
 		}
 	}
 	return sorted.Unique(out)

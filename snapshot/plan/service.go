@@ -61,7 +61,7 @@ func (s *Service) Alias() string {
 
 // HasOnlyTLSPorts reports whether the apps themselves use TLS on every port.
 func (s *Service) HasOnlyTLSPorts() bool {
-	return !slices.ContainsFunc(s.Ports, func(port intent.ServicePort) bool { return !IsTLS(port) })
+	return !slices.ContainsFunc(s.Ports, func(port intent.ServicePort) bool { return !port.Protocol.IsTLS() })
 }
 
 // service is a Service that is being planned, with the intents that it is made from.
@@ -196,7 +196,7 @@ func findEastWestGateway(p *service, out *report) {
 	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway != nil {
 		return
 	}
-	if p.EastWestGateway = findGateway(p.cluster.LastGateways, intent.EastWest); p.EastWestGateway == nil {
+	if p.EastWestGateway = lastGateway(p.cluster, intent.EastWest); p.EastWestGateway == nil {
 		out.problem(p.inbound.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
 	} else {
 		out.problem(p.inbound.Path, "this cluster no longer has an east-west gateway: the last known one is kept")
@@ -210,17 +210,23 @@ func findNameConflict(p *service, out *report) {
 	if p.Alias() == "" {
 		return
 	}
-	for other := range p.set.InboundsWithSameService(p.inbound) {
-		if !intent.IsSameService(p.inbound, other) && Concerns(p.set, other, p.cluster) {
-			p.NameConflict = other.Path
-			if !p.spec.IsInMesh() {
-				out.problem(p.inbound.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", other.Path, p.Namespace, p.spec.ServiceName)
-				return
-			}
-			out.problem(p.inbound.Path, "clients on this cluster reach it as %s only: %s has a service %s/%s on this cluster, too", p.Host, other.Path, p.Namespace, p.spec.ServiceName)
-			return
+	switch p.NameConflict = namesake(p.set, p.inbound, p.cluster); {
+	case p.NameConflict == "":
+	case !p.spec.IsInMesh():
+		out.problem(p.inbound.Path, "clients on this cluster can't reach it: %s has a service %s/%s on this cluster, too", p.NameConflict, p.Namespace, p.spec.ServiceName)
+	default:
+		out.problem(p.inbound.Path, "clients on this cluster reach it as %s only: %s has a service %s/%s on this cluster, too", p.Host, p.NameConflict, p.Namespace, p.spec.ServiceName)
+	}
+}
+
+// namesake returns an inbound of another service with the same Kubernetes name that concerns a cluster, or "".
+func namesake(set *state.Set, inbound, cluster *intent.Object) intent.Path {
+	for other := range set.InboundsWithSameService(inbound) {
+		if !intent.IsSameService(inbound, other) && Concerns(set, other, cluster) {
+			return other.Path
 		}
 	}
+	return ""
 }
 
 // A headless service has no address of its own: Kubernetes answers its name, and

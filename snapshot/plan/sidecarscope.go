@@ -95,24 +95,13 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 		return
 	}
 	s.add(s.namespace, host)
-	if host == kubernetesHost || s.hasNameConflict(inbound) {
+	if host == kubernetesHost || namesake(s.set, inbound, s.cluster) != "" {
 		return
 	}
 	s.add(s.namespace, kubernetesHost)
 	if !spec.IsHTTP() { // the cluster may have a Service of that name
 		s.add(namespace, kubernetesHost)
 	}
-}
-
-// hasNameConflict reports whether the Kubernetes name of a service that does not run here
-// may belong to another service (see [findNameConflict]).
-func (s *sidecarHosts) hasNameConflict(inbound *intent.Object) bool {
-	for other := range s.set.InboundsWithSameService(inbound) {
-		if !intent.IsSameService(inbound, other) && Concerns(s.set, other, s.cluster) {
-			return true
-		}
-	}
-	return false
 }
 
 // addOutbounds adds the services outside the mesh that apps in the namespace may call.

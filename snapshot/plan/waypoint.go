@@ -135,7 +135,7 @@ func planWaypoint(p *service) {
 func waypointAccess(p *service) (all []Access) {
 	ports := servicePorts{}
 	for _, port := range p.Ports {
-		target := strconv.Itoa(TargetPort(port))
+		target := strconv.Itoa(port.PodPort())
 		ports[target] = append(ports[target], strconv.Itoa(port.Port))
 	}
 	for _, in := range p.podInbounds() {

@@ -1,7 +1,6 @@
 package traffic
 
 import (
-	"cmp"
 	"reflect"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -57,7 +57,7 @@ func (c *serviceCalls) accessAt(r *plan.CallerRoutes, cluster intent.Path, port 
 	if known, ok := c.accesses[key]; ok {
 		return known
 	}
-	at := evaluation{id: id, serverDomain: trustDomain(c.set, cluster), port: cmp.Or(port.TargetPort, port.Port), isHTTP: port.Protocol.IsHTTP()}
+	at := evaluation{id: id, serverDomain: trustDomain(c.set, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	out := at.evaluate(c.policiesAt(cluster))
 	c.accesses[key] = out
 	return out
@@ -112,22 +112,16 @@ func simplify(all []response.Permission) []response.Permission {
 			merged = append(merged, p)
 			continue
 		}
-		merged[i].Paths = slices.Compact(slices.Sorted(slices.Values(slices.Concat(merged[i].Paths, p.Paths))))
+		merged[i].Paths = sorted.Unique(slices.Concat(merged[i].Paths, p.Paths))
 	}
 	var out []response.Permission
 	for i, p := range merged {
-		isIncluded := func(j int) bool { return i != j && includes(&merged[j], &p) && (j < i || !includes(&p, &merged[j])) }
-		if !slices.ContainsFunc(indexes(merged), isIncluded) {
+		// Of permissions that include each other, the first stays.
+		isIncluded := slices.ContainsFunc(merged[:i], func(m response.Permission) bool { return includes(&m, &p) }) ||
+			slices.ContainsFunc(merged[i+1:], func(m response.Permission) bool { return includes(&m, &p) && !includes(&p, &m) })
+		if !isIncluded {
 			out = append(out, p)
 		}
-	}
-	return out
-}
-
-func indexes[T any](list []T) []int {
-	out := make([]int, len(list))
-	for i := range out {
-		out[i] = i
 	}
 	return out
 }
@@ -159,7 +153,7 @@ func addAccess(w *response.Way, a response.Access, cluster intent.Path) {
 // finishAccess finds out whether any call is possible, and says why not.
 func finishAccess(w *response.Way) {
 	for i, a := range w.Access {
-		w.Access[i].Clusters = slices.Compact(slices.Sorted(slices.Values(a.Clusters)))
+		w.Access[i].Clusters = sorted.Unique(a.Clusters)
 		if a.Allow == nil {
 			w.Access[i].Allow = []response.Permission{}
 		}

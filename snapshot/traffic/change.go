@@ -30,7 +30,9 @@ func Compare(old, next *state.Set, changes []state.Change, canSee func(cluster i
 		}
 	}
 	out := []response.CallChange{}
-	for _, key := range unionOfKeys(before.calls, after.calls) {
+	all := maps.Clone(before.calls)
+	maps.Copy(all, after.calls)
+	for _, key := range slices.SortedFunc(maps.Keys(all), callKey.compare) {
 		out = append(out, compareCall(key, before, after)...)
 	}
 	return out, nil
@@ -53,16 +55,6 @@ func protectedInbounds(set *state.Set, o *intent.Object) []intent.Path {
 		}
 	}
 	return out
-}
-
-func unionOfKeys(a, b map[callKey]*callWays) []callKey {
-	union := map[callKey]bool{}
-	for _, m := range []map[callKey]*callWays{a, b} {
-		for key := range m {
-			union[key] = true
-		}
-	}
-	return slices.SortedFunc(maps.Keys(union), callKey.compare)
 }
 
 func (k callKey) compare(other callKey) int {

@@ -1,14 +1,12 @@
 package traffic
 
 import (
-	"fmt"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // TestCompare makes changes to a small fleet, one after another, and compares the effect of each on calls.
@@ -17,12 +15,7 @@ func TestCompare(t *testing.T) {
 	in := fleettest.InboundPath(0, 0)
 	place := func(server, client []int) *intent.GroupSpec {
 		spec := fleettest.GroupSpec("shop", 0, 0)
-		for i, clusters := range [][]int{server, client} {
-			spec.Placements[i].Clusters = nil
-			for _, c := range clusters {
-				spec.Placements[i].Clusters = append(spec.Placements[i].Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: fmt.Sprint("c", c)})
-			}
-		}
+		spec.Placements[0].Clusters, spec.Placements[1].Clusters = fleettest.ClusterRefs(server...), fleettest.ClusterRefs(client...)
 		return spec
 	}
 	open := fleettest.InboundSpec(0)
@@ -55,14 +48,8 @@ func TestCompare(t *testing.T) {
 			"any app on edge/c0 and edge/c1 can no longer call svc0.shop.svc.cluster.local:8080: no intent describes the service any more",
 		}},
 	} {
-		before := store.Set()
-		store.MustApply(t, step.ops...)
-		var changes []state.Change
-		transactions, _ := store.Since(before.Revision())
-		for _, tx := range transactions {
-			changes = append(changes, tx.Changes...)
-		}
-		got, err := Compare(before, store.Set(), changes, nil)
+		old, next, changes := store.MustChange(t, step.ops...)
+		got, err := Compare(old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,7 +1,6 @@
 package traffic
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -33,8 +32,8 @@ type callWays struct {
 func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
 	clusters := map[string]map[string]bool{} // by node
-	for key, call := range s.calls {
-		byWay := map[string]*response.Way{}
+	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
+		call, byWay := s.calls[key], map[string]*response.Way{}
 		for _, cluster := range slices.Sorted(maps.Keys(call.ways)) {
 			way := call.ways[cluster]
 			if leaveOut(key, cluster, &way) {
@@ -73,9 +72,6 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.
 		slices.SortFunc(out.Ways, func(a, b response.Way) int { return slices.Compare(a.Clusters, b.Clusters) })
 		g.Calls = append(g.Calls, out)
 	}
-	slices.SortFunc(g.Calls, func(a, b response.Call) int {
-		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Port, b.Port))
-	})
 	for _, id := range slices.Sorted(maps.Keys(clusters)) {
 		node := s.nodes[id]
 		if node.Kind == response.NodeApp {

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 
@@ -27,7 +28,7 @@ func NewOutage(set *state.Set, cluster intent.Path, canSee func(cluster intent.P
 	if err := s.addUnits(units); err != nil {
 		return nil, err
 	}
-	for _, key := range unionOfKeys(s.calls, nil) {
+	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
 		out.Calls = append(out.Calls, s.lossesOf(key, cluster.ClusterName())...)
 	}
 	return out, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -41,7 +42,7 @@ func newSurvey(set *state.Set, canSee func(intent.Path, ...intent.Path) bool) *s
 
 // addUnits surveys the calls of some units, each once. Units that are no services have none.
 func (s *survey) addUnits(units []intent.Path) error {
-	for _, path := range slices.Compact(slices.Sorted(slices.Values(units))) {
+	for _, path := range sorted.Unique(units) {
 		unit := s.set.Get(path)
 		if unit == nil {
 			continue

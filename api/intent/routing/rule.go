@@ -182,12 +182,17 @@ func (r *Rewrite) Validate(v *field.Violations) {
 	if r.URI == "" && r.Authority == "" {
 		v.Add("give uri, authority or both")
 	}
-	if r.URI != "" {
-		v.In("uri").Check(field.CheckPath(r.URI))
-		v.In("uri").Check(field.CheckText(r.URI))
+	validateTarget(v, r.URI, r.Authority)
+}
+
+// validateTarget checks the new path and authority of a rewrite or a redirect. Both are optional.
+func validateTarget(v *field.Violations, uri, authority string) {
+	if uri != "" {
+		v.In("uri").Check(field.CheckPath(uri))
+		v.In("uri").Check(field.CheckText(uri))
 	}
-	if r.Authority != "" {
-		v.In("authority").Check(field.CheckAuthority(r.Authority))
+	if authority != "" {
+		v.In("authority").Check(field.CheckAuthority(authority))
 	}
 }
 
@@ -196,13 +201,7 @@ func (r *Redirect) Validate(v *field.Violations) {
 	if r.URI == "" && r.Authority == "" && r.Scheme == "" {
 		v.Add("give uri, authority or scheme: a call can't be redirected to itself")
 	}
-	if r.URI != "" {
-		v.In("uri").Check(field.CheckPath(r.URI))
-		v.In("uri").Check(field.CheckText(r.URI))
-	}
-	if r.Authority != "" {
-		v.In("authority").Check(field.CheckAuthority(r.Authority))
-	}
+	validateTarget(v, r.URI, r.Authority)
 	v.In("scheme").OneOf(r.Scheme, "", "http", "https")
 	switch r.Status {
 	case 0, 301, 302, 303, 307, 308:

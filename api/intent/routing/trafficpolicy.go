@@ -136,27 +136,17 @@ func (l *LoadBalancing) Validate(v *field.Violations) {
 
 // Validate adds everything that is wrong with it.
 func (c *CircuitBreaking) Validate(v *field.Violations) {
-	for _, n := range []struct {
-		field string
-		value int
-		most  int
-	}{
-		{"maxConnections", c.MaxConnections, 1<<31 - 1},
-		{"http1MaxPendingRequests", c.HTTP1MaxPendingRequests, 1<<31 - 1},
-		{"http2MaxRequests", c.HTTP2MaxRequests, 1<<31 - 1},
-		{"maxRequestsPerConnection", c.MaxRequestsPerConnection, 1 << 29},
-		{"maxEjectionPercent", c.MaxEjectionPercent, 100},
-	} {
-		v.In(n.field).Check(field.CheckRange(n.value, 0, n.most))
-	}
+	v.In("maxConnections").Check(field.CheckRange(c.MaxConnections, 0, 1<<31-1))
+	v.In("http1MaxPendingRequests").Check(field.CheckRange(c.HTTP1MaxPendingRequests, 0, 1<<31-1))
+	v.In("http2MaxRequests").Check(field.CheckRange(c.HTTP2MaxRequests, 0, 1<<31-1))
+	v.In("maxRequestsPerConnection").Check(field.CheckRange(c.MaxRequestsPerConnection, 0, 1<<29))
+	v.In("maxEjectionPercent").Check(field.CheckRange(c.MaxEjectionPercent, 0, 100))
 	if c.Consecutive5xxErrors != nil {
 		v.In("consecutive5xxErrors").Check(field.CheckRange(*c.Consecutive5xxErrors, 0, 1<<31-1))
 	}
-	for _, d := range []struct{ field, value string }{
-		{"connectTimeout", c.ConnectTimeout}, {"interval", c.Interval}, {"baseEjectionTime", c.BaseEjectionTime},
-	} {
-		v.In(d.field).Check(field.CheckDuration(d.value))
-	}
+	v.In("connectTimeout").Check(field.CheckDuration(c.ConnectTimeout))
+	v.In("interval").Check(field.CheckDuration(c.Interval))
+	v.In("baseEjectionTime").Check(field.CheckDuration(c.BaseEjectionTime))
 }
 
 // Validate adds everything that is wrong with it.

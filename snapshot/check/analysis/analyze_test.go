@@ -23,14 +23,6 @@ func lines(findings []Finding) string {
 	return out.String()
 }
 
-// readStream reads the objects of a YAML stream.
-func readStream(t *testing.T, stream string) []resource.Config {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "objects.yaml")
-	testfile.Write(t, file, stream)
-	return readObjects(t, file)
-}
-
 // virtualService returns the manifest of a VirtualService that routes all calls of a host.
 func virtualService(namespace, name, host, destination, annotations string) string {
 	return fmt.Sprintf(`
@@ -149,7 +141,7 @@ func TestGeneratedObjects(t *testing.T) {
 		t.Fatalf("no files: %v", err)
 	}
 	for _, file := range files {
-		for _, f := range Analyze(readObjects(t, file), false) {
+		for _, f := range Analyze(readStream(t, testfile.Read(t, file)), false) {
 			if f.Name == "" || strings.HasPrefix(f.Name, intent.GeneratedPrefix) {
 				t.Errorf("%s: %s", file, lines([]Finding{f}))
 			}

@@ -1,7 +1,6 @@
 package analysis
 
 import (
-	"bytes"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -55,7 +54,7 @@ func TestIstioCases(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			var objects []resource.Config
 			for _, file := range test.files {
-				objects = append(objects, readObjects(t, filepath.Join(folder, "analyzers", file))...)
+				objects = append(objects, readStream(t, testfile.Read(t, filepath.Join(folder, "analyzers", file)))...)
 			}
 			c := newCluster(objects, true)
 			c.run(all[i])
@@ -137,14 +136,13 @@ func analyzerName(e ast.Expr) string {
 	return name.X.(*ast.Ident).Name + "." + name.Sel.Name
 }
 
-// readObjects reads the objects of a YAML file, those in lists included.
-func readObjects(t testing.TB, file string) []resource.Config {
+// readStream reads the objects of a YAML stream, those in lists included.
+func readStream(t testing.TB, stream string) []resource.Config {
 	t.Helper()
-	stream := []byte(testfile.Read(t, file))
 	var out []resource.Config
-	for _, document := range bytes.Split(stream, []byte("\n---")) {
+	for document := range strings.SplitSeq(stream, "\n---") {
 		var object map[string]any
-		if err := yaml.Unmarshal(document, &object); err != nil {
+		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
 			t.Fatal(err)
 		}
 		objects := []any{object}
