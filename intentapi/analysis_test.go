@@ -19,7 +19,7 @@ func TestAnalysis(t *testing.T) {
 		return parse(t, `[{"level":"Error","code":"IST0101","kind":"VirtualService","namespace":"shop","name":"pay","message":"`+missing+`","intent":"`+collection+`/pay","clusters":[`+clusters+`]}]`)
 	}
 	findings := func(path string) any {
-		return s.must(200, "GET", path, "").decoded(t).(map[string]any)["findings"]
+		return s.must(200, "GET", path, "").member(t, "findings")
 	}
 
 	diff(t, "a sound fleet", parse(t, `[]`), findings("/v2/analysis"))

@@ -14,7 +14,6 @@ import (
 
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -277,9 +276,7 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	etag := installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag")
 	held := make(chan reply, 1)
 	go func() { held <- installer.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
-	wait.True(t, "the held request", func() bool {
-		return strings.Contains(root.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
-	})
+	root.waitForHeldRequest()
 	root.must(204, "DELETE", "/v2/role-bindings/installer", "")
 	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
 	diff(t, "status", 403, (<-held).status)

@@ -2,7 +2,6 @@ package intentapi_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptrace"
@@ -13,7 +12,6 @@ import (
 	kubeyaml "k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/meshwright/meshwright/intentapi"
-	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -22,7 +20,7 @@ const edge1 = clustersPath + "/edge-1"
 // kinds lists the kinds of a JSON bundle's objects.
 func kinds(t testing.TB, r reply) (out []string) {
 	t.Helper()
-	for _, item := range r.decoded(t).(map[string]any)["items"].([]any) {
+	for _, item := range r.member(t, "items").([]any) {
 		out = append(out, item.(map[string]any)["kind"].(string))
 	}
 	return out
@@ -48,9 +46,7 @@ func TestBundleFormats(t *testing.T) {
 		items = append(items, item)
 	}
 	var want struct{ Items []any }
-	if err := json.Unmarshal([]byte(list.body), &want); err != nil {
-		t.Fatal(err)
-	}
+	parseInto(t, list.body, &want)
 	diff(t, "YAML documents", want.Items, items)
 	if list.header.Get("ETag") == documents.header.Get("ETag") {
 		t.Error("JSON and YAML have the same ETag")
@@ -85,9 +81,7 @@ func TestBundleWatch(t *testing.T) {
 	s.must(200, "GET", edge1+"/bundle?watch=true", "") // without a known ETag, the response comes at once
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1+"/bundle?watch=true&etag="+etag, "") }()
-	wait.True(t, "the held request", func() bool {
-		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
-	})
+	s.waitForHeldRequest()
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`) // does not concern edge-1
 	select {
 	case r := <-held:
@@ -115,9 +109,7 @@ func TestBundleWatchOfDeletedCluster(t *testing.T) {
 	etag := s.must(200, "GET", edge1+"/bundle", "").header.Get("ETag")
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+etag) }()
-	wait.True(t, "the held request", func() bool {
-		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
-	})
+	s.waitForHeldRequest()
 	s.must(204, "DELETE", edge1, "")
 	diff(t, "status", 404, (<-held).status)
 }

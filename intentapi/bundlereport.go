@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -18,16 +19,6 @@ import (
 // reportInterval is the time after which a report that says nothing new is stored again,
 // so that its time shows that the installer is alive.
 const reportInterval = time.Hour
-
-// bundleReport is the body of a report.
-type bundleReport struct {
-	Revision intent.Revision `json:"revision"`
-	Hash     string          `json:"hash"`
-	Objects  []struct {
-		intent.FailedObject
-		State string `json:"state"`
-	} `json:"objects"`
-}
 
 // postReport stores an installer's report about a bundle. The store keeps only the
 // objects that failed, and only changes: a report costs it little.
@@ -66,7 +57,7 @@ func (r *request) readReport(cluster intent.Path) (intent.Acknowledgment, error)
 	if err != nil {
 		return next, err
 	}
-	var report bundleReport
+	var report response.BundleReport
 	if json.Unmarshal(text, &report) != nil {
 		return next, problem.Malformed(field.Violation{Field: "/revision", Message: "must be a whole number from 0, and not so large"})
 	}

@@ -48,7 +48,7 @@ func unpack(t testing.TB, archive string) map[string]string {
 func bundleItems(t testing.TB, s *server) map[string]any {
 	t.Helper()
 	items := map[string]any{}
-	for _, item := range s.must(200, "GET", edge1+"/bundle", "").decoded(t).(map[string]any)["items"].([]any) {
+	for _, item := range s.must(200, "GET", edge1+"/bundle", "").member(t, "items").([]any) {
 		items[objectKey(item)] = item
 	}
 	return items

@@ -66,7 +66,7 @@ func (s *server) emcoGroup() {
 func TestEMCOForms(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()
-	spec := func(path string) any { return s.must(200, "GET", path, "").decoded(t).(map[string]any)["spec"] }
+	spec := func(path string) any { return s.must(200, "GET", path, "").member(t, "spec") }
 	diff(t, "group", parse(t, `{"namespace":"shop","logicalCloud":"lc","placements":[
 		{"app":"basket","placementIntent":"placement/basket-placement","clusters":[{"clusterProvider":"acme","clusterLabel":"core"}]},
 		{"app":"web","placementIntent":"placement/web-placement","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}`), spec(groupPath))
@@ -161,7 +161,7 @@ func TestEMCOTransaction(t *testing.T) {
 		t.Errorf("no warning of the choice: %s", first.body)
 	}
 	diff(t, "group", parse(t, `{"namespace":"default","logicalCloud":"lc","placements":[{"app":"web","placementIntent":"placement/web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}`),
-		s.must(200, "GET", groupPath, "").decoded(t).(map[string]any)["spec"])
+		s.must(200, "GET", groupPath, "").member(t, "spec"))
 
 	refused := `{"operations":[{"method":"PUT","path":"` + appIntentPath + `/x","body":{"metadata":{"name":"x"},"spec":{"app":"x","intent":{}}}}]}`
 	if r := s.do("POST", "/v2/transactions", refused); r.status != http.StatusUnprocessableEntity || !strings.Contains(r.body, `"/operations/0/body/spec/intent"`) {

@@ -21,7 +21,7 @@ import (
 
 // exportQuery says which objects are requested, and for whom their private keys are sealed.
 type exportQuery struct {
-	top        string // only objects at or below this path
+	top        intent.Path // only objects at or below this path
 	selector   labels.Selector
 	recipients []age.Recipient
 }
@@ -41,13 +41,10 @@ func getExport(r *request) (*rest.Response, error) {
 	}}, nil
 }
 
-func (r *request) exportQuery() (exportQuery, error) {
-	q := exportQuery{top: canonicalPrefix(r.Gin.Query("path")), selector: labels.Everything()}
-	var err error
-	if text := r.Gin.Query("labelSelector"); text != "" {
-		if q.selector, err = labels.Parse(text); err != nil {
-			return q, rest.InvalidParameter("labelSelector", "can't be read: "+err.Error())
-		}
+func (r *request) exportQuery() (q exportQuery, err error) {
+	q.top = r.pathParameter()
+	if q.selector, err = r.labelSelector(); err != nil {
+		return q, err
 	}
 	text := r.Gin.Query("sealTo")
 	if text == "" {
@@ -65,7 +62,7 @@ func (r *request) exportQuery() (exportQuery, error) {
 
 // includes reports whether an object is requested: itself, or with one above it.
 func (q *exportQuery) includes(set *state.Set, o *intent.Object) bool {
-	if string(o.Path) != q.top && !strings.HasPrefix(string(o.Path), q.top+"/") {
+	if !o.Path.IsWithin(q.top) {
 		return false
 	}
 	for ; o != nil; o = set.Get(o.Path.Parent()) {

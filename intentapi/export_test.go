@@ -13,7 +13,7 @@ func TestExportAccess(t *testing.T) {
 	root.must(201, "POST", bankGroups, group("production", "bank"))
 	anchors := func(caller *server, query string) string {
 		var out []string
-		for _, d := range caller.must(200, "GET", "/v2/export"+query, "").decoded(t).(map[string]any)["documents"].([]any) {
+		for _, d := range caller.must(200, "GET", "/v2/export"+query, "").member(t, "documents").([]any) {
 			out = append(out, d.(map[string]any)["anchor"].(string))
 		}
 		return strings.Join(out, " ")
@@ -37,7 +37,7 @@ func TestExportAccess(t *testing.T) {
 	editor.must(403, "POST", "/v2/transactions", older)
 	root.must(200, "POST", "/v2/transactions", older)
 	editor.must(200, "POST", "/v2/transactions", older) // the state does not count any more
-	created := root.must(200, "GET", bankGroups+"/older", "").decoded(t).(map[string]any)["metadata"].(map[string]any)["createdAt"]
+	created := root.must(200, "GET", bankGroups+"/older", "").member(t, "metadata").(map[string]any)["createdAt"]
 	if created != "2001-02-03T04:05:06Z" {
 		t.Errorf("the group was created at %v", created)
 	}

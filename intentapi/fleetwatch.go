@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 	"reflect"
 	"slices"
 	"strings"
@@ -127,26 +126,18 @@ func watchFleet(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Gin.Header("Cache-Control", "no-store")
-	return &rest.Response{
-		Status:      http.StatusOK,
-		ContentType: "text/event-stream",
-		Stream: func(w http.ResponseWriter) error {
-			defer release()
-			defer r.LimitToCredential()()
-			r.streamFleet(w)
-			return nil
-		},
-	}, nil
+	return r.eventStream(release, func(send sendFunc) error {
+		r.streamFleet(send)
+		return nil
+	}), nil
 }
 
 // streamFleet writes events until the client disconnects or loses its role.
-func (r *request) streamFleet(w http.ResponseWriter) {
-	control, lastSent := http.NewResponseController(w), time.Now()
-	send := func(text []byte) (ok bool) { // false: the client has disconnected
+func (r *request) streamFleet(write sendFunc) {
+	var lastSent time.Time
+	send := func(text []byte) bool {
 		lastSent = time.Now()
-		_, err := w.Write(text)
-		return err == nil && control.Flush() == nil
+		return write(text)
 	}
 	moment := r.fleet.advance(r.API)
 	if !send(moment.all()) {

@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"encoding/json"
 	"maps"
 	"testing"
 	"time"
@@ -34,9 +33,7 @@ func (w *fleetWatcher) until(want map[string]string) {
 		if received.Data == "alive" {
 			w.t.Fatalf("the clusters are %v, want %v", w.states, want)
 		}
-		if err := json.Unmarshal([]byte(received.Data), &e); err != nil {
-			w.t.Fatal(err)
-		}
+		parseInto(w.t, received.Data, &e)
 		if e.All {
 			w.states = map[string]string{}
 		}

@@ -6,7 +6,6 @@ import (
 	"math"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -40,14 +39,13 @@ func getAudit(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	author, hasAuthor := r.Gin.GetQuery("by")
-	top := canonicalPrefix(r.Gin.Query("path"))
+	top := r.pathParameter()
 	entries := func(yield func(*state.HistoryEntry, *intent.Object) bool) {
 		for e := range r.Set.History() {
 			if e.Revision <= since {
 				return
 			}
-			isBelow := string(e.Path) == top || strings.HasPrefix(string(e.Path), top+"/")
-			if isBelow && (!hasAuthor || e.By == author) && r.canAudit(e) && !yield(e, nil) {
+			if e.Path.IsWithin(top) && (!hasAuthor || e.By == author) && r.canAudit(e) && !yield(e, nil) {
 				return
 			}
 		}

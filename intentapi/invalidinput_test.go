@@ -244,7 +244,7 @@ spec:
     status: {}
 `
 	s.must(201, "PUT", tgPath+"/istio-resources/reviews", body, "Content-Type: application/yaml")
-	stored := s.must(200, "GET", tgPath+"/istio-resources/reviews", "").decoded(t).(map[string]any)["spec"].(map[string]any)["resource"].(map[string]any)
+	stored := s.must(200, "GET", tgPath+"/istio-resources/reviews", "").member(t, "spec").(map[string]any)["resource"].(map[string]any)
 	diff(t, "metadata", map[string]any{"name": "reviews"}, stored["metadata"])
 	unknown := strings.Replace(body, "uid:", "finalizers:", 1)
 	diff(t, "unknown field", problemJSON(400, shapeDetail, "/spec/resource/metadata/finalizers", "is not a known field"),

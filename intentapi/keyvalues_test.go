@@ -11,7 +11,7 @@ func TestKeyValues(t *testing.T) {
 	want := parse(t, `[
 		{"name":"eastwestgateway","role":"eastwest","namespace":"istio-system","selector":{"istio":"ingressgateway"},"addresses":["192.0.2.11"],"ports":{"tls":32001,"http":80,"https":443}},
 		{"name":"ingressgateway","role":"ingress","namespace":"istio-system","selector":{"istio":"ingressgateway"},"addresses":["192.0.2.11"],"ports":{"tls":15443,"http":80,"https":32443}}]`)
-	diff(t, "gateways", want, r.decoded(t).(map[string]any)["spec"].(map[string]any)["gateways"])
+	diff(t, "gateways", want, r.member(t, "spec").(map[string]any)["gateways"])
 	diff(t, "ETag", `"2"`, r.header.Get("ETag"))
 	same := s.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"192.0.2.11"}`, `If-Match: "2"`)
 	diff(t, "repeated", r.body, same.body)

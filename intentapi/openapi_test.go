@@ -164,11 +164,7 @@ func TestOpenAPIExamples(t *testing.T) {
 	sent := map[string]bool{}
 	send := func(method, name, path string) reply {
 		sent[name] = true
-		body, err := json.Marshal(examples[name].(map[string]any)["value"])
-		if err != nil {
-			t.Fatal(err)
-		}
-		return s.do(method, path, string(body))
+		return s.do(method, path, encode(t, examples[name].(map[string]any)["value"]))
 	}
 	names := map[string]string{"{provider}": "acme", "{project}": "shop", "{compositeApp}": "store", "{version}": "v1"}
 	parameter := map[intent.Kind]string{
@@ -187,7 +183,7 @@ func TestOpenAPIExamples(t *testing.T) {
 			t.Fatalf("example %s: status %d, want %d: %s", k, r.status, want, r.body)
 		}
 		if p, ok := parameter[k]; ok {
-			names[p] = r.decoded(t).(map[string]any)["metadata"].(map[string]any)["name"].(string)
+			names[p] = r.member(t, "metadata").(map[string]any)["name"].(string)
 		}
 	}
 	for name, path := range map[string]string{

@@ -38,16 +38,12 @@ func (s *server) kinds(path string) (kinds []string, on map[string]any) {
 // deletion. Only the bundle has its private key.
 func TestOutbound(t *testing.T) {
 	s := egressFleet(t)
-	certificate, key, _ := keyPair(t, 3)
+	certificate, key, _ := keyPair(t)
 	body := func(name string, port int, tls string) string {
-		text, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": name}, "spec": map[string]any{
+		return encode(t, map[string]any{"metadata": map[string]any{"name": name}, "spec": map[string]any{
 			"app": "basket", "externalServiceName": "pay.example.com", "port": port, "protocol": "HTTP", "egressGateway": true,
 			"tls": json.RawMessage(tls),
 		}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
 	}
 	mutual := body("pay", 80, `{"mode":"MUTUAL","clientCertificate":"`+certificate+`","clientPrivateKey":"`+key+`","caCertificate":"`+certificate+`"}`)
 	preview := s.must(200, "POST", outboundsPath+"?dryRun=true", mutual).body
@@ -101,7 +97,7 @@ func TestOutbound(t *testing.T) {
 func TestOutboundWithoutBundles(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	certificate, _, _ := keyPair(t, 4)
+	certificate, _, _ := keyPair(t)
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"delivery":"xds"}}`)
 	s.must(201, "POST", outboundsPath, `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=basket","externalServiceName":"pay.example.com",
 		"port":443,"protocol":"HTTP","tls":{"caCertificate":"`+certificate+`"}}}`)

@@ -20,13 +20,9 @@ type pageQuery struct {
 	after    intent.Path // the last object of the page before
 }
 
-func (r *request) pageQuery(collection intent.Path) (pageQuery, error) {
-	q := pageQuery{selector: labels.Everything()}
-	var err error
-	if text := r.Gin.Query("labelSelector"); text != "" {
-		if q.selector, err = labels.Parse(text); err != nil {
-			return q, rest.InvalidParameter("labelSelector", "can't be read: "+err.Error())
-		}
+func (r *request) pageQuery(collection intent.Path) (q pageQuery, err error) {
+	if q.selector, err = r.labelSelector(); err != nil {
+		return q, err
 	}
 	if q.limit, err = r.pageLimit(0); err != nil {
 		return q, err

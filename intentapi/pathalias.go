@@ -31,13 +31,3 @@ func canonicalURLPath(escaped string) string {
 	}
 	return "/" + strings.Join(segments, "/")
 }
-
-// canonicalPrefix returns the beginning of object paths that a query parameter gives, without
-// a slash at the end.
-func canonicalPrefix(given string) string {
-	prefix := strings.TrimSuffix(given, "/")
-	if canonical := canonicalURLPath(prefix); canonical != "" {
-		return canonical
-	}
-	return prefix
-}

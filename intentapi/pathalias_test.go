@@ -11,7 +11,7 @@ func TestAliases(t *testing.T) {
 	body := `{"metadata":{"name":"pay"},"spec":{"application":"basket","appLabel":"app=pay","servicename":"pay","port":"8081","protocol":"grpc","istio":{"loadbalancing":{"type":"least_conn"},"mutualTLS":"MUTUAL"}}}`
 	alias := strings.Replace(inboundsPath, "traffic-group-intents", "traffic-group-intent", 1)
 	s.must(201, "POST", alias, body)
-	got := s.must(200, "GET", inboundsPath+"/pay", "").decoded(t).(map[string]any)["spec"]
+	got := s.must(200, "GET", inboundsPath+"/pay", "").member(t, "spec")
 	diff(t, "spec", parse(t, `{"app":"basket","appLabel":"app=pay","serviceName":"pay","port":8081,"protocol":"GRPC","serviceMesh":"istio","authorization":"clients",
 		"management":{"tlsType":"MUTUAL"},"trafficPolicy":{"loadBalancing":{"type":"LEAST_REQUEST"}}}`), got)
 	s.must(200, "GET", clientPath+"/security/read", "")
@@ -28,7 +28,7 @@ func TestAliases(t *testing.T) {
 		{`"management":{"sidecarProxy":true}`, `{"sidecarProxy":"yes"}`},
 	} {
 		body := `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=pay","serviceName":"pay","port":8081,"protocol":"GRPC",` + c.member + `}}`
-		spec := s.must(200, "PUT", inboundsPath+"/pay", body).decoded(t).(map[string]any)["spec"].(map[string]any)
+		spec := s.must(200, "PUT", inboundsPath+"/pay", body).member(t, "spec").(map[string]any)
 		diff(t, c.member, parse(t, c.want), spec["management"])
 	}
 

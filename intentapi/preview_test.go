@@ -11,7 +11,7 @@ func TestDryRun(t *testing.T) {
 	before := s.store.Set()
 	created := s.must(200, "POST", inboundsPath+"?dryRun=true", `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=pay","serviceName":"pay","port":8080,"protocol":"HTTP"}}`, "Idempotency-Key: unused")
 	var kinds []string
-	for _, c := range created.decoded(t).(map[string]any)["clusters"].([]any) {
+	for _, c := range created.member(t, "clusters").([]any) {
 		for _, o := range c.(map[string]any)["added"].([]any) {
 			kinds = append(kinds, c.(map[string]any)["cluster"].(string)+" "+o.(map[string]any)["kind"].(string))
 		}
@@ -21,7 +21,7 @@ func TestDryRun(t *testing.T) {
 	}
 	s.must(200, "PUT", inboundPath+"?dryRun=true", strings.Replace(inboundBody, "8080", "8081", 1))
 	removed := s.must(200, "DELETE", inboundPath+"?dryRun=true&cascade=true", "")
-	if n := len(removed.decoded(t).(map[string]any)["clusters"].([]any)); n != 2 {
+	if n := len(removed.member(t, "clusters").([]any)); n != 2 {
 		t.Errorf("the preview of a deletion touches %d clusters, want 2: %s", n, removed.body)
 	}
 	s.must(200, "POST", clustersPath+"/edge-1/kv-pairs?dryRun=true", `{"istioIngressGatewayAddress":"192.0.2.99"}`)

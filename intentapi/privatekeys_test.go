@@ -1,18 +1,14 @@
 package intentapi_test
 
 import (
-	"crypto/ed25519"
-	"crypto/x509"
 	"encoding/base64"
-	"encoding/json"
-	"encoding/pem"
-	"math/big"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -22,8 +18,8 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.must(200, "PUT", clustersPath+"/edge-1", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
-	cert1, key1, secret1 := keyPair(t, 1)
-	cert2, key2, secret2 := keyPair(t, 2)
+	cert1, key1, secret1 := keyPair(t)
+	cert2, key2, secret2 := keyPair(t)
 	put := `,"body":`
 	answers := map[string]string{}
 	note := func(what string, status int, method, path, body string) {
@@ -78,9 +74,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 			Data map[string]string
 		}
 	}
-	if err := json.Unmarshal([]byte(bundle), &list); err != nil {
-		t.Fatal(err)
-	}
+	parseInto(t, bundle, &list)
 	diff(t, "the bundle's first kinds", []string{"Namespace", "Secret"}, []string{list.Items[0].Kind, list.Items[1].Kind})
 	diff(t, "the secret", map[string]string{"tls.crt": cert2, "tls.key": key2}, list.Items[1].Data)
 	diff(t, "its type", "kubernetes.io/tls", list.Items[1].Type)
@@ -90,7 +84,7 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 // sends them back. They must keep their keys.
 func TestFingerprintKeepsKey(t *testing.T) {
 	s := egressFleet(t)
-	certificate, key, _ := keyPair(t, 1)
+	certificate, key, _ := keyPair(t)
 	for _, c := range []struct {
 		status     int
 		path, body string
@@ -102,17 +96,13 @@ func TestFingerprintKeepsKey(t *testing.T) {
 		path := c.path
 		s.must(c.status, "PUT", path, c.body)
 		stored := func() string {
-			text, err := json.Marshal(s.store.Set().Get(intent.Path(path)).Spec)
-			if err != nil {
-				t.Fatal(err)
-			}
-			return string(text)
+			return encode(t, s.store.Set().Get(intent.Path(path)).Spec)
 		}
 		was, shown := stored(), s.must(200, "GET", path, "").body
 		edited := func(port string) string { return strings.Replace(shown, `"port":8080`, `"port":`+port, 1) }
 		s.must(200, "PUT", path, edited("8081"))
 		s.must(200, "POST", "/v2/transactions", tx(op("PUT", path, `,"body":`+edited("8082"))))
-		diff(t, path, strings.Replace(was, "8080", "8082", 1), stored())
+		diff(t, path, strings.Replace(was, `"port":8080`, `"port":8082`, 1), stored())
 		s.must(422, "PUT", path, strings.Replace(shown, "sha256:", "sha256:0", 1))
 	}
 }
@@ -122,7 +112,7 @@ func TestFingerprintKeepsKey(t *testing.T) {
 func TestUnencryptedKeyWarning(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.WarnUnencryptedKeys = true })
 	s.fleet()
-	certificate, key, _ := keyPair(t, 1)
+	certificate, key, _ := keyPair(t)
 	withKey := exposed(certificate, key)
 	for _, path := range []string{inboundPath + "?dryRun=true", inboundPath} {
 		if r := s.must(200, "PUT", path, withKey); !strings.Contains(r.body, "start the nodes with --encryption-key-file") {
@@ -140,25 +130,13 @@ func exposed(certificate, key string) string {
 		certificate+`","servicePrivateKey":"`+key+`"}}`, 1)
 }
 
-// keyPair returns a certificate and its key as intents have them, and a part of the
+// keyPair returns a new certificate and its key as intents have them, and a part of the
 // PEM that only the key has.
-func keyPair(t *testing.T, seed byte) (certificate, key, secret string) {
+func keyPair(t *testing.T) (certificate, key, secret string) {
 	t.Helper()
-	private := ed25519.NewKeyFromSeed(append(make([]byte, ed25519.SeedSize-1), seed))
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Date(2126, 1, 1, 0, 0, 0, 0, time.UTC)}
-	der, err := x509.CreateCertificate(nil, template, template, private.Public(), private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	keyDER, err := x509.MarshalPKCS8PrivateKey(private)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := func(kind string, der []byte) string {
-		return base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
-	}
-	inPEM := base64.StdEncoding.EncodeToString(keyDER)
-	return text("CERTIFICATE", der), text("PRIVATE KEY", keyDER), inPEM[len(inPEM)-16:]
+	certFile, keyFile := accesstest.NewAuthority(t).ServerFiles()
+	inBase64 := func(file string) string { return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, file))) }
+	return inBase64(certFile), inBase64(keyFile), strings.Split(testfile.Read(t, keyFile), "\n")[2]
 }
 
 func decode(t *testing.T, text string) string {

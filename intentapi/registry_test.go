@@ -4,7 +4,6 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/base64"
-	"encoding/json"
 	"io"
 	"strings"
 	"testing"
@@ -40,9 +39,7 @@ func pull(t testing.TB, repo *remote.Repository, tag string) (m oci.Manifest, co
 		}
 		return string(text)
 	}
-	if err := json.Unmarshal([]byte(read(root)), &m); err != nil {
-		t.Fatal(err)
-	}
+	parseInto(t, read(root), &m)
 	return m, read(m.Config), read(m.Layers[0])
 }
 

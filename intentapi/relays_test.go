@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"encoding/json"
 	"strings"
 	"sync"
 	"testing"
@@ -35,9 +34,7 @@ func TestJoinToken(t *testing.T) {
 		Cluster, Token string
 		ExpiresAt      time.Time
 	}
-	if err := json.Unmarshal([]byte(created.body), &token); err != nil {
-		t.Fatal(err)
-	}
+	parseInto(t, created.body, &token)
 	if expires := token.ExpiresAt.Sub(before); token.Cluster != "acme/edge-1" || expires < time.Hour || expires > time.Hour+time.Minute {
 		t.Errorf("the token is for cluster %s and expires after %s", token.Cluster, expires)
 	}
@@ -139,11 +136,7 @@ func newRelayAuthority(t testing.TB) *intent.RelayAuthoritySpec {
 
 func relayAuthorityBody(t testing.TB, spec *intent.RelayAuthoritySpec) string {
 	t.Helper()
-	text, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": "relay-authority"}, "spec": spec})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
+	return encode(t, map[string]any{"metadata": map[string]any{"name": "relay-authority"}, "spec": spec})
 }
 
 // TestRelayAuthority brings an authority, and replaces it with another one while the
@@ -161,10 +154,6 @@ func TestRelayAuthority(t *testing.T) {
 	// Later the old certificate goes, by somebody who does not have the key.
 	shown := s.must(200, "GET", "/v2/relay-authority", "").decoded(t).(map[string]any)
 	shown["spec"].(map[string]any)["certificate"] = second.Certificate
-	text, err := json.Marshal(shown)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.must(200, "PUT", "/v2/relay-authority", string(text))
+	s.must(200, "PUT", "/v2/relay-authority", encode(t, shown))
 	diff(t, "the authority", second, s.store.Set().Get(intent.RelayAuthorityPath).Spec.(*intent.RelayAuthoritySpec))
 }

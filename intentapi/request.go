@@ -1,7 +1,11 @@
 package intentapi
 
 import (
+	"cmp"
+	"strings"
+
 	"github.com/gin-gonic/gin"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -44,6 +48,22 @@ func (r *request) clusterParameter() (intent.Path, error) {
 		return "", objectNotFound(cluster)
 	}
 	return cluster, nil
+}
+
+// pathParameter returns the beginning of object paths that the query gives, without a slash at
+// the end.
+func (r *request) pathParameter() intent.Path {
+	prefix := strings.TrimSuffix(r.Gin.Query("path"), "/")
+	return intent.Path(cmp.Or(canonicalURLPath(prefix), prefix))
+}
+
+// labelSelector returns the selector that the query gives. Without one, all objects match.
+func (r *request) labelSelector() (labels.Selector, error) {
+	selector, err := labels.Parse(r.Gin.Query("labelSelector"))
+	if err != nil {
+		return nil, rest.InvalidParameter("labelSelector", "can't be read: "+err.Error())
+	}
+	return selector, nil
 }
 
 // existingPath returns the path of the request's object, or a 404 if there is no such object.

@@ -1,8 +1,6 @@
 package intentapi_test
 
 import (
-	"bufio"
-	"encoding/json"
 	"net/http"
 	"strings"
 	"testing"
@@ -31,15 +29,7 @@ func TestRevisionAndConsistency(t *testing.T) {
 func TestMinRevisionWaits(t *testing.T) {
 	s := start(t)
 	got := make(chan int, 1)
-	go func() {
-		resp, err := s.client.Get(s.url + clustersPath + "/edge-1?minRevision=1")
-		if err != nil {
-			got <- 0
-			return
-		}
-		resp.Body.Close()
-		got <- resp.StatusCode
-	}()
+	go func() { got <- s.raw("GET", edge1+"?minRevision=1", "").status }()
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`)
 	diff(t, "status", http.StatusOK, <-got)
 }
@@ -124,11 +114,9 @@ func TestTelemetry(t *testing.T) {
 		"r-1": {"audit", "INFO", 201.0, trace}, "r-2": {"request", "INFO", 404.0, nil}, "r-3": {"request", "DEBUG", 200.0, nil},
 	}
 	got := map[string][]any{}
-	for lines := bufio.NewScanner(strings.NewReader(s.log.String())); lines.Scan(); {
+	for line := range strings.Lines(s.log.String()) {
 		var e map[string]any
-		if err := json.Unmarshal(lines.Bytes(), &e); err != nil {
-			t.Fatal(err)
-		}
+		parseInto(t, line, &e)
 		if id, _ := e["request_id"].(string); want[id] != nil {
 			id1 := e["trace_id"]
 			if id != "r-1" {

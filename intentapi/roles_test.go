@@ -119,12 +119,7 @@ func TestOperationsStateRoles(t *testing.T) {
 // reason.
 func (s *server) status(method, path, body string) int {
 	s.t.Helper()
-	req, err := http.NewRequestWithContext(s.t.Context(), method, s.url+path, strings.NewReader(body))
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	s.sign(req, nil)
-	resp, err := s.client.Do(req)
+	resp, err := s.open(s.t.Context(), method, path, body)
 	if err != nil {
 		s.t.Fatal(err)
 	}

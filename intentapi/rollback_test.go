@@ -13,7 +13,7 @@ func TestRollback(t *testing.T) {
 	s.must(200, "PUT", edge1, clusterBody("n2"))
 	rollback, first := edge1+"/rollback", `{"resourceVersion":"1"}`
 	network := func(r reply) any {
-		return r.decoded(t).(map[string]any)["spec"].(map[string]any)["network"]
+		return r.member(t, "spec").(map[string]any)["network"]
 	}
 
 	s.must(200, "POST", rollback+"?dryRun=true", first)
@@ -63,12 +63,10 @@ func TestRollbackKeepsPrivateKey(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
-	cert1, key1, secret1 := keyPair(t, 1)
-	cert2, key2, secret2 := keyPair(t, 2)
-	for _, certs := range []string{cert1 + `","servicePrivateKey":"` + key1, cert2 + `","servicePrivateKey":"` + key2} {
-		s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"protocol":"HTTP"`,
-			`"protocol":"HTTP","externalSupport":true,"externalName":"basket.example","external":{"externalCerts":{"serviceCertificate":"`+certs+`"}}`, 1))
-	}
+	cert1, key1, secret1 := keyPair(t)
+	cert2, key2, secret2 := keyPair(t)
+	s.must(200, "PUT", inboundPath, exposed(cert1, key1))
+	s.must(200, "PUT", inboundPath, exposed(cert2, key2))
 	answers := []string{
 		s.must(200, "GET", inboundPath+"/history", "").body,
 		s.must(200, "POST", inboundPath+"/rollback?dryRun=true", `{"resourceVersion":"9"}`).body,

@@ -15,9 +15,6 @@ func withStrategy(strategy string) string { return "?rollout=" + url.QueryEscape
 
 var serverFirst = withStrategy(`{"waves":[{"clusters":["acme/edge-1"]}]}`)
 
-// member returns one member of a JSON response.
-func (r reply) member(t testing.TB, name string) any { return r.decoded(t).(map[string]any)[name] }
-
 // bundles returns the hashes of what the two clusters get.
 func (s *server) bundles(query string) (out [2]string) {
 	for i, cluster := range []string{edge1, clustersPath + "/edge-2"} {

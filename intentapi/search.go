@@ -17,10 +17,10 @@ func searchObjects(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	top, words := canonicalPrefix(r.Gin.Query("path")), strings.Fields(strings.ToLower(r.Gin.Query("search")))
+	top, words := r.pathParameter(), strings.Fields(strings.ToLower(r.Gin.Query("search")))
 	found := []response.FoundObject{}
 	for _, k := range intent.Kinds {
-		for o := range r.Set.List(k, intent.Path(top)) {
+		for o := range r.Set.List(k, top) {
 			path := strings.ToLower(string(o.Path))
 			if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(path, word) }) || !r.CanRead(o.Path) {
 				continue

@@ -23,6 +23,7 @@ import (
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -89,8 +90,16 @@ func (s *server) withToken(token string) *server {
 	return &other
 }
 
-// sign adds the token, and headers given as "Name: value", to a request.
-func (s *server) sign(req *http.Request, headers []string) {
+// open sends a request with the token, and with headers given as "Name: value". The caller closes
+// the body of the response.
+func (s *server) open(ctx context.Context, method, path, body string, headers ...string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, s.url+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	if body != "" {
+		req.Header.Set("Content-Type", "application/json")
+	}
 	if s.token != "" {
 		req.Header.Set("Authorization", "Bearer "+s.token)
 	}
@@ -98,6 +107,7 @@ func (s *server) sign(req *http.Request, headers []string) {
 		name, value, _ := strings.Cut(h, ": ")
 		req.Header.Set(name, value)
 	}
+	return s.client.Do(req)
 }
 
 func start(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) *server {
@@ -186,16 +196,7 @@ func (s *server) do(method, path, body string, headers ...string) reply {
 // is empty, so any goroutine may call it.
 func (s *server) raw(method, path, body string, headers ...string) reply {
 	s.t.Helper()
-	req, err := http.NewRequestWithContext(s.t.Context(), method, s.url+path, strings.NewReader(body))
-	if err != nil {
-		s.t.Error(err)
-		return reply{}
-	}
-	if body != "" {
-		req.Header.Set("Content-Type", "application/json")
-	}
-	s.sign(req, headers)
-	resp, err := s.client.Do(req)
+	resp, err := s.open(s.t.Context(), method, path, body, headers...)
 	if err != nil {
 		s.t.Errorf("%s %s: %v", method, path, err)
 		return reply{}
@@ -219,20 +220,46 @@ func (s *server) must(status int, method, path, body string, headers ...string) 
 	return r
 }
 
+// waitForHeldRequest waits until the server holds a request.
+func (s *server) waitForHeldRequest() {
+	s.t.Helper()
+	wait.True(s.t, "the held request", func() bool {
+		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
+	})
+}
+
 // decoded returns the body as plain values.
 func (r reply) decoded(t testing.TB) any {
 	t.Helper()
-	var v any
-	if err := json.Unmarshal([]byte(r.body), &v); err != nil {
-		t.Fatalf("body %q: %v", r.body, err)
-	}
+	return parse(t, r.body)
+}
+
+// member returns a member of the object in the body.
+func (r reply) member(t testing.TB, name string) any { return r.decoded(t).(map[string]any)[name] }
+
+// parse decodes JSON as plain values.
+func parse(t testing.TB, text string) (v any) {
+	t.Helper()
+	parseInto(t, text, &v)
 	return v
 }
 
-// parse decodes JSON.
-func parse(t testing.TB, text string) any {
+// parseInto decodes JSON into a pointer.
+func parseInto(t testing.TB, text string, into any) {
 	t.Helper()
-	return reply{body: text}.decoded(t)
+	if err := json.Unmarshal([]byte(text), into); err != nil {
+		t.Fatalf("%q: %v", text, err)
+	}
+}
+
+// encode returns a value as JSON.
+func encode(t testing.TB, v any) string {
+	t.Helper()
+	text, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 // problem returns a problem without its request id, which differs in each run.

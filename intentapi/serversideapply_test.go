@@ -17,7 +17,7 @@ func TestServerSideApply(t *testing.T) {
 	s := start(t)
 	path := clustersPath + "/shared"
 	spec := func() any {
-		return s.must(200, "GET", path, "").decoded(t).(map[string]any)["spec"]
+		return s.must(200, "GET", path, "").member(t, "spec")
 	}
 	defaults := `"trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"`
 	gateway := func(name string) string {
@@ -45,7 +45,7 @@ func TestServerSideApply(t *testing.T) {
 	diff(t, "without the zone", parse(t, `{"network":"n2","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"],`+gateway("ew")+`}],`+defaults+`}`), spec())
 	s.must(200, "PUT", path, `{"metadata":{"name":"shared"},"spec":{"network":"n3"}}`)
 	s.apply(409, path, "fieldManager=ops", `spec: {network: n2}`)
-	managers := fmt.Sprint(s.must(200, "GET", path, "").decoded(t).(map[string]any)["metadata"].(map[string]any)["managedFields"])
+	managers := fmt.Sprint(s.must(200, "GET", path, "").member(t, "metadata").(map[string]any)["managedFields"])
 	if !strings.Contains(managers, "operation:Update") || strings.Contains(managers, "f:gateways") {
 		t.Errorf("after the PUT, the managers are %s", managers)
 	}
@@ -77,7 +77,7 @@ func TestConcurrentApply(t *testing.T) {
 		})
 	}
 	group.Wait()
-	labels := s.must(200, "GET", path, "").decoded(t).(map[string]any)["metadata"].(map[string]any)["labels"].(map[string]any)
+	labels := s.must(200, "GET", path, "").member(t, "metadata").(map[string]any)["labels"].(map[string]any)
 	if len(labels) != writers {
 		t.Errorf("the object has the labels %v", labels)
 	}

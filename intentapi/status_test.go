@@ -11,7 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -98,7 +97,7 @@ func TestStatus(t *testing.T) {
 		}
 	}
 	edge.Close()
-	diff(t, "after the connection", "Disconnected", s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["connectivity"])
+	diff(t, "after the connection", "Disconnected", s.must(200, "GET", edge1+"/status", "").member(t, "connectivity"))
 	fleet = s.must(200, "GET", "/v2/status", "").decoded(t).(map[string]any)
 	diff(t, "fleet", parse(t, `{"total":2,"connected":0,"disconnected":1,"neverSeen":1,"behind":1,"withProblems":0,"unknown":0,"needsAttention":2}`), fleet["clusters"])
 	if fleet["oldestUnacknowledgedRevision"] == nil || fleet["needsAttention"].([]any)[1].(map[string]any)["cluster"] != "acme/edge-2" {
@@ -157,7 +156,7 @@ func TestInstallerReports(t *testing.T) {
 	s.fleet()
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","delivery":"bundle","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	installer := func() any {
-		return s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["installer"]
+		return s.must(200, "GET", edge1+"/status", "").member(t, "installer")
 	}
 	report := func(objects string) {
 		t.Helper()
@@ -180,7 +179,7 @@ func TestInstallerReports(t *testing.T) {
 	}
 
 	var item map[string]any
-	for _, o := range s.must(200, "GET", edge1+"/bundle?kinds=PeerAuthentication", "").decoded(t).(map[string]any)["items"].([]any) {
+	for _, o := range s.must(200, "GET", edge1+"/bundle?kinds=PeerAuthentication", "").member(t, "items").([]any) {
 		item = o.(map[string]any)["metadata"].(map[string]any)
 	}
 	failed := `{"kind":"PeerAuthentication","namespace":"` + item["namespace"].(string) + `","name":"` + item["name"].(string) + `","state":"Failed","message":"is owned by kubectl"}`
@@ -188,7 +187,7 @@ func TestInstallerReports(t *testing.T) {
 	diff(t, "failed", []any{"Rejected", 1.0}, []any{installer().(map[string]any)["state"], installer().(map[string]any)["failed"]})
 	diff(t, "intent with a failed object", "Rejected", s.states(inboundPath)["acme/edge-1"])
 	diff(t, "revision", revision, s.store.Set().Revision())
-	diff(t, "lag", 1.0, s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["lag"].(map[string]any)["types"])
+	diff(t, "lag", 1.0, s.must(200, "GET", edge1+"/status", "").member(t, "lag").(map[string]any)["types"])
 
 	report(strings.Repeat(failed+",", 100) + failed)
 	diff(t, "many failures", []any{101.0, intent.MaxFailures}, []any{installer().(map[string]any)["failed"], len(installer().(map[string]any)["objects"].([]any))})
@@ -228,10 +227,10 @@ func TestRelayReports(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	relay := func() any { return s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["relay"] }
+	relay := func() any { return s.must(200, "GET", edge1+"/status", "").member(t, "relay") }
 	fleet := func() string { return s.attention()["acme/edge-1"] }
 	warnings := func() (n int) {
-		for _, w := range s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)["warnings"].([]any) {
+		for _, w := range s.must(200, "GET", edge1+"/status", "").member(t, "warnings").([]any) {
 			if strings.Contains(w.(map[string]any)["message"].(string), "and its istiod at 10.0.0.7:15014 is release 1.29.6: correct istio.version") {
 				n++
 			}
@@ -259,7 +258,7 @@ func TestRelayReports(t *testing.T) {
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
 	diff(t, "fleet", "Rejected the relay keeps an older configuration: the update deletes 30 of 40 objects", fleet())
-	status := s.must(200, "GET", inboundPath+"/status", "").decoded(t).(map[string]any)["clusters"].([]any)[0].(map[string]any)
+	status := s.must(200, "GET", inboundPath+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
 	for _, line := range []string{"meshwright_fleet_unused_objects 2", "meshwright_fleet_held_back_clusters 1"} {
@@ -314,9 +313,7 @@ func TestWaitForDelivery(t *testing.T) {
 	s.fleet()
 	held := make(chan reply, 1)
 	go func() { held <- s.do("GET", inboundPath+"/status?wait=true", "") }()
-	wait.True(t, "the held request", func() bool {
-		return strings.Contains(s.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 1")
-	})
+	s.waitForHeldRequest()
 	for _, name := range []string{"edge-1", "edge-2"} {
 		if len(held) > 0 {
 			t.Errorf("the response comes before %s has its configuration", name)
@@ -331,7 +328,7 @@ func TestWaitForDelivery(t *testing.T) {
 			}
 		}
 	}
-	for _, c := range (<-held).decoded(t).(map[string]any)["clusters"].([]any) {
+	for _, c := range (<-held).member(t, "clusters").([]any) {
 		diff(t, "state", "InSync", c.(map[string]any)["state"])
 	}
 }
@@ -341,7 +338,7 @@ func TestWaitForDelivery(t *testing.T) {
 func TestWaitForDeliveryTimeout(t *testing.T) {
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HoldTimeout = time.Millisecond })
 	s.fleet()
-	for _, c := range s.must(200, "GET", inboundPath+"/status?wait=true", "").decoded(t).(map[string]any)["clusters"].([]any) {
+	for _, c := range s.must(200, "GET", inboundPath+"/status?wait=true", "").member(t, "clusters").([]any) {
 		diff(t, "state", "Pending", c.(map[string]any)["state"])
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -17,7 +16,7 @@ func getTraffic(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	q := traffic.Query{Path: intent.Path(canonicalPrefix(r.Gin.Query("path"))), Cluster: cluster, CanSee: r.CanSee}
+	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
 	graph, err := traffic.NewGraph(r.Set, q)
 	if err == nil {
 		graph.Columns = diagram.Columns(graph)

@@ -51,7 +51,7 @@ func TestTraffic(t *testing.T) {
 func TestTrafficAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, elsewhere := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
-	if calls := root.must(200, "GET", "/v2/traffic", "").decoded(t).(map[string]any)["calls"].([]any); len(calls) == 0 {
+	if calls := root.must(200, "GET", "/v2/traffic", "").member(t, "calls").([]any); len(calls) == 0 {
 		t.Fatal("an admin sees no calls")
 	}
 	diff(t, "the graph of an editor of project bank", parse(t, `{"nodes":[],"calls":[]}`), elsewhere.must(200, "GET", "/v2/traffic", "").decoded(t))

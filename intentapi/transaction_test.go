@@ -32,7 +32,7 @@ func TestTransaction(t *testing.T) {
 		{"path":"`+clustersPath+`/old","effect":"deleted"}]}`), r.decoded(t))
 	cascade := s.must(200, "POST", "/v2/transactions", tx(op("DELETE", groupPath, `,"cascade":true`), op("PUT", clustersPath+"/new", `,"body":{"metadata":{"name":"new"}}`)))
 	diff(t, "effects", parse(t, `[{"path":"`+groupPath+`","effect":"deleted"},"unchanged"]`),
-		[]any{cascade.decoded(t).(map[string]any)["results"].([]any)[0], cascade.decoded(t).(map[string]any)["results"].([]any)[1].(map[string]any)["effect"]})
+		[]any{cascade.member(t, "results").([]any)[0], cascade.member(t, "results").([]any)[1].(map[string]any)["effect"]})
 }
 
 func TestInvalidTransactions(t *testing.T) {

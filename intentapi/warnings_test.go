@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,7 +9,7 @@ import (
 )
 
 // warnings returns the warnings of a response, nil if it has none.
-func (r reply) warnings(t testing.TB) any { return r.decoded(t).(map[string]any)["warnings"] }
+func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
 
 // TestWarnings checks that every kind of write returns the warnings, and that the
 // status has them until the cause is gone.
@@ -135,9 +134,7 @@ func TestEachWarning(t *testing.T) {
 				s.must(201, "POST", test.before[i], test.before[i+1])
 			}
 			var written struct{ Metadata struct{ Name string } }
-			if err := json.Unmarshal([]byte(test.body), &written); err != nil {
-				t.Fatal(err)
-			}
+			parseInto(t, test.body, &written)
 			path, warnings := test.collection+"/"+written.Metadata.Name, [][2]string{{test.intent, test.message}}
 			if test.other[0] != "" {
 				warnings = append(warnings, test.other)

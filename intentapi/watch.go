@@ -39,16 +39,25 @@ func watchChanges(r *request) (*rest.Response, error) {
 		release()
 		return nil, problem.New(http.StatusGone, "the changes after revision "+from.String()+" are no longer kept: list the objects again, then watch from the Meshwright-Revision of the first list")
 	}
+	return r.eventStream(release, func(send sendFunc) error { return r.streamEvents(send, from) }), nil
+}
+
+// sendFunc sends events at once. It returns false if the client has disconnected.
+type sendFunc func(text []byte) (ok bool)
+
+// eventStream returns a response of server-sent events, which ends when the caller's credential
+// expires. It then releases the watcher.
+func (r *request) eventStream(release func(), stream func(sendFunc) error) *rest.Response {
 	r.Gin.Header("Cache-Control", "no-store")
-	return &rest.Response{
-		Status:      http.StatusOK,
-		ContentType: "text/event-stream",
-		Stream: func(w http.ResponseWriter) error {
-			defer release()
-			defer r.LimitToCredential()()
-			return r.streamEvents(w, from)
-		},
-	}, nil
+	return &rest.Response{Status: http.StatusOK, ContentType: "text/event-stream", Stream: func(w http.ResponseWriter) error {
+		defer release()
+		defer r.LimitToCredential()()
+		control := http.NewResponseController(w)
+		return stream(func(text []byte) bool {
+			_, err := w.Write(text)
+			return err == nil && control.Flush() == nil
+		})
+	}}
 }
 
 // watchStart returns the revision after which a watch starts: the Last-Event-ID of a
@@ -71,12 +80,7 @@ func (r *request) watchStart() (intent.Revision, error) {
 // streamEvents writes events until the client disconnects. It also ends the stream of a
 // client that is so far behind that the store no longer has its next events: when the
 // client reconnects, it gets a 410.
-func (r *request) streamEvents(w http.ResponseWriter, from intent.Revision) error {
-	control := http.NewResponseController(w)
-	send := func(text []byte) (ok bool) { // false: the client has disconnected
-		_, err := w.Write(text)
-		return err == nil && control.Flush() == nil
-	}
+func (r *request) streamEvents(send sendFunc, from intent.Revision) error {
 	if !send([]byte(": watching from revision " + from.String() + "\n\n")) {
 		return nil
 	}

@@ -3,9 +3,7 @@ package intentapi_test
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -32,12 +30,7 @@ func (s *server) events(ctx context.Context, query string, headers ...string) <-
 // the stream ends.
 func (s *server) stream(ctx context.Context, path string, headers ...string) <-chan event {
 	s.t.Helper()
-	req, err := http.NewRequestWithContext(ctx, "GET", s.url+path, nil)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	s.sign(req, headers)
-	resp, err := s.client.Do(req)
+	resp, err := s.open(ctx, "GET", path, "", headers...)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -145,9 +138,7 @@ func TestWatchWithoutGaps(t *testing.T) {
 					Metadata struct{ Name, ResourceVersion string }
 				}
 			}
-			if err := json.Unmarshal([]byte(e.Data), &data); err != nil {
-				t.Fatal(err)
-			}
+			parseInto(t, e.Data, &data)
 			if data.Revision != want || e.ID != fmt.Sprint(want) || data.Object.Metadata.ResourceVersion != e.ID || !strings.HasSuffix(data.Path, data.Object.Metadata.Name) {
 				t.Fatalf("%s: got %+v, want revision %d", name, e, want)
 			}
@@ -186,15 +177,5 @@ func TestWatcherLimit(t *testing.T) {
 	stop()
 	for range events {
 	}
-	wait.True(t, "a free place", func() bool {
-		again, end := context.WithCancel(t.Context())
-		defer end()
-		req, _ := http.NewRequestWithContext(again, "GET", s.url+"/v2/watch", nil)
-		resp, err := s.client.Do(req)
-		if err != nil {
-			return false
-		}
-		resp.Body.Close()
-		return resp.StatusCode == 200
-	})
+	wait.True(t, "a free place", func() bool { return s.status("GET", "/v2/watch", "") == 200 })
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
 // TestAuditPages reads more changes than the server returns in one page.
@@ -17,9 +15,7 @@ func TestAuditPages(t *testing.T) {
 		fmt.Fprintf(&in, "---\nanchor: /v2/cluster-providers/edge/clusters/c%04d\n", i)
 	}
 	server := []string{"--server", "http://" + n.RESTAddr()}
-	if got := meshwright(in.String(), nil, append(server, "apply", "-f", "-")...); got.Code != cli.ExitOK {
-		t.Fatal(got.Stderr)
-	}
+	mustRun(t, in.String(), nil, append(server, "apply", "-f", "-")...)
 	for limit, want := range map[string]int{"1100": 1100, "5000": 1200} {
 		got := meshwright("", nil, append(server, "audit", "--limit", limit, "-o", "json")...)
 		var edits []struct{ Path string }

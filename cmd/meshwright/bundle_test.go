@@ -62,7 +62,7 @@ func TestVerifyBundle(t *testing.T) {
 	private, key := signingKey(t)
 	const bundle = `{"kind":"List","items":[]}`
 	signed := signatures(private, bundle, "edge/a")
-	kubeconfig := testfile.Temp(t, "apiVersion: v1\nkind: Config\ncurrent-context: c\nclusters: [{name: c, cluster: {server: 'http://"+process.FreeAddr(t)+"'}}]\ncontexts: [{name: c, context: {cluster: c}}]\n")
+	kubeconfig := testfile.Temp(t, kubeconfigFor("http://"+process.FreeAddr(t)))
 	for _, test := range []struct {
 		name, body string
 		signatures map[string]string
@@ -122,9 +122,7 @@ func TestVerifyDirectory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			if got := meshwright("", nil, "bundle", "edge/a", "--out", dir, "--server", startBundleServer(t, bundle, signatures(private, bundle, "edge/a"))); got.Code != cli.ExitOK {
-				t.Fatalf("%+v", got)
-			}
+			mustRun(t, "", nil, "bundle", "edge/a", "--out", dir, "--server", startBundleServer(t, bundle, signatures(private, bundle, "edge/a")))
 			test.change(t, dir)
 			got := meshwright("", nil, "bundle", "verify", dir, "--verify-key", key)
 			if test.err == "" && (got.Code != cli.ExitOK || !strings.Contains(got.Stdout, "The 2 objects")) {

@@ -31,6 +31,16 @@ func meshwright(stdin string, env cli.Environment, args ...string) result {
 	return result{code, stdout.String(), stderr.String()}
 }
 
+// mustRun is like meshwright for a command that must succeed, and returns its output.
+func mustRun(t *testing.T, stdin string, env cli.Environment, args ...string) string {
+	t.Helper()
+	got := meshwright(stdin, env, args...)
+	if got.Code != cli.ExitOK {
+		t.Fatalf("meshwright %v: %+v", args, got)
+	}
+	return got.Stdout
+}
+
 // startServer starts a server that answers every request with one status and body.
 func startServer(t *testing.T, status int, contentType, body string) string {
 	t.Helper()

@@ -2,8 +2,6 @@ package main
 
 import (
 	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"io"
 	"log"
@@ -24,9 +22,7 @@ import (
 // TestServerFromEnvironment sets the connection's flags by variables.
 func TestServerFromEnvironment(t *testing.T) {
 	url := startServer(t, 200, "application/json", `{"clusters":{"total":1}}`)
-	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url}, "status"); got.Code != cli.ExitOK {
-		t.Errorf("%+v", got)
-	}
+	mustRun(t, "", cli.Environment{"MESHWRIGHT_SERVER": url}, "status")
 	if got := meshwright("", cli.Environment{"MESHWRIGHT_SERVER": url, "MESHWRIGHT_TIMEOUT": "soon"}, "status"); got.Code != cli.ExitUsage {
 		t.Errorf("%+v", got)
 	}
@@ -42,13 +38,7 @@ func TestTLS(t *testing.T) {
 	srv.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
 	srv.StartTLS()
 	t.Cleanup(srv.Close)
-	pair := srv.TLS.Certificates[0]
-	key, err := x509.MarshalPKCS8PrivateKey(pair.PrivateKey)
-	if err != nil {
-		t.Fatal(err)
-	}
-	certFile := writePEM(t, "CERTIFICATE", pair.Certificate[0])
-	keyFile := writePEM(t, "PRIVATE KEY", key)
+	certFile, keyFile := accesstest.NewAuthority(t).WriteFiles(srv.TLS.Certificates[0])
 	all := []string{"status", "--server", srv.URL, "--ca-file", certFile, "--cert-file", certFile, "--key-file", keyFile}
 	for name, c := range map[string]struct {
 		args []string
@@ -67,11 +57,6 @@ func TestTLS(t *testing.T) {
 			}
 		})
 	}
-}
-
-func writePEM(t *testing.T, block string, der []byte) string {
-	t.Helper()
-	return testfile.Temp(t, string(pem.EncodeToMemory(&pem.Block{Type: block, Bytes: der})))
 }
 
 // TestToken gives a user a role, and passes the token in each possible way.

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 	"text/template"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
@@ -105,11 +104,7 @@ func bundles(t *testing.T, c *client.Client) map[string]string {
 	}
 	out := map[string]string{}
 	for _, cluster := range clusters {
-		got := meshwright("", nil, "bundle", "edge/"+cluster.Metadata.Name, "--server", c.URL())
-		if got.Code != cli.ExitOK {
-			t.Fatalf("%+v", got)
-		}
-		out[cluster.Metadata.Name] = got.Stdout
+		out[cluster.Metadata.Name] = mustRun(t, "", nil, "bundle", "edge/"+cluster.Metadata.Name, "--server", c.URL())
 	}
 	return out
 }
@@ -125,18 +120,9 @@ func TestEMCOFolders(t *testing.T) {
 	for _, folder := range folders {
 		t.Run(filepath.Base(folder), func(t *testing.T) {
 			files := filepath.Join(folder, "files")
-			var clients []*client.Client
-			for range 2 {
-				c, err := client.New(client.Config{Server: "http://" + mustStart(t).RESTAddr(), Timeout: time.Minute})
-				if err != nil {
-					t.Fatal(err)
-				}
-				clients = append(clients, c)
-			}
-			apply := []string{"apply", "-f", files, "--values", filepath.Join(files, "values.yaml"), "--server", clients[0].URL()}
-			if got := meshwright("", nil, apply...); got.Code != cli.ExitOK {
-				t.Fatalf("%+v", got)
-			}
+			applied, posted := newClient(t, mustStart(t)), newClient(t, mustStart(t))
+			apply := []string{"apply", "-f", files, "--values", filepath.Join(files, "values.yaml"), "--server", applied.URL()}
+			mustRun(t, "", nil, apply...)
 			if got := meshwright("", nil, apply...); got.Code != cli.ExitOK || strings.Contains(got.Stdout, "created") || strings.Contains(got.Stdout, "updated") {
 				t.Errorf("the second time: %+v", got)
 			}
@@ -151,15 +137,15 @@ func TestEMCOFolders(t *testing.T) {
 				if _, err := os.Stat(file); err != nil {
 					continue
 				}
-				for _, refusal := range postLikeEMCO(t, clients[1].URL(), file, values) {
+				for _, refusal := range postLikeEMCO(t, posted.URL(), file, values) {
 					if !strings.Contains(refusal, "Meshwright does not") {
 						t.Errorf("%s: %s", name, refusal)
 					}
 				}
 			}
 
-			got := bundles(t, clients[0])
-			if diff := cmp.Diff(got, bundles(t, clients[1])); diff != "" {
+			got := bundles(t, applied)
+			if diff := cmp.Diff(got, bundles(t, posted)); diff != "" {
 				t.Errorf("bundles (-applied +posted):\n%s", diff)
 			}
 			for cluster, bundle := range got {

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
@@ -90,27 +89,15 @@ func TestExport(t *testing.T) {
 	key := testfile.Temp(t, identity.String()+"\n")
 	for name, fill := range map[string]func(t *testing.T, c *client.Client){
 		"example": func(t *testing.T, c *client.Client) {
-			if got := meshwright("", nil, "apply", "-f", "../../deploy/example/fleet.yaml", "--server", c.URL()); got.Code != cli.ExitOK {
-				t.Fatalf("%+v", got)
-			}
+			mustRun(t, "", nil, "apply", "-f", "../../deploy/example/fleet.yaml", "--server", c.URL())
 		},
 		"EMCO": func(t *testing.T, c *client.Client) {
-			if got := meshwright("", nil, "apply", "-f", "../../deploy/example/emco.yaml", "--server", c.URL()); got.Code != cli.ExitOK {
-				t.Fatalf("%+v", got)
-			}
+			mustRun(t, "", nil, "apply", "-f", "../../deploy/example/emco.yaml", "--server", c.URL())
 		},
 		"random": writeRandomFleet,
 	} {
 		t.Run(name, func(t *testing.T) {
-			var clients []*client.Client
-			for range 2 {
-				c, err := client.New(client.Config{Server: "http://" + mustStart(t).RESTAddr(), Timeout: time.Minute})
-				if err != nil {
-					t.Fatal(err)
-				}
-				clients = append(clients, c)
-			}
-			from, to := clients[0], clients[1]
+			from, to := newClient(t, mustStart(t)), newClient(t, mustStart(t))
 			fill(t, from)
 			want := bundleHashes(t, from)
 
@@ -122,9 +109,7 @@ func TestExport(t *testing.T) {
 			if diff := cmp.Diff(result{}, meshwright("", nil, export...)); diff != "" {
 				t.Errorf("the second export changes something (-want +got):\n%s", diff)
 			}
-			if got := meshwright("", nil, "apply", "-f", dir, "--identity", key, "--server", to.URL()); got.Code != cli.ExitOK {
-				t.Fatalf("apply: %+v", got)
-			}
+			mustRun(t, "", nil, "apply", "-f", dir, "--identity", key, "--server", to.URL())
 			if diff := cmp.Diff(want, bundleHashes(t, to)); diff != "" {
 				t.Errorf("the bundles differ (-exported +applied):\n%s", diff)
 			}

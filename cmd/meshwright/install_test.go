@@ -51,9 +51,7 @@ func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	cert, key := current.ServerFiles()
 	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--oidc-issuer", issuer.URL, "--oidc-audience", accesstest.Audience, "--admin", issuer.URL+"#root")
 	env := cli.Environment{"MESHWRIGHT_SERVER": strings.Replace(s.url, "http:", "https:", 1)}
-	if got := meshwright(bundledService, env, "apply", "-f", "-", "--ca-file", current.CAFile, "--token", issuer.Token("root")); got.Code != cli.ExitOK {
-		t.Fatalf("apply: %+v", got)
-	}
+	mustRun(t, bundledService, env, "apply", "-f", "-", "--ca-file", current.CAFile, "--token", issuer.Token("root"))
 	tokenFile := testfile.Temp(t, "expired")
 	p := startProcess(t, t.TempDir(), env, "install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--ca-file", old.CAFile, "--token-file", tokenFile)
 	p.waitForLog("certificate signed by unknown authority")

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,15 +11,14 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -93,6 +91,16 @@ func mustStart(t *testing.T, change ...func(*node.Config)) *node.Node {
 	return n
 }
 
+// newClient returns a client of a node.
+func newClient(t *testing.T, n *node.Node) *client.Client {
+	t.Helper()
+	c, err := client.New(client.Config{Server: "http://" + n.RESTAddr(), Timeout: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
 // storeID asks a server which store it has.
 func storeID(url string) (string, error) {
 	resp, err := http.Head(url + "/v2/backup")
@@ -108,12 +116,8 @@ func waitUntilReady(ctx context.Context, url string) error {
 	defer cancel()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	c, err := client.New(client.Config{Server: url, Timeout: time.Minute})
-	if err != nil {
-		return err
-	}
 	for {
-		_, err := c.Do(ctx, client.Request{Method: http.MethodGet, Path: "/readyz"})
+		_, err := process.Get(url + "/readyz")
 		if err == nil {
 			return nil
 		}
@@ -150,40 +154,14 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 // settings, asks it for its status, and ends it with SIGTERM.
 func TestServerProcess(t *testing.T) {
 	settings := testfile.Temp(t, "data-dir: "+t.TempDir()+"\nrest-addr: 127.0.0.1:0\nxds-addr: 127.0.0.1:0\nxds-tls-addr: 127.0.0.1:0\nraft-addr: 127.0.0.1:0\n")
-	cmd := exec.CommandContext(t.Context(), "meshwright", "server", "--config", settings)
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	lines := bufio.NewScanner(stdout)
-	addr := ""
-	for addr == "" && lines.Scan() {
-		var event struct{ Message, REST string }
-		if err := json.Unmarshal(lines.Bytes(), &event); err != nil {
-			t.Errorf("log line %s: %v", lines.Bytes(), err)
+	p := startProcess(t, t.TempDir(), nil, "server", "--config", settings)
+	url := "http://" + p.waitForLog("node started")["rest"].(string)
+	waitForPage(t, url+"/readyz", `{"status":"ready"}`)
+	mustRun(t, "", nil, "status", "--server", url)
+	p.stop()
+	for line := range strings.Lines(p.stdout.String()) {
+		if !json.Valid([]byte(line)) {
+			t.Errorf("a log line is no JSON: %s", line)
 		}
-		if event.Message == "node started" {
-			addr = event.REST
-		}
-	}
-	if err := waitUntilReady(t.Context(), "http://"+addr); err != nil {
-		t.Error(err)
-	}
-	if got := meshwright("", nil, "status", "--server", "http://"+addr); got.Code != cli.ExitOK {
-		t.Errorf("status: %+v; server's stderr: %s", got, stderr.String())
-	}
-	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
-	}
-	for lines.Scan() { // Wait closes the pipe: read it to its end first
-		continue
-	}
-	if err := cmd.Wait(); err != nil {
-		t.Errorf("server: %v: %s", err, stderr.String())
 	}
 }

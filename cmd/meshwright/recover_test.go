@@ -28,10 +28,7 @@ func TestRecover(t *testing.T) {
 	b := start("b", "127.0.0.1:0", first)
 	c := start("data", "127.0.0.1:0", first)
 	const group = "/v2/projects/p/composite-apps/a/v1/deployment-intent-groups/g"
-	written := meshwright("anchor: "+group+"\nspec: {namespace: shop}\n", nil, "apply", "-f", "-", "--server", "http://"+c.RESTAddr())
-	if written.Code != cli.ExitOK {
-		t.Fatalf("apply: %+v", written)
-	}
+	mustRun(t, "anchor: "+group+"\nspec: {namespace: shop}\n", nil, "apply", "-f", "-", "--server", "http://"+c.RESTAddr())
 	if err := errors.Join(c.Stop(), b.Stop(), a.Stop()); err != nil {
 		t.Fatal(err)
 	}

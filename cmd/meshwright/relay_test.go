@@ -52,19 +52,10 @@ func (h *testHub) stop() {
 
 func (h *testHub) url() string { return "http://" + h.node.RESTAddr() }
 
-// run runs a command against the hub.
-func (h *testHub) run(stdin string, args ...string) result {
-	return meshwright(stdin, cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...)
-}
-
 // mustRun runs a command against the hub, and returns its output.
 func (h *testHub) mustRun(stdin string, args ...string) string {
 	h.t.Helper()
-	got := h.run(stdin, args...)
-	if got.Code != cli.ExitOK {
-		h.t.Fatalf("meshwright %v: %+v", args, got)
-	}
-	return got.Stdout
+	return mustRun(h.t, stdin, cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...)
 }
 
 // newToken returns a join token as the command prints it, with a newline.

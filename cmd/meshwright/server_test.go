@@ -46,9 +46,7 @@ func (s serverProcess) run(stdin string, args ...string) result {
 // apply applies documents, which the server must accept.
 func (s serverProcess) apply(documents string) {
 	s.t.Helper()
-	if got := s.run(documents, "apply", "-f", "-"); got.Code != cli.ExitOK {
-		s.t.Fatalf("apply: %+v", got)
-	}
+	mustRun(s.t, documents, nil, "apply", "-f", "-", "--server", s.url)
 }
 
 // waitForOutput runs a command again and again, until a line of its output has all of some texts.

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,15 +32,9 @@ spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP}
 // for a deletion.
 func TestWait(t *testing.T) {
 	n := mustStart(t)
-	server := "http://" + n.RESTAddr()
-	env := cli.Environment{"MESHWRIGHT_SERVER": server}
-	if got := meshwright(bundledService, env, "apply", "-f", "-"); got.Code != cli.ExitOK {
-		t.Fatalf("apply: %+v", got)
-	}
-	c, err := client.New(client.Config{Server: server, Timeout: time.Minute})
-	if err != nil {
-		t.Fatal(err)
-	}
+	env := cli.Environment{"MESHWRIGHT_SERVER": "http://" + n.RESTAddr()}
+	mustRun(t, bundledService, env, "apply", "-f", "-")
+	c := newClient(t, n)
 	// report says as an installer that it has applied the bundle, all of it or but one object.
 	report := func(isWhole bool) {
 		t.Helper()
@@ -84,9 +77,7 @@ func TestWait(t *testing.T) {
 		t.Errorf("failed: %+v", got)
 	}
 	deleted := start("--for=deleted", group)
-	if got := meshwright("", env, "delete", "--cascade", group); got.Code != cli.ExitOK {
-		t.Fatalf("delete: %+v", got)
-	}
+	mustRun(t, "", env, "delete", "--cascade", group)
 	want := result{cli.ExitOK, "deleted   " + group + "\n", ""}
 	if diff := cmp.Diff(want, <-deleted); diff != "" {
 		t.Errorf("deleted (-want +got):\n%s", diff)

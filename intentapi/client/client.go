@@ -94,10 +94,7 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make request: %w", err)
 	}
-	req.Header.Set("Accept", "application/json")
-	if r.Accept != "" {
-		req.Header.Set("Accept", r.Accept)
-	}
+	req.Header.Set("Accept", cmp.Or(r.Accept, "application/json"))
 	if c.token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.token)
 	}

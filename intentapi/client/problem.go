@@ -35,11 +35,14 @@ func withPlaces(err error, locate Locator) error {
 	return err
 }
 
-// IsNotFound reports whether an error is the server's 404.
-func IsNotFound(err error) bool {
-	var p *Problem
-	return errors.As(err, &p) && p.Status == http.StatusNotFound
+// HasStatus reports whether an error is a server's answer with an HTTP status.
+func HasStatus(err error, status int) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && p.Status == status
 }
+
+// IsNotFound reports whether an error is the server's 404.
+func IsNotFound(err error) bool { return HasStatus(err, http.StatusNotFound) }
 
 // parseProblem reads a refusal. An answer that is no problem document, such as a
 // proxy's, becomes the detail.

@@ -2,8 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 	"path"
 
@@ -27,12 +25,6 @@ func (c *Client) Rollout(ctx context.Context, name string) (r response.Rollout, 
 
 // ControlRollout pauses, resumes, promotes or aborts a rollout, and returns it.
 func (c *Client) ControlRollout(ctx context.Context, name string, action waves.Action) (r response.Rollout, err error) {
-	body, err := c.Do(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action))})
-	if err != nil {
-		return r, err
-	}
-	if err := json.Unmarshal(body, &r); err != nil {
-		return r, fmt.Errorf("read the rollout: %w", err)
-	}
-	return r, nil
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: path.Join(rolloutsPath, name, string(action))}, &r)
+	return r, err
 }

@@ -18,17 +18,6 @@ type Change struct {
 	Effect string      `json:"effect"`
 }
 
-// PartialEffect explains the consequence of a failure in one of several transactions.
-const PartialEffect = "Each is applied whole or not at all. If one fails, those before it stay applied."
-
-// ExplainTransactions tells the user when objects need several transactions, and
-// the consequence.
-func ExplainTransactions(stderr io.Writer, objects, transactions int, consequence string) {
-	if transactions > 1 {
-		fmt.Fprintf(stderr, "The %d objects need %d transactions. %s\n", objects, transactions, consequence)
-	}
-}
-
 var effectNames = map[intent.Effect]string{
 	intent.Created:   "created",
 	intent.Replaced:  "updated",

@@ -60,19 +60,15 @@ func (e *FindingsError) Error() string {
 
 // ExitCode is the exit code for the error that a command returned.
 func ExitCode(err error) int {
-	var usage *usageError
-	var unreachable *client.UnreachableError
-	var unavailable *installer.UnavailableError
 	var refused *client.Problem
-	var findings *FindingsError
 	switch {
 	case err == nil:
 		return ExitOK
-	case errors.As(err, &usage):
+	case errors.As(err, new(*usageError)):
 		return ExitUsage
-	case errors.As(err, &findings):
+	case errors.As(err, new(*FindingsError)):
 		return ExitFindings
-	case errors.As(err, &unreachable), errors.As(err, &unavailable):
+	case errors.As(err, new(*client.UnreachableError)), errors.As(err, new(*installer.UnavailableError)):
 		return ExitUnreachable
 	case errors.As(err, &refused) && refused.IsTemporary():
 		return ExitUnreachable

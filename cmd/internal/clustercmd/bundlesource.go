@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -81,21 +82,15 @@ func (s *bundleSource) send(ctx context.Context, r client.Request) (*http.Respon
 			s.client = c
 		}
 		resp, err := s.client.Send(ctx, r)
-		if err == nil || hasStatus(err, http.StatusNotModified) {
+		if err == nil || client.HasStatus(err, http.StatusNotModified) {
 			return resp, err
 		}
 		s.client.Close()
 		s.client = nil
-		if isNew || !hasStatus(err, http.StatusUnauthorized) {
+		if isNew || !client.HasStatus(err, http.StatusUnauthorized) {
 			return nil, err
 		}
 	}
-}
-
-// hasStatus reports whether an error is an answer with a status.
-func hasStatus(err error, status int) bool {
-	var answer *client.Problem
-	return errors.As(err, &answer) && answer.Status == status
 }
 
 // Fetch implements [installer.Source]. It sends the cluster's record if that has changed.
@@ -113,14 +108,14 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 		r.Query.Set("watch", "true")
 	}
 	resp, err := s.send(ctx, r)
-	if hasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the server holds no more requests, but may answer this one at once
+	if client.HasStatus(err, http.StatusTooManyRequests) && r.Query.Has("watch") { // the server holds no more requests, but may answer this one at once
 		r.Query.Del("watch")
 		if now, nowErr := s.send(ctx, r); nowErr == nil {
 			resp, err = now, nil
 		}
 	}
 	switch {
-	case hasStatus(err, http.StatusNotModified):
+	case client.HasStatus(err, http.StatusNotModified):
 		return nil, nil
 	case client.IsNotFound(err):
 		s.sent = "" // the server has forgotten the cluster, so register it again
@@ -194,24 +189,17 @@ const maxReported = 2000
 
 // Report implements [installer.Source].
 func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results []installer.Result) error {
-	type reported struct {
-		Kind      string `json:"kind"`
-		Namespace string `json:"namespace,omitempty"`
-		Name      string `json:"name"`
-		State     string `json:"state"`
-		Message   string `json:"message,omitempty"`
-	}
 	states := map[installer.Effect]string{installer.Failed: "Failed", installer.Deleted: "Deleted", installer.Released: "Deleted"}
-	objects := []reported{}
+	objects := []response.ReportedObject{}
 	for _, r := range results {
-		o := reported{r.Kind, r.Namespace, r.Name, cmp.Or(states[r.Effect], "Applied"), r.Message}
+		o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message}
 		if len(o.Message) > 300 {
 			o.Message = strings.ToValidUTF8(o.Message[:300], "")
 		}
-		objects = append(objects, o)
+		objects = append(objects, response.ReportedObject{FailedObject: o, State: cmp.Or(states[r.Effect], "Applied")})
 	}
-	slices.SortStableFunc(objects, func(a, b reported) int { return strings.Compare(b.State, a.State) })
-	body, err := json.Marshal(map[string]any{"revision": b.Revision, "hash": b.ETag, "objects": objects[:min(len(objects), maxReported)]})
+	slices.SortStableFunc(objects, func(a, b response.ReportedObject) int { return strings.Compare(b.State, a.State) })
+	body, err := json.Marshal(response.BundleReport{Revision: b.Revision, Hash: b.ETag, Objects: objects[:min(len(objects), maxReported)]})
 	if err != nil {
 		return err
 	}

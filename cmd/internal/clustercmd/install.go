@@ -9,14 +9,11 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"time"
 
-	"github.com/schollz/progressbar/v3"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
-	"golang.org/x/term"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/yaml"
 
@@ -170,7 +167,7 @@ func (o *installOptions) run(ctx context.Context, i *installer.Installer) error 
 
 // installOnce installs the bundle once, or previews the changes.
 func (o *installOptions) installOnce(cmd *cobra.Command, config installer.Config) error {
-	onProgress, finish := newProgress(cmd.ErrOrStderr(), "installing")
+	onProgress, finish := cli.CountWithProgress(cmd.ErrOrStderr(), "installing")
 	defer finish()
 	config.OnProgress = onProgress
 	i, err := installer.New(config)
@@ -245,18 +242,4 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 		return fmt.Errorf("%d of %d objects failed", failed, len(results))
 	}
 	return nil
-}
-
-// newProgress draws a bar on stderr, if that is a terminal. finish removes it.
-func newProgress(stderr io.Writer, label string) (onProgress func(done, total int), finish func()) {
-	terminal, ok := stderr.(*os.File)
-	if !ok || !term.IsTerminal(int(terminal.Fd())) {
-		return func(int, int) {}, func() {}
-	}
-	bar := progressbar.NewOptions(-1, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(label),
-		progressbar.OptionShowCount(), progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
-	return func(done, total int) {
-		bar.ChangeMax(total)
-		_ = bar.Set(done) // a bar that can't be drawn is no failure
-	}, func() { _ = bar.Finish() }
 }

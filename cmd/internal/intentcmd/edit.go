@@ -156,8 +156,7 @@ func (e *editor) write(ctx context.Context, text string) error {
 // explain returns the message for the user about a refusal. If somebody else has changed the
 // object, that is the change, and the next write replaces it.
 func (e *editor) explain(ctx context.Context, refusal error) (string, error) {
-	var p *client.Problem
-	if !errors.As(refusal, &p) || p.Status != http.StatusPreconditionFailed {
+	if !client.HasStatus(refusal, http.StatusPreconditionFailed) {
 		return refusal.Error(), nil
 	}
 	before := e.current

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -99,16 +100,13 @@ func writeExport(e response.Export, stdout, stderr io.Writer, path, recipient st
 	if err != nil {
 		return err
 	}
-	names, byName := []string{}, map[string][]response.Document{}
+	byName := map[string][]response.Document{}
 	for _, d := range e.Documents {
 		name := fileName(d.Anchor)
-		if byName[name] == nil {
-			names = append(names, name)
-		}
 		byName[name] = append(byName[name], d)
 	}
 	var files []cli.File
-	for _, name := range slices.Sorted(slices.Values(names)) {
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		text, err := joinYAML(byName[name])
 		if err != nil {
 			return err

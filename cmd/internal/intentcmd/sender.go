@@ -2,6 +2,7 @@ package intentcmd
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -43,11 +44,13 @@ func (s *sender) send(ctx context.Context, ops []client.Operation) error {
 	if err != nil {
 		return err
 	}
-	consequence := cli.PartialEffect
+	consequence := "Each is applied whole or not at all. If one fails, those before it stay applied."
 	if s.dryRun {
 		consequence = "Each is checked without the others, so it may be refused here because it depends on an earlier one."
 	}
-	cli.ExplainTransactions(s.report.Stderr, len(ops), len(transactions), consequence)
+	if len(transactions) > 1 {
+		fmt.Fprintf(s.report.Stderr, "The %d objects need %d transactions. %s\n", len(ops), len(transactions), consequence)
+	}
 	for _, t := range transactions {
 		if s.dryRun {
 			err = s.preview(ctx, t)

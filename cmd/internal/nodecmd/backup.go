@@ -56,7 +56,7 @@ func backUp(ctx context.Context, c *client.Client, file string, stdout, stderr i
 		return err
 	}
 	defer resp.Body.Close()
-	data, finish := withProgress(stderr, transfer.Reader(resp.Body), "backup", -1)
+	data, finish := cli.ReadWithProgress(stderr, transfer.Reader(resp.Body), "backup", -1)
 	defer finish()
 	if file == "-" {
 		return copyBackup(stdout, data)

@@ -85,7 +85,7 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 	}
 	transfer := c.StartTransfer(ctx)
 	defer transfer.Stop()
-	data, finish := withProgress(stderr, transfer.Reader(file), "restore", info.Size())
+	data, finish := cli.ReadWithProgress(stderr, transfer.Reader(file), "restore", info.Size())
 	defer finish()
 	r := client.Request{
 		Method: http.MethodPost, Path: "/v2/backup", Query: url.Values{"store": {id}},

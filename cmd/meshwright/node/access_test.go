@@ -49,9 +49,7 @@ func TestAccess(t *testing.T) {
 	if diff := cmp.Diff([]int{200, 401, 403, 201, 200, 403, 403, 200}, got); diff != "" {
 		t.Errorf("statuses (-want +got):\n%s", diff)
 	}
-	if err := n.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, n)
 	if diff := cmp.Diff([]auditEvent{
 		{Method: "GET", Path: "/v2/status", Status: 401},
 		{By: issuer.URL + "#alice", Method: "PUT", Path: clusterURL, Status: 403},

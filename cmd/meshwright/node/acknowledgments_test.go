@@ -13,9 +13,7 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	acknowledge(t, n, "networking.istio.io/v1alpha3/VirtualService")
-	if err := n.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, n)
 	status, text := call(t, start(t, c), "GET", clusterURL+"/status", "")
 	var got struct {
 		Connectivity string
@@ -50,9 +48,7 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	if status, text := call(t, n, "POST", clusterURL+"/reports", `{"revision":2,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
 		t.Fatalf("%d %s", status, text)
 	}
-	if err := n.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, n)
 	status, text := call(t, start(t, c), "GET", clusterURL+"/status", "")
 	if want := `"failed":1,"objects":[{"kind":"Service","name":"s","message":"m"}]`; !strings.Contains(text, want) {
 		t.Errorf("%d %s: want %s", status, text, want)

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"io/fs"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,19 +30,11 @@ const (
 	tgURL    = groupURL + "/traffic-group-intents/t"
 )
 
-func mustCall(t *testing.T, n *Node, want int, method, path, body string) string {
+// putGroup stores a group with a traffic group.
+func putGroup(t *testing.T, n *Node) {
 	t.Helper()
-	status, text := call(t, n, method, path, body)
-	if status != want {
-		t.Fatalf("%s %s: %d, want %d: %s", method, path, status, want, text)
-	}
-	return text
-}
-
-// restorePath is the path that takes a backup for the node's store.
-func restorePath(t *testing.T, n *Node) string {
-	t.Helper()
-	return "/v2/backup?store=" + n.store.Set().StoreID()
+	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
 }
 
 // putEntry stores a ServiceEntry for the cluster.
@@ -127,8 +118,7 @@ func (e *entryStream) next() []string {
 func TestRestoreWithClients(t *testing.T) {
 	n := start(t, testConfig(t))
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putGroup(t, n)
 	putEntry(t, n, "one")
 	edge := watchEntries(t, n)
 	edge.waitFor("one", "one")
@@ -136,16 +126,9 @@ func TestRestoreWithClients(t *testing.T) {
 	putEntry(t, n, "two")
 	edge.waitFor("one", "one", "two")
 
-	req, err := http.NewRequestWithContext(t.Context(), "GET", "http://"+n.RESTAddr()+"/v2/watch", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
+	resp := sendRequest(t, n, "GET", "/v2/watch", "")
 	defer resp.Body.Close()
-	mustCall(t, n, 200, "POST", restorePath(t, n), backup)
+	mustCall(t, n, 200, "POST", "/v2/backup?store="+n.store.Set().StoreID(), backup)
 	edge.waitFor("one", "one")
 	putEntry(t, n, "three")
 	edge.waitFor("one", "one", "three")
@@ -190,7 +173,7 @@ func findText(t *testing.T, dir string, texts ...string) []string {
 func TestPrivateKeyIsEncrypted(t *testing.T) {
 	certFile, privateKeyFile := accesstest.NewAuthority(t).ServerFiles() // a random key, which compression does not hide
 	text := testfile.Read(t, privateKeyFile)
-	certificate, key := base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, certFile))), base64.StdEncoding.EncodeToString([]byte(text))
+	certificate, key := inBase64(t, certFile), inBase64(t, privateKeyFile)
 	secrets := []string{key[100:140], strings.Split(text, "\n")[1]} // as it is sent, and as it is in the file
 	secret := make([]byte, 32)
 	rand.Read(secret)
@@ -207,15 +190,12 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 			c.EncryptionKeyFile = keyFile
 		}
 		n := start(t, c)
-		mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-		mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+		putGroup(t, n)
 		mustCall(t, n, 201, "PUT", tgURL+"/inbound-intents/web", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","serviceName":"web","port":80,"protocol":"HTTP",
 			"externalSupport":true,"externalName":"web.example","external":{"externalCerts":{"serviceCertificate":"`+certificate+`","servicePrivateKey":"`+key+`"}}}}`)
 		testfile.Write(t, filepath.Join(c.DataDir, "downloaded"), mustCall(t, n, 200, "GET", "/v2/backup", ""))
 		waitForBackup(t, c.BackupDir)
-		if err := n.Stop(); err != nil {
-			t.Fatal(err)
-		}
+		mustStop(t, n)
 		found := findText(t, c.DataDir, secrets...)
 		if isEncrypted && len(found) > 0 || !isEncrypted && (!slices.Contains(found, "raft.db") || !slices.Contains(found, "downloaded")) {
 			t.Errorf("encrypted %t: the private key can be read in %v", isEncrypted, found)

@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -103,8 +102,7 @@ func startWithEntry(t *testing.T) (*Node, *entryStream) {
 	t.Helper()
 	n := start(t, testConfig(t))
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putGroup(t, n)
 	putEntry(t, n, "own")
 	istiod := watchEntries(t, n)
 	istiod.waitFor("own", "own")
@@ -244,9 +242,8 @@ func TestFailingGenerator(t *testing.T) {
 	waitForStatus(t, n, clusterURL, "it can't be reached")
 	startGenerator(t, g.port, entries("two"))
 	istiod.waitFor("own", "own", "two") // the first change since the failures began
-	if text := mustCall(t, n, 200, "GET", clusterURL+"/status", ""); !strings.Contains(text, `"problems":[]`) {
-		t.Errorf("the cluster still has a problem: %s", text)
-	}
+	// The failure is cleared after the objects are stored, so the istiod may get them first.
+	waitForStatus(t, n, clusterURL, `"problems":[]`)
 }
 
 // TestOwnershipOfGeneratedObjects checks that an object belongs to the intent that claims it,
@@ -323,9 +320,7 @@ func TestGeneratorOverTLS(t *testing.T) {
 			TLS struct{ ClientPrivateKey string }
 		}
 	}
-	if err := json.Unmarshal([]byte(mustCall(t, n, 200, "GET", generatorURL, "")), &shown); err != nil {
-		t.Fatal(err)
-	}
+	mustGet(t, n, generatorURL, &shown)
 	if !strings.HasPrefix(shown.Spec.TLS.ClientPrivateKey, "sha256:") {
 		t.Errorf("the key is shown as %s", shown.Spec.TLS.ClientPrivateKey)
 	}

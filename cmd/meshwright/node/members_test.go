@@ -1,7 +1,6 @@
 package node
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,16 +31,7 @@ func threeNodesOf(t *testing.T, authority *accesstest.Authority) []*Node {
 	var nodes []*Node
 	for _, c := range configs {
 		c.Join = strings.Join(addrs, ",")
-		n, err := Start(t.Context(), c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() {
-			if err := n.Stop(); err != nil {
-				t.Error(err)
-			}
-		})
-		nodes = append(nodes, n)
+		nodes = append(nodes, launch(t, c))
 	}
 	for _, n := range nodes {
 		if err := n.store.WaitReady(t.Context()); err != nil {
@@ -72,9 +62,7 @@ func TestIstiodMovesBetweenNodes(t *testing.T) {
 		Connections  []struct{ Member string }
 	}
 	for _, n := range nodes {
-		if err := json.Unmarshal([]byte(mustCall(t, n, 200, "GET", clusterURL+"/status", "")), &status); err != nil {
-			t.Fatal(err)
-		}
+		mustGet(t, n, clusterURL+"/status", &status)
 		seen := map[string]int{}
 		for _, c := range status.Connections {
 			seen[c.Member]++

@@ -25,8 +25,7 @@ func startWithTraffic(t *testing.T) *Node {
 	c.EMCOEtcd = "http://127.0.0.1:1"
 	n := start(t, c)
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putGroup(t, n)
 	mustCall(t, n, 404, "GET", clusterURL+"b", "")
 	putEntry(t, n, "one")
 	startGenerator(t, 0, entries("two")).register(t, n, generatorURL, 1, "")

@@ -24,35 +24,55 @@ func testConfig(t *testing.T) Config {
 	return c
 }
 
-// start starts a node and waits until it serves. It is stopped with the test.
-func start(t *testing.T, c Config) *Node {
+// launch starts a node, which is stopped with the test.
+func launch(t *testing.T, c Config) *Node {
 	t.Helper()
 	n, err := Start(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if err := n.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
+	t.Cleanup(func() { mustStop(t, n) })
+	return n
+}
+
+// start is like launch, and waits until the node serves.
+func start(t *testing.T, c Config) *Node {
+	t.Helper()
+	n := launch(t, c)
 	if err := n.store.WaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return n
 }
 
-// call sends a request and returns its status and body.
-func call(t *testing.T, n *Node, method, path, body string) (int, string) {
+func mustStop(t *testing.T, n *Node) {
+	t.Helper()
+	if err := n.Stop(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// sendRequest sends a request after some changes. The caller closes the body of the response.
+func sendRequest(t *testing.T, n *Node, method, path, body string, change ...func(*http.Request)) *http.Response {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.RESTAddr()+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, f := range change {
+		f(req)
+	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return resp
+}
+
+// call sends a request and returns its status and body.
+func call(t *testing.T, n *Node, method, path, body string, change ...func(*http.Request)) (int, string) {
+	t.Helper()
+	resp := sendRequest(t, n, method, path, body, change...)
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
 	if err != nil {
@@ -61,11 +81,27 @@ func call(t *testing.T, n *Node, method, path, body string) (int, string) {
 	return resp.StatusCode, string(text)
 }
 
+// mustCall is like call, but the request must get a certain status.
+func mustCall(t *testing.T, n *Node, want int, method, path, body string, change ...func(*http.Request)) string {
+	t.Helper()
+	status, text := call(t, n, method, path, body, change...)
+	if status != want {
+		t.Fatalf("%s %s: %d, want %d: %s", method, path, status, want, text)
+	}
+	return text
+}
+
+// mustGet decodes the JSON at a path into a pointer.
+func mustGet(t *testing.T, n *Node, path string, into any) {
+	t.Helper()
+	if err := process.GetJSON("http://"+n.RESTAddr()+path, into); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func putCluster(t *testing.T, n *Node) {
 	t.Helper()
-	if status, text := call(t, n, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`); status != http.StatusCreated {
-		t.Fatalf("PUT: %d %s", status, text)
-	}
+	mustCall(t, n, 201, "PUT", clusterURL, `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`)
 }
 
 // TestRestart checks that a restarted node answers with the same bytes.
@@ -74,9 +110,7 @@ func TestRestart(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	_, before := call(t, n, "GET", clusterURL, "")
-	if err := n.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, n)
 	_, after := call(t, start(t, c), "GET", clusterURL, "")
 	if diff := cmp.Diff(before, after); diff != "" {
 		t.Errorf("the object after a restart (-before +after):\n%s", diff)
@@ -98,18 +132,9 @@ func TestDNSRebinding(t *testing.T) {
 			"127.0.0.1:" + port: true, "[::1]": true, "LocalHost:" + port: true, "192.0.2.1": true,
 			"page.example:" + port: false, "localhost.page.example": false,
 		} {
-			req, err := http.NewRequestWithContext(t.Context(), "GET", "http://"+n.RESTAddr()+"/v2/status", nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			req.Host = host
-			resp, err := http.DefaultClient.Do(req)
-			if err != nil {
-				t.Fatal(err)
-			}
-			resp.Body.Close()
-			if answered := resp.StatusCode == http.StatusOK; answered != (here || insecure) {
-				t.Errorf("insecure %t: a request for %s is answered with %d", insecure, host, resp.StatusCode)
+			status, _ := call(t, n, "GET", "/v2/status", "", func(r *http.Request) { r.Host = host })
+			if answered := status == http.StatusOK; answered != (here || insecure) {
+				t.Errorf("insecure %t: a request for %s is answered with %d", insecure, host, status)
 			}
 		}
 	}
@@ -122,9 +147,7 @@ func TestLogFormat(t *testing.T) {
 	c.LogOutput, c.LogLevel = log, "debug"
 	n := start(t, c)
 	putCluster(t, n)
-	if err := n.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, n)
 	components := map[string]bool{}
 	written := false
 	for line := range strings.Lines(log.String()) {

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -55,9 +54,7 @@ func TestTellOrchestrators(t *testing.T) {
 		}
 	}
 	for deadline := time.Now().Add(time.Minute); ; {
-		if err := json.Unmarshal([]byte(mustCall(t, n, 200, "GET", "/v2/status", "")), &status); err != nil {
-			t.Fatal(err)
-		}
+		mustGet(t, n, "/v2/status", &status)
 		all := status.Orchestrators
 		if len(all) == 2 && all[0].Taken && all[1].Taken && all[0].Name == c.OrchestratorURL && all[1].Name == c.EMCOURL+"/v2/controllers/dtc" && all[0].Event == "ready" {
 			break

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -166,25 +165,16 @@ func TestRelayProgram(t *testing.T) {
 	rc := relay.DefaultConfig()
 	rc.Hubs, rc.HubCA, rc.DataDir, rc.Token = []string{n.XDSTLSAddr()}, servers.CAFile, t.TempDir(), joinToken(t, n)
 	rc.XDSAddrs, rc.HTTPAddr, rc.Logger = []string{"127.0.0.1:0"}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
-	waitUntil := func(connectivity string) {
-		t.Helper()
-		for i := 0; !strings.Contains(mustCall(t, n, 200, "GET", clusterURL+"/status", ""), `"connectivity":"`+connectivity+`"`); i++ {
-			if i == 2000 {
-				t.Fatalf("the cluster does not become %s", connectivity)
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-	}
 	for range 2 {
 		r, err := relay.Start(t.Context(), rc)
 		if err != nil {
 			t.Fatal(err)
 		}
-		waitUntil("Connected")
+		waitForStatus(t, n, clusterURL, `"connectivity":"Connected"`)
 		if err := r.Stop(); err != nil {
 			t.Error(err)
 		}
-		waitUntil("Disconnected")
+		waitForStatus(t, n, clusterURL, `"connectivity":"Disconnected"`)
 		rc.Token = ""
 	}
 }
@@ -258,14 +248,10 @@ func TestRelayReport(t *testing.T) {
 	if diff := cmp.Diff([]string{"OK", "Unauthenticated", "PermissionDenied", "InvalidArgument", "InvalidArgument", "InvalidArgument"}, got); diff != "" {
 		t.Errorf("answers (-want +got):\n%s", diff)
 	}
-	if err := n.Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, n)
 	n = start(t, c)
 	var status struct{ Relay *intent.RelayReport }
-	if err := json.Unmarshal([]byte(mustCall(t, n, 200, "GET", clusterURL+"/status", "")), &status); err != nil {
-		t.Fatal(err)
-	}
+	mustGet(t, n, clusterURL+"/status", &status)
 	want := &intent.RelayReport{
 		Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 15,
 		HeldBack: strings.Repeat("x", 300),

@@ -11,8 +11,7 @@ import (
 func putFirstEntry(t *testing.T, n *Node, name string) {
 	t.Helper()
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putGroup(t, n)
 	putEntry(t, n, name)
 }
 

@@ -42,15 +42,7 @@ func TestSignedBundle(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	for _, format := range []string{"application/json", "application/yaml", "application/gzip"} {
-		req, err := http.NewRequestWithContext(t.Context(), "GET", "http://"+n.RESTAddr()+clusterURL+"/bundle", nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		req.Header.Set("Accept", format)
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			t.Fatal(err)
-		}
+		resp := sendRequest(t, n, "GET", clusterURL+"/bundle", "", func(r *http.Request) { r.Header.Set("Accept", format) })
 		body, err := io.ReadAll(resp.Body)
 		resp.Body.Close()
 		if err != nil || resp.StatusCode != http.StatusOK {

@@ -85,19 +85,7 @@ func startCollector(t *testing.T) (*traces, string) {
 // putTraced stores a ServiceEntry as part of a trace of the caller.
 func putTraced(t *testing.T, n *Node, name, traceParent string) {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), "PUT", "http://"+n.RESTAddr()+tgURL+"/istio-resources/"+name, strings.NewReader(entryBody(name)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	req.Header.Set("Traceparent", traceParent)
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusCreated {
-		t.Fatalf("PUT %s: %s", name, resp.Status)
-	}
+	mustCall(t, n, 201, "PUT", tgURL+"/istio-resources/"+name, entryBody(name), func(r *http.Request) { r.Header.Set("Traceparent", traceParent) })
 }
 
 // TestTraces checks that one trace shows a write from the request of a caller to the
@@ -108,8 +96,7 @@ func TestTraces(t *testing.T) {
 	c.OTLPEndpoint, c.LogOutput = endpoint, log
 	n := start(t, c)
 	putCluster(t, n)
-	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	putGroup(t, n)
 	putEntry(t, n, "one")
 	edge := watchEntries(t, n)
 	edge.waitFor("one", "one")
@@ -119,9 +106,7 @@ func TestTraces(t *testing.T) {
 	edge.waitFor("one", "one", "two")
 	putTraced(t, n, "zero", "00-"+untraced+"-"+caller+"-00")
 	edge.waitFor("one", "one", "two", "zero") // so the acknowledgment before has arrived
-	if err := n.Stop(); err != nil {          // flushes
-		t.Fatal(err)
-	}
+	mustStop(t, n)                            // flushes
 
 	request := "PUT " + intent.KindIstioResource.Template()
 	want := []string{

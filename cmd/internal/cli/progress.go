@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/schollz/progressbar/v3"
+	"golang.org/x/term"
+)
+
+// newProgressBar returns a bar on stderr, or nil if that is no terminal. A total of -1 is unknown.
+func newProgressBar(stderr io.Writer, label string, total int64, unit progressbar.Option) (bar *progressbar.ProgressBar, finish func()) {
+	terminal, ok := stderr.(*os.File)
+	if !ok || !term.IsTerminal(int(terminal.Fd())) {
+		return nil, func() {}
+	}
+	bar = progressbar.NewOptions64(total, progressbar.OptionSetWriter(stderr), progressbar.OptionSetDescription(label),
+		unit, progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
+	return bar, sync.OnceFunc(func() { _ = bar.Finish() }) // a bar that can't be drawn is no failure
+}
+
+// ReadWithProgress returns a reader that draws a progress bar on stderr, if that is a
+// terminal. A size of -1 is unknown. finish removes the bar.
+func ReadWithProgress(stderr io.Writer, r io.Reader, label string, size int64) (reader io.Reader, finish func()) {
+	bar, finish := newProgressBar(stderr, label, size, progressbar.OptionShowBytes(true))
+	if bar == nil {
+		return r, finish
+	}
+	return io.TeeReader(r, bar), finish
+}
+
+// CountWithProgress is like [ReadWithProgress] for work that reports its steps to onProgress.
+func CountWithProgress(stderr io.Writer, label string) (onProgress func(done, total int), finish func()) {
+	bar, finish := newProgressBar(stderr, label, -1, progressbar.OptionShowCount())
+	return func(done, total int) {
+		if bar != nil {
+			bar.ChangeMax(total)
+			_ = bar.Set(done)
+		}
+	}, finish
+}
