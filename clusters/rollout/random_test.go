@@ -54,7 +54,9 @@ func reloaded(t *testing.T, set *state.Set) *state.Set {
 // time. At each revision the cache, a restarted node and the history must agree on each cluster's objects,
 // and a step must change nothing for other clusters.
 func TestRandomRollouts(t *testing.T) {
-	for _, seed := range fleettest.FleetSeeds() {
+	// With this seed, the trust domain changes for a client of one of two inbounds with the same pods.
+	const sharedPods = 4841344075372052056
+	for _, seed := range append(fleettest.FleetSeeds(), sharedPods) {
 		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
 			roll, size := fleettest.SeededDice(seed), fleettest.FleetSize{Clusters: 5, Groups: 2, PerGroup: 2, Namespaces: 2}
 			store := fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Store

@@ -18,6 +18,9 @@ func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, t
 		f.add(plan.ClusterUnits(old, cluster)...)
 		f.add(plan.ClusterUnits(next, cluster)...)
 	}
+	if len(f.clusters) > 0 { // An inbound's policies have the clients of all inbounds of its pods, in any cluster.
+		f.addRelatedUnits(old, next)
+	}
 	f.addMirroringInbounds(old, next)
 	f.addWaypointGroups(old, next)
 	f.addClaimingResults(old, next)
