@@ -28,3 +28,6 @@ linters:
     rules:
       - path: _test\.go
         linters: [bodyclose, errcheck, ineffassign, nilerr, unparam]
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0

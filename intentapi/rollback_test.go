@@ -91,9 +91,9 @@ func TestRestoreGroup(t *testing.T) {
 		{"PUT", canaryPath, canary},
 		{"DELETE", clientPath + "?cascade=true"},
 		{"DELETE", inboundPath + "?cascade=true"},
-		{"PUT", inboundPath, string(s.must(200, "GET", inboundPath, "").body)},
-		{"PUT", inboundPath + "2", strings.Replace(string(s.must(200, "GET", inboundPath, "").body), `"basket"`, `"basket2"`, 1)},
-		{"PUT", clientPath, string(s.must(200, "GET", clientPath, "").body)},
+		{"PUT", inboundPath, s.must(200, "GET", inboundPath, "").body},
+		{"PUT", inboundPath + "2", strings.Replace(s.must(200, "GET", inboundPath, "").body, `"basket"`, `"basket2"`, 1)},
+		{"PUT", clientPath, s.must(200, "GET", clientPath, "").body},
 		{"DELETE", groupPath + "?cascade=true"},
 	} {
 		bundles[s.currentRevision()], moments[s.currentRevision()] = s.bundles(""), calls()
