@@ -122,8 +122,8 @@ func TestInvalidInput(t *testing.T) {
 			problemJSON(409, "a placement names a cluster that does not exist: register it first", "/spec/placements/0/clusters/1", "cluster acme/nowhere does not exist"),
 		},
 		{
-			"host conflict", "POST", inboundsPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.global"}}`, nil,
-			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.global" is claimed by `+inboundPath+`: choose another globalName, or add the port to that intent's ports`),
+			"host conflict", "POST", inboundsPath, `{"metadata":{"name":"x"},"spec":{"app":"web","appLabel":"a=b","serviceName":"other","port":1,"protocol":"TCP","globalName":"basket.shop.mesh.internal"}}`, nil,
+			problemJSON(409, "it conflicts with another intent", "/spec/globalName", `host "basket.shop.mesh.internal" is claimed by `+inboundPath+`: choose another globalName, or add the port to that intent's ports`),
 		},
 		{"no If-None-Match of a write", "PUT", inboundPath, inboundBody, []string{`If-None-Match: "3"`}, problemJSON(400, "If-None-Match: must be * for a write")},
 		{

@@ -51,9 +51,9 @@ func TestRollbackValidatesAgain(t *testing.T) {
 		"/resourceVersion", "/spec/port: must be from 1 to 65535, is 0"),
 		s.must(422, "POST", inboundPath+"/rollback", `{"resourceVersion":"8"}`).problem(t))
 
-	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.global","port":8080,"protocol":"HTTP"}}`)
+	s.must(201, "POST", inboundsPath, `{"metadata":{"name":"cart"},"spec":{"app":"basket","appLabel":"app=cart","serviceName":"cart","globalName":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP"}}`)
 	diff(t, "taken by now", problemJSON(409, `version 5 can't be written again: it conflicts with another intent`,
-		"/resourceVersion", `/spec/serviceName: host "basket.shop.global" is claimed by `+inboundsPath+`/cart: choose another globalName, or add the port to that intent's ports`),
+		"/resourceVersion", `/spec/serviceName: host "basket.shop.mesh.internal" is claimed by `+inboundsPath+`/cart: choose another globalName, or add the port to that intent's ports`),
 		s.must(409, "POST", inboundPath+"/rollback", `{"resourceVersion":"5"}`).problem(t))
 }
 

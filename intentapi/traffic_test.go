@@ -25,7 +25,7 @@ func TestTraffic(t *testing.T) {
 		"nodes": [
 			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupPath+`","clusters":["acme/edge-1"]},
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
-		"calls": [{"from":"`+web+`","to":"`+basket+`","host":"basket.shop.global","port":8080,"protocol":"HTTP","intent":"`+inboundPath+`","ways":[
+		"calls": [{"from":"`+web+`","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+inboundPath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
 			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes an east-west gateway"],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],
@@ -38,11 +38,11 @@ func TestTraffic(t *testing.T) {
 	s.must(404, "GET", "/v2/traffic?cluster=acme/edge-9", "")
 
 	preview := s.must(200, "DELETE", clientPath+"?dryRun=true&cascade=true", "").decoded(t).(map[string]any)
-	diff(t, "dry run", "production/web on acme/edge-2 can no longer call basket.shop.global:8080: no intent declares it as a client any more", texts(preview["traffic"]))
+	diff(t, "dry run", "production/web on acme/edge-2 can no longer call basket.shop.mesh.internal:8080: no intent declares it as a client any more", texts(preview["traffic"]))
 
 	outage := s.must(200, "GET", edge1+"/outage", "").decoded(t).(map[string]any)
-	diff(t, "lost services", "basket.shop.global runs nowhere else, and is lost", texts(outage["services"]))
-	diff(t, "lost calls", "calls of production/web on acme/edge-2 to basket.shop.global:8080 fail", texts(outage["calls"]))
+	diff(t, "lost services", "basket.shop.mesh.internal runs nowhere else, and is lost", texts(outage["services"]))
+	diff(t, "lost calls", "calls of production/web on acme/edge-2 to basket.shop.mesh.internal:8080 fail", texts(outage["calls"]))
 	diff(t, "a cluster without services", parse(t, `{"cluster":"acme/edge-2","services":[],"calls":[]}`), s.must(200, "GET", clustersPath+"/edge-2/outage", "").decoded(t))
 	s.must(404, "GET", clustersPath+"/edge-9/outage", "")
 }

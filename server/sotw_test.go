@@ -46,7 +46,7 @@ func names(t testing.TB, r *discovery.DiscoveryResponse) []string {
 func wholeResponse(t *testing.T, set *snapshot.ResourceSet, typeURL, name, to string) *discovery.DiscoveryResponse {
 	t.Helper()
 	body, err := anypb.New(&networking.VirtualService{
-		Hosts: []string{name + ".global"},
+		Hosts: []string{name + ".mesh.internal"},
 		Http: []*networking.HTTPRoute{{Route: []*networking.HTTPRouteDestination{{
 			Destination: &networking.Destination{Host: to + ".shop.svc.cluster.local"}, // istiod completes no names over xDS
 		}}}},

@@ -98,10 +98,10 @@ func resourceOf(t testing.TB, apiVersion, kind, name, spec string, clusters ...s
 	return fleettest.PutOp(t, resourcePath(name), r)
 }
 
-// route stores a VirtualService for NAME.global that leads to a host.
+// route stores a VirtualService for NAME.mesh.internal that leads to a host.
 func route(t testing.TB, name, to string, clusters ...string) intent.Op {
 	t.Helper()
-	spec := fmt.Sprintf(`{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, name+".global", to)
+	spec := fmt.Sprintf(`{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q}}]}]}`, name+".mesh.internal", to)
 	return resourceOp(t, "VirtualService", name, spec, clusters...)
 }
 

@@ -74,24 +74,24 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 		}
 		return nil
 	}
-	want := []any{"*/svc0.shop.global", "./svc0.shop.svc.cluster.local", "istio-system/*"}
+	want := []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {
 		t.Errorf("at first (-want +got):\n%s", diff)
 	}
 	client := fleettest.ClientSpec()
 	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(2, 2)+"/clients/c", client))
-	want = []any{"*/svc0.shop.global", "./svc0.shop.svc.cluster.local", "./svc2.bank.global", "./svc2.bank.svc.cluster.local", "istio-system/*"}
+	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "./svc2.bank.mesh.internal", "./svc2.bank.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {
 		t.Errorf("with a client of another group (-want +got):\n%s", diff)
 	}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(2), fleettest.GroupSpec("bank", 0, 1)))
-	want = []any{"*/svc0.shop.global", "*/svc2.bank.global", "./svc0.shop.svc.cluster.local", "bank/svc2.bank.svc.cluster.local", "istio-system/*"}
+	want = []any{"*/svc0.shop.mesh.internal", "*/svc2.bank.mesh.internal", "./svc0.shop.svc.cluster.local", "bank/svc2.bank.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {
 		t.Errorf("with the service on this cluster (-want +got):\n%s", diff)
 	}
 	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(1), fleettest.GroupSpec("shop", 1, 1)))
-	want = []any{"*/svc0.shop.global", "./svc0.shop.svc.cluster.local", "istio-system/*"}
+	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {
 		t.Errorf("with the client's group on another cluster (-want +got):\n%s", diff)
 	}

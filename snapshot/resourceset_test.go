@@ -58,7 +58,7 @@ func objectVersions(set *ResourceSet) map[string]string {
 // DiscoveryResponse with resources that istiod can decode.
 func TestStateOfTheWorld(t *testing.T) {
 	s := newResourcePool()
-	a, b := newEntry(t, "a", "a.global"), newEntry(t, "b", "b.global")
+	a, b := newEntry(t, "a", "a.mesh.internal"), newEntry(t, "b", "b.mesh.internal")
 	set := setOf(s, resource.ServiceEntry, b, a)
 	const url = "networking.istio.io/v1alpha3/ServiceEntry"
 
@@ -68,7 +68,7 @@ func TestStateOfTheWorld(t *testing.T) {
 	}
 	want := &discovery.DiscoveryResponse{
 		VersionInfo: set.Version(), Nonce: set.Version(), TypeUrl: url,
-		Resources: []*anypb.Any{encodedEntry(t, a, "a.global"), encodedEntry(t, b, "b.global")},
+		Resources: []*anypb.Any{encodedEntry(t, a, "a.mesh.internal"), encodedEntry(t, b, "b.mesh.internal")},
 	}
 	if diff := cmp.Diff(want, &got, protocmp.Transform()); diff != "" {
 		t.Errorf("response (-want +got):\n%s", diff)
@@ -99,8 +99,8 @@ func encodedEntry(t *testing.T, o *resource.Resource, host string) *anypb.Any {
 // one, from nothing, and from the versions that a client reports.
 func TestDelta(t *testing.T) {
 	s := newResourcePool()
-	a, b, c := newEntry(t, "a", "a.global"), newEntry(t, "b", "b.global"), newEntry(t, "c", "c.global")
-	b2 := newEntry(t, "b", "b2.global")
+	a, b, c := newEntry(t, "a", "a.mesh.internal"), newEntry(t, "b", "b.mesh.internal"), newEntry(t, "c", "c.mesh.internal")
+	b2 := newEntry(t, "b", "b2.mesh.internal")
 	first := setOf(s, resource.ServiceEntry, a, b)
 	second := s.apply(first, []objectChange{{new: c}})
 	third := s.apply(second, []objectChange{{old: b, new: b2}, {old: a}})
@@ -121,13 +121,13 @@ func TestDelta(t *testing.T) {
 		got  []byte
 		want *discovery.DeltaDiscoveryResponse
 	}{
-		{"from the set before", third.EncodeDelta(second, url), response([]string{"shop/a"}, resource(b2, "b2.global"))},
-		{"from an older set", third.EncodeDelta(first, url), response([]string{"shop/a"}, resource(b2, "b2.global"), resource(c, "c.global"))},
-		{"from nothing", third.EncodeDelta(nil, url), response(nil, resource(b2, "b2.global"), resource(c, "c.global"))},
+		{"from the set before", third.EncodeDelta(second, url), response([]string{"shop/a"}, resource(b2, "b2.mesh.internal"))},
+		{"from an older set", third.EncodeDelta(first, url), response([]string{"shop/a"}, resource(b2, "b2.mesh.internal"), resource(c, "c.mesh.internal"))},
+		{"from nothing", third.EncodeDelta(nil, url), response(nil, resource(b2, "b2.mesh.internal"), resource(c, "c.mesh.internal"))},
 		{
 			"from what the client has",
 			third.EncodeDeltaFrom(map[string]string{"shop/a": a.Version, "shop/b": b.Version, "shop/c": c.Version}, url, versionOf),
-			response([]string{"shop/a"}, resource(b2, "b2.global")),
+			response([]string{"shop/a"}, resource(b2, "b2.mesh.internal")),
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -149,7 +149,7 @@ func TestDelta(t *testing.T) {
 // they were made, and that a message is encoded once.
 func TestEqualSetsAreShared(t *testing.T) {
 	s := newResourcePool()
-	a, b := newEntry(t, "a", "a.global"), newEntry(t, "b", "b.global")
+	a, b := newEntry(t, "a", "a.mesh.internal"), newEntry(t, "b", "b.mesh.internal")
 	empty := s.emptySet(resource.Types[resource.ServiceEntry])
 	one := s.apply(s.apply(empty, additions(a)), additions(b))
 	two := s.apply(s.apply(s.apply(empty, additions(b, a)), []objectChange{{old: a}}), additions(a))
@@ -173,7 +173,7 @@ func TestEqualSetsAreShared(t *testing.T) {
 func TestUnusedSetsAreForgotten(t *testing.T) {
 	s := newResourcePool()
 	for i := range 5000 {
-		setOf(s, resource.ServiceEntry, newEntry(t, fmt.Sprint("e", i), "a.global"))
+		setOf(s, resource.ServiceEntry, newEntry(t, fmt.Sprint("e", i), "a.mesh.internal"))
 		if i%250 == 0 {
 			runtime.GC()
 		}
@@ -189,7 +189,7 @@ func TestDeltasLeadToSet(t *testing.T) {
 	pool := map[string]*resource.Resource{}
 	for i := range 8 {
 		for j := range 3 {
-			name, host := fmt.Sprint("e", i), fmt.Sprint("h", j, ".global")
+			name, host := fmt.Sprint("e", i), fmt.Sprint("h", j, ".mesh.internal")
 			pool[name+host] = newEntry(t, name, host)
 		}
 	}
@@ -238,7 +238,7 @@ func TestVersionDependsOnContent(t *testing.T) {
 		return &resource.Config{
 			Type: resource.Types[resource.ServiceEntry], Namespace: "shop", Name: "a", CreatedAt: fleettest.Epoch,
 			Labels: map[string]string{"k": "v"}, Annotations: map[string]string{"x": "y"},
-			Spec: &networking.ServiceEntry{Hosts: []string{"a.global"}},
+			Spec: &networking.ServiceEntry{Hosts: []string{"a.mesh.internal"}},
 		}
 	}
 	version := func(change func(*resource.Config)) string {
@@ -252,7 +252,7 @@ func TestVersionDependsOnContent(t *testing.T) {
 	}
 	same := version(func(*resource.Config) {})
 	for name, change := range map[string]func(*resource.Config){
-		"spec":                      func(r *resource.Config) { r.Spec = &networking.ServiceEntry{Hosts: []string{"b.global"}} },
+		"spec":                      func(r *resource.Config) { r.Spec = &networking.ServiceEntry{Hosts: []string{"b.mesh.internal"}} },
 		"label":                     func(r *resource.Config) { r.Labels["k"] = "w" },
 		"annotation":                func(r *resource.Config) { r.Annotations["x"] = "z" },
 		"label moved to annotation": func(r *resource.Config) { r.Labels, r.Annotations = nil, map[string]string{"k": "v", "x": "y"} },
@@ -271,7 +271,7 @@ func TestVersionDependsOnContent(t *testing.T) {
 // an object of the same name, in either order.
 func TestObjectIsReplaced(t *testing.T) {
 	s := newResourcePool()
-	one, other := newEntry(t, "a", "one.global"), newEntry(t, "a", "other.global")
+	one, other := newEntry(t, "a", "one.mesh.internal"), newEntry(t, "a", "other.mesh.internal")
 	before := setOf(s, resource.ServiceEntry, one)
 	for _, replacements := range [][]objectChange{
 		{{old: one}, {new: other}},

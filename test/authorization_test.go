@@ -333,17 +333,17 @@ spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, pr
 	request := func(from, ip, sni string) proxy.Call {
 		return proxy.Call{From: from, IP: ip, SNI: sni, Port: 8080, Method: "GET", Path: "/"}
 	}
-	feed := request(stranger, "10.7.0.1", "outbound_.9000_._.catalog.shop.global")
+	feed := request(stranger, "10.7.0.1", "outbound_.9000_._.catalog.shop.mesh.internal")
 	feed.Port, feed.Method = 9000, ""
 	waitAllowed(t, i, node, []expectedCall{
 		{"a stranger with an address of the network", request(stranger, "10.7.0.1", "outbound_.8080_._.catalog.shop.svc.cluster.local"), true},
 		{"one without an identity", request("", "10.7.0.1", ""), true},
 		{"a stranger with another address", request(stranger, "10.8.0.1", ""), false},
-		{"a stranger by an east-west gateway of the network", request(stranger, "10.7.0.1", "outbound_.8080_._.catalog.shop.global"), false},
-		{"the same, of a subset", request(stranger, "10.7.0.1", "outbound_.8080_.v1_.catalog.shop.global"), false},
+		{"a stranger by an east-west gateway of the network", request(stranger, "10.7.0.1", "outbound_.8080_._.catalog.shop.mesh.internal"), false},
+		{"the same, of a subset", request(stranger, "10.7.0.1", "outbound_.8080_.v1_.catalog.shop.mesh.internal"), false},
 		{"the same, to a TCP port", feed, false},
 		{"an ingress gateway of the network", request(ingress, "10.7.0.1", "outbound_.8080_._.catalog.shop.svc.cluster.local"), false},
-		{"the frontend by the east-west gateway", proxy.Call{From: "cluster.local/ns/shop/sa/frontend", IP: "10.7.0.1", SNI: "outbound_.8080_._.catalog.shop.global", Port: 8080, Method: "GET", Path: "/items"}, true},
+		{"the frontend by the east-west gateway", proxy.Call{From: "cluster.local/ns/shop/sa/frontend", IP: "10.7.0.1", SNI: "outbound_.8080_._.catalog.shop.mesh.internal", Port: 8080, Method: "GET", Path: "/items"}, true},
 	})
 }
 

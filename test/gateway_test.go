@@ -45,7 +45,7 @@ spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
 		Type: "router", Name: "gateway-1", Namespace: "istio-system", Labels: map[string]string{"istio": "eastwestgateway"},
 		ClusterID: server.Config.ClusterID, Network: server.Config.Network,
 	}
-	hosts := []string{"catalog.shop.global", "prices.shop.global", "stock.shop.global", "vault.shop.global"}
+	hosts := []string{"catalog.shop.mesh.internal", "prices.shop.mesh.internal", "stock.shop.mesh.internal", "vault.shop.mesh.internal"}
 	wait.Until(t, "the gateway to accept each of the clients' SNIs", func() error {
 		return checkSNIs(t, hosts, server, gateway, client, sidecar)
 	})
@@ -117,7 +117,7 @@ spec: {app: catalog, appLabel: app=%[1]s, serviceName: %[1]s, port: 8000, protoc
 		return got
 	}
 	wait.Until(t, "the gateways to listen", func() error {
-		const sni = "outbound_.8080_._.catalog.shop.global"
+		const sni = "outbound_.8080_._.catalog.shop.mesh.internal"
 		if got := taken("eastwestgateway").FilterChainServerNames(15443); !slices.Contains(got, sni) {
 			return fmt.Errorf("at port 15443 the east-west gateway accepts %q, but not %s", got, sni)
 		}

@@ -35,9 +35,9 @@ spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
 func TestIPFamilies(t *testing.T) {
 	t.Parallel()
 	const (
-		v4, v6     = "240.240.0.2_5432", "2001:2:0:f0f0::2_5432"
+		v4, v6     = "240.241.0.2_5432", "fd6d:6573:6877::2_5432"
 		gw4, gw6   = "192.0.2.10:15443", "[2001:db8::10]:15443"
-		stock, web = "stock.shop.global", "catalog.shop.global"
+		stock, web = "stock.shop.mesh.internal", "catalog.shop.mesh.internal"
 	)
 	for _, test := range []struct {
 		name, stated, ips, dualStack string
@@ -116,12 +116,12 @@ func TestHeadless(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		snis := sent.OutboundSNIs("stock.shop.global")
-		if diff := cmp.Diff([]string{"outbound_.5432_._.stock.shop.global"}, snis); diff != "" {
+		snis := sent.OutboundSNIs("stock.shop.mesh.internal")
+		if diff := cmp.Diff([]string{"outbound_.5432_._.stock.shop.mesh.internal"}, snis); diff != "" {
 			return fmt.Errorf("SNIs (-want +got):\n%s", diff)
 		}
 		chains := taken.FilterChainServerNames(15443)
-		if diff := cmp.Diff([]string{"outbound_.5432_._.stock.shop.global", "outbound_.8080_._.catalog.shop.global"}, chains); diff != "" {
+		if diff := cmp.Diff([]string{"outbound_.5432_._.stock.shop.mesh.internal", "outbound_.8080_._.catalog.shop.mesh.internal"}, chains); diff != "" {
 			return fmt.Errorf("the gateway's server names (-want +got):\n%s", diff)
 		}
 		if diff := cmp.Diff([]string{"stock.shop.svc.cluster.local:15432"}, taken.EndpointAddrs(snis[0])); diff != "" {

@@ -130,7 +130,7 @@ func readRoutes(c *proxy.Config, port int, host string) []string {
 // of that version.
 func (r *routedProxies) checkOtherCluster(t *testing.T) {
 	for name, s := range routedServices {
-		host := name + ".shop.global"
+		host := name + ".shop.mesh.internal"
 		want := []string{weightedRoute(s.port, host, 75)}
 		switch s.protocol {
 		case "TLS": // routed by the server name
@@ -156,9 +156,9 @@ func (r *routedProxies) checkOtherCluster(t *testing.T) {
 	}
 	// The gateway accepts exactly the SNIs that sidecars send: one for each version, and
 	// one for each service as a whole.
-	sent := r.otherCluster.OutboundSNIs("catalog.shop.global")
+	sent := r.otherCluster.OutboundSNIs("catalog.shop.mesh.internal")
 	for name := range routedServices {
-		sent = append(sent, r.otherCluster.OutboundSNIs(name+".shop.global")...)
+		sent = append(sent, r.otherCluster.OutboundSNIs(name+".shop.mesh.internal")...)
 	}
 	slices.Sort(sent)
 	if diff := cmp.Diff(sent, r.gateway.FilterChainServerNames(15443)); diff != "" {
@@ -172,7 +172,7 @@ func (r *routedProxies) checkSameCluster(t *testing.T) {
 	for name, s := range routedServices {
 		service := name + ".shop.svc.cluster.local"
 		to := weightedRoute(s.port, service, 75)
-		want := map[string][]string{service: {to}, name + ".shop.global": {to}}
+		want := map[string][]string{service: {to}, name + ".shop.mesh.internal": {to}}
 		switch s.protocol {
 		case "GRPC":
 			for host := range want {
@@ -181,7 +181,7 @@ func (r *routedProxies) checkSameCluster(t *testing.T) {
 		case "TCP": // routed by the address, which is the same for both names
 			want = map[string][]string{service: {to, to}}
 		case "TLS":
-			want = map[string][]string{service: {to + fmt.Sprintf(" %[1]s.shop %[1]s.shop.svc %[1]s.shop.svc.cluster.local", name), to + " " + name + ".shop.global"}}
+			want = map[string][]string{service: {to + fmt.Sprintf(" %[1]s.shop %[1]s.shop.svc %[1]s.shop.svc.cluster.local", name), to + " " + name + ".shop.mesh.internal"}}
 		}
 		for host, routes := range want {
 			if diff := cmp.Diff(routes, readRoutes(r.sameCluster, s.port, host)); diff != "" {
@@ -221,7 +221,7 @@ func checkRoutedCalls(t *testing.T, h *meshwright.Node, i *istiod.Istiod) {
 	t.Helper()
 	node := proxy.Node{Namespace: "front", ClusterID: "shop-1", Network: "shop-1"}
 	clients := map[string]*grpcecho.Client{}
-	for _, host := range []string{"prices.shop.svc.cluster.local", "prices.shop.global"} {
+	for _, host := range []string{"prices.shop.svc.cluster.local", "prices.shop.mesh.internal"} {
 		clients[host] = grpcecho.DialAs(t, i.XDSAddr(), host+":9090", node)
 	}
 	follow := func(what string, share float64) {

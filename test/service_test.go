@@ -59,7 +59,7 @@ func TestSeveralIntentsForOneService(t *testing.T) {
 	eastWest := proxy.Node{Type: "router", Name: "eastwest-1", Namespace: "istio-system", ClusterID: "shop-1", Labels: map[string]string{"istio": "eastwestgateway"}}
 	sidecar := proxy.Node{Name: "frontend-1", Namespace: "shop", ClusterID: "shop-2", Labels: map[string]string{"app": "frontend"}}
 	checkCalls := func() error {
-		return checkSNIs(t, []string{"catalog.shop.global", "pages.shop.global", "stock.shop.global"}, server, eastWest, client, sidecar)
+		return checkSNIs(t, []string{"catalog.shop.mesh.internal", "pages.shop.mesh.internal", "stock.shop.mesh.internal"}, server, eastWest, client, sidecar)
 	}
 	wait.Until(t, "the east-west gateway to accept the calls of the frontend", checkCalls)
 	wait.Until(t, "the frontend to know both names of the services", func() error {
@@ -68,7 +68,7 @@ func TestSeveralIntentsForOneService(t *testing.T) {
 			return err
 		}
 		for _, service := range []string{"pages", "stock"} {
-			global := names[service+".shop.global"]
+			global := names[service+".shop.mesh.internal"]
 			if kubernetes := names[service+".shop.svc.cluster.local"]; len(global) != 1 || !cmp.Equal(global, kubernetes) {
 				return fmt.Errorf("%s has the addresses %v, and %v by its Kubernetes name", service, global, kubernetes)
 			}

@@ -49,19 +49,19 @@ spec: {hosts: [%s], resolution: DNS, location: MESH_EXTERNAL, ports: [{number: 8
 		ServiceAccount: "frontend", ClusterID: client.Config.ClusterID, Network: client.Config.Network,
 	}
 	declared := []string{
-		"catalog.shop.global", "catalog.shop.svc.cluster.local", "mail.example.com", "stock.shop.global", "stock.shop.svc.cluster.local",
+		"catalog.shop.mesh.internal", "catalog.shop.svc.cluster.local", "mail.example.com", "stock.shop.mesh.internal", "stock.shop.svc.cluster.local",
 		"telemetry.example.com",
 	}
 	open := waitForHosts(t, client, sidecar, append(declared, "undeclared.example.com"))
 	h.Put(t, strings.TrimSuffix(webIntents, "/traffic-group-intents/web"), fmt.Sprintf(prodGroup, true))
 	waitForBundle(t, h, client, "edge/shop-2")
 	scoped := waitForHosts(t, client, sidecar, declared)
-	for _, host := range []string{"catalog.shop.global", "stock.shop.global"} {
+	for _, host := range []string{"catalog.shop.mesh.internal", "stock.shop.mesh.internal"} {
 		if diff := cmp.Diff(readEndpoints(open, host), readEndpoints(scoped, host)); diff != "" {
 			t.Errorf("how %s is reached (-without scope +with it):\n%s", host, diff)
 		}
 	}
-	if got, want := readHTTPClusters(scoped, "catalog.shop.svc.cluster.local"), []string{"outbound|8080||catalog.shop.global"}; !slices.Equal(got, want) {
+	if got, want := readHTTPClusters(scoped, "catalog.shop.svc.cluster.local"), []string{"outbound|8080||catalog.shop.mesh.internal"}; !slices.Equal(got, want) {
 		t.Errorf("the old name is routed to %q, want %q", got, want)
 	}
 	h.Put(t, strings.TrimSuffix(webIntents, "/traffic-group-intents/web"), fmt.Sprintf(prodGroup, false))

@@ -46,7 +46,7 @@ spec: {app: catalog, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protoc
 			if got := server.AcceptsPlaintext(port); got != (mode != "MUTUAL") {
 				t.Errorf("%s: plaintext is accepted at port %d: %v", mode, port, got)
 			}
-			for _, domain := range []string{"svc.cluster.local", "global"} {
+			for _, domain := range []string{"svc.cluster.local", "mesh.internal"} {
 				cluster := proxy.Cluster(port, "", strings.ToLower(mode)+".shop."+domain)
 				var got []string
 				for _, s := range caller.TransportSockets(cluster) {

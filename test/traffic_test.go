@@ -178,7 +178,7 @@ var balancings = map[string]struct {
 func (w *trafficViews) checkBalancing(t *testing.T) {
 	sidecar := w.caller.sidecar
 	for name, lb := range balancings {
-		host := name + ".shop.global"
+		host := name + ".shop.mesh.internal"
 		cluster := proxy.Cluster(8080, "", host)
 		if diff := cmp.Diff(lb.want, sidecar.LoadBalancing(cluster)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
@@ -197,15 +197,15 @@ func (w *trafficViews) checkLimits(t *testing.T) {
 	}
 	outlier := &proxy.OutlierDetection{Consecutive5xx: 15, Interval: 16 * time.Second, BaseEjectionTime: 17 * time.Second, MaxEjectionPercent: 18}
 	got := map[string]breaking{}
-	for _, cluster := range []string{proxy.Cluster(8080, "", "limited.shop.global"), proxy.Cluster(8081, "", "limited-tcp.shop.global"), proxy.Cluster(8080, "", "round.shop.global"), proxy.Cluster(8080, "", "nearest.shop.global")} {
+	for _, cluster := range []string{proxy.Cluster(8080, "", "limited.shop.mesh.internal"), proxy.Cluster(8081, "", "limited-tcp.shop.mesh.internal"), proxy.Cluster(8080, "", "round.shop.mesh.internal"), proxy.Cluster(8080, "", "nearest.shop.mesh.internal")} {
 		got[cluster] = breaking{sidecar.CircuitBreakers(cluster), sidecar.OutlierDetection(cluster)}
 	}
 	want := map[string]breaking{
-		"outbound|8080||limited.shop.global":     {proxy.CircuitBreakers{Connections: 11, Pending: 12, Requests: 13, PerConnection: 14, ConnectTimeout: 3 * time.Second}, outlier},
-		"outbound|8081||limited-tcp.shop.global": {proxy.CircuitBreakers{Connections: 11, ConnectTimeout: 3 * time.Second}, outlier},
-		"outbound|8080||round.shop.global":       {proxy.CircuitBreakers{ConnectTimeout: 10 * time.Second}, nil},
+		"outbound|8080||limited.shop.mesh.internal":     {proxy.CircuitBreakers{Connections: 11, Pending: 12, Requests: 13, PerConnection: 14, ConnectTimeout: 3 * time.Second}, outlier},
+		"outbound|8081||limited-tcp.shop.mesh.internal": {proxy.CircuitBreakers{Connections: 11, ConnectTimeout: 3 * time.Second}, outlier},
+		"outbound|8080||round.shop.mesh.internal":       {proxy.CircuitBreakers{ConnectTimeout: 10 * time.Second}, nil},
 		// For a failover, proxies must detect failures, and be able to eject all endpoints.
-		"outbound|8080||nearest.shop.global": {proxy.CircuitBreakers{ConnectTimeout: 10 * time.Second}, &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5, MaxEjectionPercent: 100}},
+		"outbound|8080||nearest.shop.mesh.internal": {proxy.CircuitBreakers{ConnectTimeout: 10 * time.Second}, &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5, MaxEjectionPercent: 100}},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("limits and ejections (-want +got):\n%s", diff)
@@ -222,8 +222,8 @@ func (w *trafficViews) checkOutliers(t *testing.T) {
 		host      string
 		want      *proxy.OutlierDetection
 	}{
-		{"gateways", w.caller.sidecar, "failing.shop.global", &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5}},
-		{"the service's address", w.both.sidecar, "failing.shop.global", &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5}},
+		{"gateways", w.caller.sidecar, "failing.shop.mesh.internal", &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5}},
+		{"the service's address", w.both.sidecar, "failing.shop.mesh.internal", &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5}},
 		{"pods", w.both.sidecar, "failing.shop.svc.cluster.local", &proxy.OutlierDetection{Consecutive5xx: 5}},
 	} {
 		if diff := cmp.Diff(test.want, test.from.OutlierDetection(proxy.Cluster(8080, "", test.host))); diff != "" {
@@ -286,7 +286,7 @@ func (w *trafficViews) checkLocalities(t *testing.T) {
 		})
 	}
 	for _, test := range rows {
-		cluster := proxy.Cluster(test.port, "", test.name+".shop.global")
+		cluster := proxy.Cluster(test.port, "", test.name+".shop.mesh.internal")
 		if diff := cmp.Diff(test.caller, caller.Localities(cluster)); diff != "" {
 			t.Errorf("%s, called from a cluster without servers (-want +got):\n%s", test.name, diff)
 		}
@@ -303,20 +303,20 @@ func (w *trafficViews) checkSockets(t *testing.T) {
 	caller, both := w.caller.sidecar, w.both.sidecar
 	got := map[string][]proxy.TransportSocket{}
 	for name, port := range map[string]int{"tls-none": 8080, "tls-simple": 8080, "near": 8080, "nearest": 8080, "grpc": 9090, "tcp": 5432, "tls": 8443} {
-		cluster := proxy.Cluster(port, "", name+".shop.global")
+		cluster := proxy.Cluster(port, "", name+".shop.mesh.internal")
 		got[name+" from caller"], got[name+" from both"] = caller.TransportSockets(cluster), both.TransportSockets(cluster)
 	}
 	mutual := func(sni string) []proxy.TransportSocket {
 		return []proxy.TransportSocket{{For: "all", Kind: "mutual TLS", SNI: sni}}
 	}
 	want := map[string][]proxy.TransportSocket{
-		"tls-none from caller": mutual("outbound_.8080_._.tls-none.shop.global"), "tls-none from both": {{For: "all", Kind: "plain"}},
-		"tls-simple from caller": mutual("outbound_.8080_._.tls-simple.shop.global"), "tls-simple from both": {{For: "all", Kind: "TLS"}},
-		"near from caller": nil, "near from both": mutual("outbound_.8080_._.near.shop.global"),
-		"nearest from caller": mutual("outbound_.8080_._.nearest.shop.global"), "nearest from both": mutual("outbound_.8080_._.nearest.shop.global"),
-		"grpc from caller": mutual("outbound_.9090_._.grpc.shop.global"), "grpc from both": mutual("outbound_.9090_._.grpc.shop.global"),
-		"tcp from caller": mutual("outbound_.5432_._.tcp.shop.global"), "tcp from both": mutual("outbound_.5432_._.tcp.shop.global"),
-		"tls from caller": mutual("outbound_.8443_._.tls.shop.global"), "tls from both": mutual("outbound_.8443_._.tls.shop.global"),
+		"tls-none from caller": mutual("outbound_.8080_._.tls-none.shop.mesh.internal"), "tls-none from both": {{For: "all", Kind: "plain"}},
+		"tls-simple from caller": mutual("outbound_.8080_._.tls-simple.shop.mesh.internal"), "tls-simple from both": {{For: "all", Kind: "TLS"}},
+		"near from caller": nil, "near from both": mutual("outbound_.8080_._.near.shop.mesh.internal"),
+		"nearest from caller": mutual("outbound_.8080_._.nearest.shop.mesh.internal"), "nearest from both": mutual("outbound_.8080_._.nearest.shop.mesh.internal"),
+		"grpc from caller": mutual("outbound_.9090_._.grpc.shop.mesh.internal"), "grpc from both": mutual("outbound_.9090_._.grpc.shop.mesh.internal"),
+		"tcp from caller": mutual("outbound_.5432_._.tcp.shop.mesh.internal"), "tcp from both": mutual("outbound_.5432_._.tcp.shop.mesh.internal"),
+		"tls from caller": mutual("outbound_.8443_._.tls.shop.mesh.internal"), "tls from both": mutual("outbound_.8443_._.tls.shop.mesh.internal"),
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("transport sockets (-want +got):\n%s", diff)
@@ -328,7 +328,7 @@ func (w *trafficViews) checkNames(t *testing.T) {
 	h, caller, both := w.node, w.caller.sidecar, w.both.sidecar
 	vip := func(name string) string {
 		for _, o := range h.Bundle(t, "edge/both") {
-			if o.Kind == "ServiceEntry" && o.Metadata.Namespace == "shop" && slices.Contains(o.Spec["hosts"].([]any), any(name+".shop.global")) {
+			if o.Kind == "ServiceEntry" && o.Metadata.Namespace == "shop" && slices.Contains(o.Spec["hosts"].([]any), any(name+".shop.mesh.internal")) {
 				return o.Spec["addresses"].([]any)[0].(string)
 			}
 		}
@@ -339,7 +339,7 @@ func (w *trafficViews) checkNames(t *testing.T) {
 		name string
 		port int
 	}{{"nearest", 8080}, {"grpc", 9090}} {
-		host, route := service.name+".shop.global", fmt.Sprint(service.port)
+		host, route := service.name+".shop.mesh.internal", fmt.Sprint(service.port)
 		leads := []string{proxy.Cluster(service.port, "", host)}
 		old := service.name + ".shop.svc.cluster.local"
 		for _, test := range []struct {
@@ -360,14 +360,14 @@ func (w *trafficViews) checkNames(t *testing.T) {
 		}
 	}
 	for name, port := range map[string]int{"tcp": 5432, "tls": 8443} {
-		want := []string{proxy.Cluster(port, "", name+".shop.global")}
+		want := []string{proxy.Cluster(port, "", name+".shop.mesh.internal")}
 		for _, from := range []*proxy.Config{caller, both} {
 			if diff := cmp.Diff(want, from.TCPClusters(fmt.Sprintf("%s_%d", vip(name), port))); diff != "" {
 				t.Errorf("%s at its address (-want +got):\n%s", name, diff)
 			}
 		}
 	}
-	if found := caller.VirtualHost("8080", "near.shop.global"); found != nil {
+	if found := caller.VirtualHost("8080", "near.shop.mesh.internal"); found != nil {
 		t.Errorf("a cluster without its client knows the service: %+v", found)
 	}
 }
@@ -388,7 +388,7 @@ func (w *trafficViews) checkGateway(t *testing.T) {
 	for name, port := range map[string]int{
 		"nearest": 8080, "weighted-here": 8080, "anywhere": 8080, "failing": 8080, "tls-none": 8080, "tls-simple": 8080, "grpc": 9090, "tcp": 5432, "tls": 8443,
 	} {
-		want[fmt.Sprintf("outbound_.%d_._.%s.shop.global", port, name)] = []proxy.Locality{{
+		want[fmt.Sprintf("outbound_.%d_._.%s.shop.mesh.internal", port, name)] = []proxy.Locality{{
 			Place: "eu/z2", Weight: 1, Endpoints: []string{fmt.Sprintf("%s.shop.svc.cluster.local:%d", name, port)},
 		}}
 	}

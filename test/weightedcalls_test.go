@@ -33,8 +33,8 @@ func TestWeightedCalls(t *testing.T) {
 	i := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), ClusterID: "caller"})
 	waitForBundle(t, h, i, "edge/caller")
 	node := proxy.Node{Namespace: "shop", ClusterID: "caller", Locality: "eu/z1"}
-	weighted := grpcecho.DialAs(t, i.XDSAddr(), "weighted.shop.global:9090", node)
-	nearest := grpcecho.DialAs(t, i.XDSAddr(), "nearest.shop.global:9090", node)
+	weighted := grpcecho.DialAs(t, i.XDSAddr(), "weighted.shop.mesh.internal:9090", node)
+	nearest := grpcecho.DialAs(t, i.XDSAddr(), "nearest.shop.mesh.internal:9090", node)
 
 	shares := func(client *grpcecho.Client, want float64) func() error {
 		return func() error { return checkShare(client, "one", "three", want) }

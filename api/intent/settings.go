@@ -19,9 +19,9 @@ type Settings struct {
 // DefaultSettings returns the settings of a new store.
 func DefaultSettings() Settings {
 	return Settings{
-		HostSuffix: "global",
-		VIPv4:      netip.MustParsePrefix("240.240.0.0/16"),
-		VIPv6:      netip.MustParsePrefix("2001:2:0:f0f0::/64"),
+		HostSuffix: "mesh.internal",
+		VIPv4:      netip.MustParsePrefix("240.241.0.0/16"),
+		VIPv6:      netip.MustParsePrefix("fd6d:6573:6877::/64"),
 	}
 }
 
@@ -42,7 +42,7 @@ func (s Settings) Validate() error {
 	var v field.Violations
 	v.In("hostSuffix").Check(field.CheckHost(s.HostSuffix))
 	if !s.VIPv4.IsValid() || !s.VIPv4.Addr().Is4() || s.VIPv4.Bits() > 30 {
-		v.In("vipv4").Add("must be an IPv4 range of at least four addresses, such as 240.240.0.0/16")
+		v.In("vipv4").Add("must be an IPv4 range of at least four addresses, such as 240.241.0.0/16")
 	} else {
 		v.In("vipv4").Check(checkRangeStart(s.VIPv4))
 	}

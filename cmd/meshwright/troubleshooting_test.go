@@ -295,7 +295,7 @@ func provokeUnplacedClient(t *testing.T) {
 	s := startExample(t)
 	s.apply("anchor: " + exampleService + "/clients/cart\nspec: {app: cart, appLabel: app=cart, serviceName: cart, serviceAccount: cart, namespaces: [], cidrs: []}\n")
 	s.waitForOutput([]string{"status", exampleService}, "its app cart is placed on no registered cluster")
-	for _, text := range []string{"catalog.shop.global", "192.0.2.10", "15443"} {
+	for _, text := range []string{"catalog.shop.mesh.internal", "192.0.2.10", "15443"} {
 		s.waitForOutput([]string{"bundle", "edge/shop-2", "--kinds", "ServiceEntry"}, text)
 	}
 }

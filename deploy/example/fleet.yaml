@@ -63,7 +63,7 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 metadata:
   name: web
 ---
-# An inbound service: others call the catalog as catalog.shop.global.
+# An inbound service: others call the catalog as catalog.shop.mesh.internal.
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents
 metadata:
   name: catalog

@@ -1027,7 +1027,7 @@ components:
         globalName:
           type: string
           description: >-
-            The name that clients use. The default is {serviceName}.{namespace}.global. It may be the service's own
+            The name that clients use. The default is {serviceName}.{namespace}.mesh.internal. It may be the service's own
             Kubernetes name. The global name or the Kubernetes name of another intent's service is a 409.
         externalSupport:
           type: boolean

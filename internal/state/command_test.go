@@ -35,7 +35,7 @@ func examples() map[string]Command {
 	}}
 	part := &RestorePart{Restore: "0f1e", Number: 3, Last: true, Records: []Record{
 		{Object: &StoredObject{Path: cluster.Path, Body: cluster}},
-		{VIP: &StoredVIP{Host: "a.global", VIP: intent.VIP{V4: netip.MustParseAddr("240.240.0.1"), V6: netip.MustParseAddr("2001:2::1")}}},
+		{VIP: &StoredVIP{Host: "a.mesh.internal", VIP: intent.VIP{V4: netip.MustParseAddr("240.241.0.1"), V6: netip.MustParseAddr("fd6d:6573:6877::1")}}},
 	}}
 	settings := intent.DefaultSettings()
 	settings.VIPv4 = netip.MustParsePrefix("10.9.0.0/16")
@@ -74,7 +74,7 @@ func examples() map[string]Command {
 		"state": {Kind: Transact, At: at, Ops: []intent.Op{
 			{Method: intent.Put, Path: cluster.Path, Object: cluster, State: &intent.ObjectState{CreatedAt: at, LastGateways: []intent.Gateway{{Name: "ew", Role: intent.EastWest, Addresses: []string{"192.0.2.2"}}}}},
 			{Method: intent.Put, Path: resource.Path, Object: resource, State: &intent.ObjectState{
-				Restrictions: []intent.Path{"clients"}, VirtualAddresses: &intent.VIP{V4: netip.MustParseAddr("240.240.0.1"), V6: netip.MustParseAddr("2001:2::1")},
+				Restrictions: []intent.Path{"clients"}, VirtualAddresses: &intent.VIP{V4: netip.MustParseAddr("240.241.0.1"), V6: netip.MustParseAddr("fd6d:6573:6877::1")},
 			}},
 		}},
 		"emco": {Kind: Transact, At: at, Ops: []intent.Op{

@@ -184,7 +184,7 @@ func randomCommand(t *rapid.T) Command {
 	switch rapid.IntRange(0, 19).Draw(t, "command") {
 	case 0:
 		settings := intent.DefaultSettings()
-		settings.HostSuffix = rapid.SampledFrom([]string{"global", "mesh"}).Draw(t, "suffix")
+		settings.HostSuffix = rapid.SampledFrom([]string{"mesh.internal", "mesh"}).Draw(t, "suffix")
 		if rapid.Bool().Draw(t, "narrow") {
 			settings.VIPv4 = smallRange
 		}

@@ -72,7 +72,7 @@ func TestSetQueries(t *testing.T) {
 		"no such group":            {paths(s.ClustersOfApp("G/none", "front")), ""},
 		"guests":                   {short(s.CrossGroupClients(lengthen("G/web")), self), "G/web-1/T/t/I/pay/K/front"},
 		"selected by":              {short(s.SelectingByLabel(labels("test"), nil), object), "G/web-1 G/web/T/t/X/one"},
-		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/T/t/I/pay")), "cart.shop.global pay.example"},
+		"host":                     {s.Host(cart) + " " + s.Host(get("G/web-1/T/t/I/pay")), "cart.shop.mesh.internal pay.example"},
 		"resource namespace":       {s.ResourceNamespace(get("G/web/T/t/X/one")) + " " + s.ResourceNamespace(get("G/web/T/t/X/two")), "shop other"},
 		"ports":                    {cartSpec.AllPorts()[0].Name + " " + cartSpec.AllPorts()[1].Name + " " + cartSpec.AllPorts()[2].Name, "http-80 tcp-9 x"},
 		"TLS":                      {cartSpec.TLSMode() + " " + (&intent.InboundSpec{Management: &intent.Management{TLSType: intent.TLSNone}}).TLSMode(), "MUTUAL NONE"},

@@ -44,7 +44,7 @@ func TestNewFindings(t *testing.T) {
 	conflict := func(names, host string) string {
 		return "IST0109: The VirtualServices " + names + " associated with mesh gateway define the same host " + host + " which can lead to undefined behavior. This can be fixed by merging the conflicting VirtualServices into a single resource."
 	}
-	const global, kubernetes = "svc0.shop.global", "svc0.shop.svc.cluster.local"
+	const global, kubernetes = "svc0.shop.mesh.internal", "svc0.shop.svc.cluster.local"
 	for _, step := range []struct {
 		name string
 		ops  []intent.Op
@@ -117,7 +117,7 @@ func TestNewFindingsAreBounded(t *testing.T) {
 // TestRelatedUnitsAreEnough checks that a write which is analyzed with the units that name the same hosts gets
 // the same findings about its object as an analysis of the whole cluster.
 func TestRelatedUnitsAreEnough(t *testing.T) {
-	hosts := rapid.SampledFrom([]string{"a.example", "b.example", "c.other", "*.example", "svc0", "svc0.shop.global", "svc0.shop.svc.cluster.local", "svc1.shop.global"})
+	hosts := rapid.SampledFrom([]string{"a.example", "b.example", "c.other", "*.example", "svc0", "svc0.shop.mesh.internal", "svc0.shop.svc.cluster.local", "svc1.shop.mesh.internal"})
 	specs := map[string]string{
 		"VirtualService":  `{"hosts":[%q],"http":[{"route":[{"destination":{"host":%q,"subset":"v1"}}]}]}`,
 		"ServiceEntry":    `{"hosts":[%q,%q],"ports":[{"number":80,"name":"http","protocol":"HTTP"}]}`,

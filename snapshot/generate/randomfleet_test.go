@@ -160,4 +160,4 @@ func withoutVIPs(t *testing.T, set *state.Set, cluster *intent.Object) []string 
 	return out
 }
 
-var vipRE = regexp.MustCompile(`240\.240\.[0-9]+\.[0-9]+|2001:2:0:f0f0:[0-9a-f:]+`)
+var vipRE = regexp.MustCompile(`240\.241\.[0-9]+\.[0-9]+|fd6d:6573:6877:[0-9a-f:]+`)

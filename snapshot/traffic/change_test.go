@@ -26,23 +26,23 @@ func TestCompare(t *testing.T) {
 		want []string
 	}{
 		{"another method", []intent.Op{fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST"))}, []string{
-			"g0/client on edge/c1 calls svc0.shop.global:8080 differently. Now: POST / is allowed. Before: GET / is allowed.",
+			"g0/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: POST / is allowed. Before: GET / is allowed.",
 		}},
 		{"a comment", []intent.Op{fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec(), "why", "because")}, nil},
 		{"another server cluster", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 2}, []int{1, 3}))}, []string{
-			"g0/client on edge/c1 calls svc0.shop.global:8080 differently. Now: goes to edge/c2.",
-			"g0/client on edge/c3 can now call svc0.shop.global:8080: POST / is allowed; goes to edge/c0 and edge/c2; uses mutual TLS; passes an east-west gateway",
+			"g0/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to edge/c2.",
+			"g0/client on edge/c3 can now call svc0.shop.mesh.internal:8080: POST / is allowed; goes to edge/c0 and edge/c2; uses mutual TLS; passes an east-west gateway",
 		}},
 		{"a server next to a client", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 1}, []int{1, 3}))}, []string{
-			"g0/client on edge/c1 calls svc0.shop.global:8080 differently. Now: goes to its own cluster; fails over to edge/c0. Before: goes to edge/c0; goes to edge/c2.",
-			"g0/client on edge/c3 calls svc0.shop.global:8080 differently. Now: goes to edge/c1. Before: goes to edge/c2.",
+			"g0/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to its own cluster; fails over to edge/c0. Before: goes to edge/c0; goes to edge/c2.",
+			"g0/client on edge/c3 calls svc0.shop.mesh.internal:8080 differently. Now: goes to edge/c1. Before: goes to edge/c2.",
 		}},
 		{"everybody may call", []intent.Op{fleettest.PutOp(t, in, open)}, []string{
-			"g0/client on edge/c1 and edge/c3 calls svc0.shop.global:8080 differently. Now: all calls are allowed. Before: POST / is allowed.",
+			"g0/client on edge/c1 and edge/c3 calls svc0.shop.mesh.internal:8080 differently. Now: all calls are allowed. Before: POST / is allowed.",
 			"any app on edge/c0 and edge/c1 can now call svc0.shop.svc.cluster.local:8080: all calls are allowed; goes to its own cluster; uses mutual TLS",
 		}},
 		{"the client goes", []intent.Op{fleettest.RemoveOp(in + "/clients/c")}, []string{
-			"g0/client on edge/c1 and edge/c3 can no longer call svc0.shop.global:8080: no intent declares it as a client any more",
+			"g0/client on edge/c1 and edge/c3 can no longer call svc0.shop.mesh.internal:8080: no intent declares it as a client any more",
 		}},
 		{"the server goes", []intent.Op{fleettest.RemoveOp(in)}, []string{
 			"any app on edge/c0 and edge/c1 can no longer call svc0.shop.svc.cluster.local:8080: no intent describes the service any more",

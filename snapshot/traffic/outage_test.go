@@ -16,17 +16,17 @@ func TestOutage(t *testing.T) {
 		want           []string
 	}{
 		{"cross-cluster-http", "a", []string{
-			"reviews.shop.global runs nowhere else, and is lost",
-			"calls of prod/web on edge/b to reviews.shop.global:9080 fail",
+			"reviews.shop.mesh.internal runs nowhere else, and is lost",
+			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail",
 		}},
 		{"several-servers", "a", []string{
-			"reviews.shop.global still runs on edge/b and edge/c",
-			"calls of prod/web on edge/d to reviews.shop.global:9080 fail over to edge/b and edge/c",
+			"reviews.shop.mesh.internal still runs on edge/b and edge/c",
+			"calls of prod/web on edge/d to reviews.shop.mesh.internal:9080 fail over to edge/b and edge/c",
 		}},
-		{"several-servers", "b", []string{"reviews.shop.global still runs on edge/a and edge/c"}},
+		{"several-servers", "b", []string{"reviews.shop.mesh.internal still runs on edge/a and edge/c"}},
 		{"weighted-servers", "a", []string{
-			"reviews.shop.global still runs on edge/b and edge/c",
-			"calls of prod/web on edge/b to reviews.shop.global:9080 fail over to edge/b",
+			"reviews.shop.mesh.internal still runs on edge/b and edge/c",
+			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail over to edge/b",
 		}},
 	} {
 		set := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")

@@ -57,7 +57,7 @@ func TestMendEdge(t *testing.T) {
 	p.click("Fleet")
 	p.see("All 2 edges are in sync")
 	p.click("Services")
-	p.see("frontend calls catalog.shop.global:8080")
+	p.see("frontend calls catalog.shop.mesh.internal:8080")
 	p.checkAccessibility("services")
 	p.click("Activity")
 	p.see("changed the inbound intent catalog")
@@ -97,7 +97,7 @@ func TestRollout(t *testing.T) {
 
 	p.click("edge/shop-1")
 	p.click("What if this edge is lost?")
-	p.see("catalog.shop.global runs nowhere else, and is lost")
+	p.see("catalog.shop.mesh.internal runs nowhere else, and is lost")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
 	p.see("http-8081")
 	p.checkAccessibility("edge with its history")
@@ -106,7 +106,7 @@ func TestRollout(t *testing.T) {
 	p.open(node.URL() + "/ui/change?path=" + group)
 	p.fill("Revision or time", "1")
 	p.click("Plan the restore")
-	p.see("can now call catalog.shop.global:8080")
+	p.see("can now call catalog.shop.mesh.internal:8080")
 	p.click("Restore")
 	p.see("Rollout 2")
 	node.Run(t, "", "diff", "--from", "1") // fails if anything differs

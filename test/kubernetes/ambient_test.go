@@ -23,31 +23,31 @@ import (
 // declaredCalls has the calls that testdata/ambient.yaml declares, whatever the data plane. The pods far and
 // stranger are on the other cluster.
 var declaredCalls = []struct{ from, to, request, user, want string }{
-	{"near", "catalog.shop.global:80", "POST /items/1", "", "catalog-v1 catalog-v2"},
-	{"near", "catalog.shop.global:80", "GET /items/newest", "", "catalog-v2"},
-	{"near", "catalog.shop.global:80", "GET /admin/users", "", "refused"},
+	{"near", "catalog.shop.mesh.internal:80", "POST /items/1", "", "catalog-v1 catalog-v2"},
+	{"near", "catalog.shop.mesh.internal:80", "GET /items/newest", "", "catalog-v2"},
+	{"near", "catalog.shop.mesh.internal:80", "GET /admin/users", "", "refused"},
 	{"near", "catalog.shop.svc.cluster.local:80", "GET /items/new/1", "", "catalog-v2"},
 	{"near", "catalog.shop.svc.cluster.local:80", "GET /admin", "", "refused"},
 	{"near", "catalog-v1:8080", "GET /admin", "", "refused"},
 	{"other", "catalog.shop.svc.cluster.local:80", "GET /items/1", "", "refused"},
 	{"other", "catalog-v1:8080", "GET /items/1", "", "refused"},
-	{"far", "catalog.shop.global:80", "GET /items/1", "", "catalog-v1 catalog-v2"},
-	{"far", "catalog.shop.global:80", "POST /items/1", "", "refused"},
-	{"far", "catalog.shop.global:80", "GET /prices", "", "refused"},
+	{"far", "catalog.shop.mesh.internal:80", "GET /items/1", "", "catalog-v1 catalog-v2"},
+	{"far", "catalog.shop.mesh.internal:80", "POST /items/1", "", "refused"},
+	{"far", "catalog.shop.mesh.internal:80", "GET /prices", "", "refused"},
 	{"far", "catalog.shop.svc.cluster.local:80", "GET /items/new", "", "catalog-v2"},
-	{"stranger", "catalog.shop.global:80", "GET /items/1", "", "refused"},
+	{"stranger", "catalog.shop.mesh.internal:80", "GET /items/1", "", "refused"},
 	{"ingress", "catalog.example.com:80", "GET /items/new", "", "catalog-v2"},
 
-	{"near", "db.shop.global:5432", "", "", "db"},
+	{"near", "db.shop.mesh.internal:5432", "", "", "db"},
 	{"near", "db.shop.svc.cluster.local:5432", "", "", "db"},
 	{"other", "db.shop.svc.cluster.local:5432", "", "", "refused"},
-	{"far", "db.shop.global:5432", "", "", "db"},
-	{"stranger", "db.shop.global:5432", "", "", "refused"},
+	{"far", "db.shop.mesh.internal:5432", "", "", "db"},
+	{"stranger", "db.shop.mesh.internal:5432", "", "", "refused"},
 
-	{"other", "orders.shop.global:80", "GET /", "ann", "orders"},
-	{"other", "orders.shop.global:80", "DELETE /", "ann", "refused"},
-	{"other", "orders.shop.global:80", "GET /", "bob", "refused"},
-	{"other", "orders.shop.global:80", "GET /", "", "refused"},
+	{"other", "orders.shop.mesh.internal:80", "GET /", "ann", "orders"},
+	{"other", "orders.shop.mesh.internal:80", "DELETE /", "ann", "refused"},
+	{"other", "orders.shop.mesh.internal:80", "GET /", "bob", "refused"},
+	{"other", "orders.shop.mesh.internal:80", "GET /", "", "refused"},
 	{"other", "orders:8080", "GET /", "", "refused"},
 	{"ingress", "orders.example.com:80", "GET /", "bob", "orders"},
 	{"ingress", "orders.example.com:80", "GET /", "", "refused"},
@@ -190,7 +190,7 @@ func TestAmbientMigration(t *testing.T) {
 // checkAmbient checks the properties that only hold in ambient mode.
 func (m *migration) checkAmbient() {
 	r := m.newTracer(m.Context())
-	if w := r.ztunnel(m.a).Resolve("shop", "db.shop.global").Waypoint; w != nil {
+	if w := r.ztunnel(m.a).Resolve("shop", "db.shop.mesh.internal").Waypoint; w != nil {
 		m.Errorf("the database needs no waypoint, and has %v", w)
 	}
 	for _, c := range []struct {

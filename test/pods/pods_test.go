@@ -159,7 +159,7 @@ const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod r
 func (s *site) installRelay(t *testing.T) {
 	s.follow(t, "helm install relay")
 	s.follow(t, "helm install istiod")
-	s.await(t, istiodConfig, `catalog\.shop\.global`)
+	s.await(t, istiodConfig, `catalog\.shop\.mesh\.internal`)
 	s.allowPath(t, "/first")
 }
 

@@ -280,7 +280,7 @@ func serviceRecords(n int) func(yield func(state.Record, error) bool) {
 			binary.BigEndian.PutUint32(four[:], 240<<24|uint32(i))
 			binary.BigEndian.PutUint32(six[12:], uint32(i))
 			vip := intent.VIP{V4: netip.AddrFrom4(four), V6: netip.AddrFrom16(six)}
-			yield(state.Record{VIP: &state.StoredVIP{Host: fmt.Sprintf("service-%d.ns-%d.global", i, i/100), VIP: vip}}, nil)
+			yield(state.Record{VIP: &state.StoredVIP{Host: fmt.Sprintf("service-%d.ns-%d.mesh.internal", i, i/100), VIP: vip}}, nil)
 		}
 	}
 }

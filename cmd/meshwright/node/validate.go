@@ -198,7 +198,7 @@ func (c Config) settings() (intent.Settings, error) {
 		}
 		p, err := netip.ParsePrefix(s)
 		if err != nil {
-			v.add(flag, "%q is not an address range such as 240.240.0.0/16", s)
+			v.add(flag, "%q is not an address range such as 240.241.0.0/16", s)
 		}
 		return p.Masked()
 	}

@@ -147,7 +147,7 @@ func (f *fleet) reaches(cluster, group string) bool {
 	if code != http.StatusOK {
 		f.t.Fatalf("bundle of %s: %d %s", cluster, code, text)
 	}
-	return strings.Contains(text, "catalog-"+group+".shop.global")
+	return strings.Contains(text, "catalog-"+group+".shop.mesh.internal")
 }
 
 func newGroup(name string, clusters map[string][]string) *emcotest.Group {

@@ -45,7 +45,7 @@ spec: {ports: [{name: http, port: 80}]}`
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata: {name: mw-cart, namespace: front}
-spec: {hosts: [cart.shop.global], exportTo: ["."], addresses: [240.240.0.1], ports: [{name: http, number: 80, protocol: HTTP}], resolution: STATIC}`
+spec: {hosts: [cart.shop.mesh.internal], exportTo: ["."], addresses: [240.241.0.1], ports: [{name: http, number: 80, protocol: HTTP}], resolution: STATIC}`
 	for _, test := range []struct {
 		name, objects string
 		knowsServices bool
@@ -62,9 +62,9 @@ spec: {hosts: [cart.shop.global], exportTo: ["."], addresses: [240.240.0.1], por
 			want: `Error IST0101 VirtualService shop/a: Referenced host not found: "pay.example"` + "\n",
 		},
 		{name: "a suppressed code", objects: virtualService("shop", "a", "a.example", "pay.example", `galley.istio.io/analyze-suppress: "IST0001, IST0101"`)},
-		{name: "a global name of other namespaces", objects: generatedEntry + virtualService("shop", "a", "a.example", "cart.shop.global", "")},
+		{name: "a global name of other namespaces", objects: generatedEntry + virtualService("shop", "a", "a.example", "cart.shop.mesh.internal", "")},
 		{
-			name: "a wildcard that covers the host of a generated object", objects: virtualService("shop", "a", `"*.shop.global"`, "cart", "") + virtualService("shop", "mw-b", "x.shop.global", "cart", "") + virtualService("shop", "mw-c", "x.other.global", "cart", ""),
+			name: "a wildcard that covers the host of a generated object", objects: virtualService("shop", "a", `"*.shop.mesh.internal"`, "cart", "") + virtualService("shop", "mw-b", "x.shop.mesh.internal", "cart", "") + virtualService("shop", "mw-c", "x.other.mesh.internal", "cart", ""),
 		},
 		{name: "generated objects alone", objects: virtualService("shop", "mw-a", "a.example", "cart", "") + virtualService("shop", "mw-b", "a.example", "cart", "")},
 		{

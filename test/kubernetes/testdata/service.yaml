@@ -14,8 +14,8 @@ apiVersion: networking.istio.io/v1beta1
 kind: ServiceEntry
 metadata: {name: reviews-everywhere, namespace: shop}
 spec:
-  hosts: [reviews.shop.global]
-  addresses: [240.240.7.1]
+  hosts: [reviews.shop.mesh.internal]
+  addresses: [240.241.7.1]
   location: MESH_INTERNAL
   resolution: DNS
   exportTo: [.]
@@ -25,7 +25,7 @@ spec:
 apiVersion: networking.istio.io/v1beta1
 kind: DestinationRule
 metadata: {name: reviews-everywhere, namespace: shop}
-spec: {host: reviews.shop.global, exportTo: [.], trafficPolicy: {tls: {mode: ISTIO_MUTUAL}}}
+spec: {host: reviews.shop.mesh.internal, exportTo: [.], trafficPolicy: {tls: {mode: ISTIO_MUTUAL}}}
 ---
 apiVersion: networking.istio.io/v1beta1
 kind: DestinationRule

@@ -22,8 +22,8 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
-  - 2001:2:0:f0f0::1
+  - 240.241.0.1
+  - fd6d:6573:6877::1
   exportTo:
   - .
   hosts:
@@ -46,8 +46,8 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
-  - 2001:2:0:f0f0::1
+  - 240.241.0.1
+  - fd6d:6573:6877::1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -64,7 +64,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -94,12 +94,12 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
     - port:
         number: 7000
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.7000_._.reviews.shop.global
+        sni: outbound_.7000_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -113,7 +113,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -137,7 +137,7 @@ spec:
     - port: 9080
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
   tcp:
@@ -145,6 +145,6 @@ spec:
     - port: 7000
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 7000

@@ -40,7 +40,7 @@ spec:
     istio: istio-ingressgateway
   servers:
   - hosts:
-    - ./web.shop.global
+    - ./web.shop.mesh.internal
     port:
       name: http
       number: 80
@@ -61,7 +61,7 @@ spec:
   gateways:
   - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
   hosts:
-  - web.shop.global
+  - web.shop.mesh.internal
   http:
   - route:
     - destination:

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.istio-system.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.istio-system.global
+  - reviews.istio-system.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -51,7 +51,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.istio-system.global
+  host: reviews.istio-system.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -85,7 +85,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.istio-system.global
+    - reviews.istio-system.mesh.internal
     port:
       name: tls
       number: 15443

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: web.shop.svc.cluster.local
     labels:
@@ -30,7 +30,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - web.shop.global
+  - web.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -52,7 +52,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: web.shop.svc.cluster.local
     labels:
@@ -60,7 +60,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - web.shop.global
+  - web.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -83,7 +83,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: web.shop.global
+  host: web.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -100,7 +100,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: web.shop.global
+  host: web.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -176,7 +176,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - web.shop.global
+    - web.shop.mesh.internal
     port:
       name: tls
       number: 32001
@@ -184,7 +184,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - web.shop.global
+    - web.shop.mesh.internal
     port:
       name: tls-1
       number: 15443

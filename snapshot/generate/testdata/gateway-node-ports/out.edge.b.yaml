@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: web.shop.svc.cluster.local
     labels:
@@ -36,7 +36,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - web.shop.global
+  - web.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -59,7 +59,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: web.shop.global
+  host: web.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       localityLbSetting:

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -33,7 +33,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-9080
@@ -55,7 +55,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -75,7 +75,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-9080
@@ -98,7 +98,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -130,7 +130,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       localityLbSetting:
@@ -156,7 +156,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - reviews.shop.global
+    - reviews.shop.mesh.internal
     port:
       name: tls
       number: 15443

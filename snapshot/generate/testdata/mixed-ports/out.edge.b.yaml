@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -48,7 +48,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -62,7 +62,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -95,17 +95,17 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.reviews.shop.global
+        sni: outbound_.80_._.reviews.shop.mesh.internal
     - port:
         number: 9090
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9090_._.reviews.shop.global
+        sni: outbound_.9090_._.reviews.shop.mesh.internal
     - port:
         number: 9000
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9000_._.reviews.shop.global
+        sni: outbound_.9000_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -119,7 +119,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -143,14 +143,14 @@ spec:
     - port: 80
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 80
   - match:
     - port: 9090
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9090
   tcp:
@@ -158,6 +158,6 @@ spec:
     - port: 9000
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9000

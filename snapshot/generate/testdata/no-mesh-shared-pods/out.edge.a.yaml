@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: dns.shop.svc.cluster.local
     labels:
@@ -30,7 +30,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - dns.shop.global
+  - dns.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-53
@@ -50,7 +50,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: dns.shop.global
+  host: dns.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

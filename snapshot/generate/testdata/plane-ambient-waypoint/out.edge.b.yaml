@@ -22,11 +22,11 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   exportTo:
   - "~"
   hosts:
-  - headless.shop.global
+  - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -48,7 +48,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   exportTo:
   - "~"
   hosts:
@@ -74,11 +74,11 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   exportTo:
   - "~"
   hosts:
-  - remote.shop.global
+  - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -100,7 +100,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 240.0.0.1
     locality: eu/a
@@ -152,11 +152,11 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   exportTo:
   - "~"
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -179,7 +179,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: 240.0.0.1
     locality: eu/a

@@ -37,9 +37,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   hosts:
-  - headless.shop.global
+  - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -63,7 +63,7 @@ metadata:
   name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
   namespace: shop
 spec:
-  host: headless.shop.global
+  host: headless.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -175,9 +175,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   hosts:
-  - local.shop.global
+  - local.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -216,7 +216,7 @@ metadata:
   name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
   namespace: shop
 spec:
-  host: local.shop.global
+  host: local.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -268,9 +268,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.5
+  - 240.241.0.5
   hosts:
-  - plain.shop.global
+  - plain.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -294,7 +294,7 @@ metadata:
   name: mw-shop-prod-plain-edxlwhbav7lklfvh
   namespace: shop
 spec:
-  host: plain.shop.global
+  host: plain.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: DISABLE
@@ -342,9 +342,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   hosts:
-  - public.shop.global
+  - public.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -368,7 +368,7 @@ metadata:
   name: mw-shop-prod-public-ilcssc6ey2n3tilu
   namespace: shop
 spec:
-  host: public.shop.global
+  host: public.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -531,9 +531,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   hosts:
-  - remote.shop.global
+  - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -557,7 +557,7 @@ metadata:
   name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
   namespace: shop
 spec:
-  host: remote.shop.global
+  host: remote.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -642,9 +642,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -683,7 +683,7 @@ metadata:
   name: mw-shop-prod-spread-wqwsnqynfyhzaztx
   namespace: shop
 spec:
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

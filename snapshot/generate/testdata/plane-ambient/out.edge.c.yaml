@@ -37,9 +37,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -78,7 +78,7 @@ metadata:
   name: mw-shop-prod-spread-wqwsnqynfyhzaztx
   namespace: shop
 spec:
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -55,9 +55,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   hosts:
-  - headless.shop.global
+  - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -81,7 +81,7 @@ metadata:
   name: mw-shop-prod-headless-i4t3zbqsgau6g2nw
   namespace: shop
 spec:
-  host: headless.shop.global
+  host: headless.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -119,7 +119,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - headless.shop.global
+    - headless.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -278,9 +278,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   hosts:
-  - local.shop.global
+  - local.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -328,7 +328,7 @@ metadata:
   name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
   namespace: shop
 spec:
-  host: local.shop.global
+  host: local.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -347,7 +347,7 @@ metadata:
 spec:
   hosts:
   - local.shop.svc.cluster.local
-  - local.shop.global
+  - local.shop.mesh.internal
   http:
   - match:
     - port: 80
@@ -481,9 +481,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.5
+  - 240.241.0.5
   hosts:
-  - plain.shop.global
+  - plain.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -507,7 +507,7 @@ metadata:
   name: mw-shop-prod-plain-edxlwhbav7lklfvh
   namespace: shop
 spec:
-  host: plain.shop.global
+  host: plain.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -574,9 +574,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   hosts:
-  - public.shop.global
+  - public.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -600,7 +600,7 @@ metadata:
   name: mw-shop-prod-public-ilcssc6ey2n3tilu
   namespace: shop
 spec:
-  host: public.shop.global
+  host: public.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -884,9 +884,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   hosts:
-  - remote.shop.global
+  - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -910,7 +910,7 @@ metadata:
   name: mw-shop-prod-remote-p5ij44sjwfqs7ww4
   namespace: shop
 spec:
-  host: remote.shop.global
+  host: remote.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -944,7 +944,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - remote.shop.global
+    - remote.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -1134,9 +1134,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -1177,7 +1177,7 @@ metadata:
   name: mw-shop-prod-spread-wqwsnqynfyhzaztx
   namespace: shop
 spec:
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -1198,7 +1198,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.global
+    - spread.shop.mesh.internal
     port:
       name: tls
       number: 15443

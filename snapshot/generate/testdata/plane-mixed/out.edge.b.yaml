@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   exportTo:
   - shop
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -56,7 +56,7 @@ spec:
   exportTo:
   - shop
   hosts:
-  - headless.shop.global
+  - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -78,7 +78,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   exportTo:
   - "~"
   hosts:
@@ -112,7 +112,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.headless.shop.global
+        sni: outbound_.80_._.headless.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -126,7 +126,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: headless.shop.global
+  host: headless.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -152,7 +152,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: headless.shop.global
+        host: headless.shop.mesh.internal
         port:
           number: 80
 ---
@@ -167,7 +167,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   exportTo:
   - shop
   hosts:
@@ -190,7 +190,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -201,7 +201,7 @@ spec:
   exportTo:
   - shop
   hosts:
-  - remote.shop.global
+  - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -223,7 +223,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 240.0.0.1
     locality: eu/a
@@ -262,7 +262,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.remote.shop.global
+        sni: outbound_.80_._.remote.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -276,7 +276,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: remote.shop.global
+  host: remote.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -300,7 +300,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: remote.shop.global
+        host: remote.shop.mesh.internal
         port:
           number: 80
 ---
@@ -336,7 +336,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   exportTo:
   - shop
   hosts:
@@ -359,7 +359,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -376,7 +376,7 @@ spec:
   exportTo:
   - shop
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -399,7 +399,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: 240.0.0.1
     locality: eu/a
@@ -442,7 +442,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.spread.shop.global
+        sni: outbound_.80_._.spread.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -456,7 +456,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       localityLbSetting:
@@ -488,7 +488,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: spread.shop.global
+        host: spread.shop.mesh.internal
         port:
           number: 80
 ---

@@ -55,9 +55,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -98,7 +98,7 @@ metadata:
   name: mw-shop-prod-spread-wqwsnqynfyhzaztx
   namespace: shop
 spec:
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -119,7 +119,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.global
+    - spread.shop.mesh.internal
     port:
       name: tls
       number: 15443

@@ -55,9 +55,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -93,7 +93,7 @@ metadata:
   name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
   namespace: shop
 spec:
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -110,7 +110,7 @@ metadata:
 spec:
   hosts:
   - cart.shop.svc.cluster.local
-  - cart.shop.global
+  - cart.shop.mesh.internal
   http:
   - match:
     - port: 80

@@ -22,11 +22,11 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - "~"
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -46,7 +46,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 240.0.0.1
     network: edge.a

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: cart.shop.svc.cluster.local
     labels:
@@ -30,7 +30,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -50,7 +50,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +84,7 @@ spec:
     istio: gateway
   servers:
   - hosts:
-    - cart.shop.global
+    - cart.shop.mesh.internal
     port:
       name: tls
       number: 15443

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.3
     labels:
@@ -55,7 +55,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -82,7 +82,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.cart.shop.global
+        sni: outbound_.80_._.cart.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -96,7 +96,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -114,7 +114,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   - cart.shop.svc.cluster.local
   http:
   - match:
@@ -124,6 +124,6 @@ spec:
       attempts: 3
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 80

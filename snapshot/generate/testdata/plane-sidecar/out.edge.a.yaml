@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   endpoints:
   - address: headless.shop.svc.cluster.local
     labels:
@@ -33,7 +33,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - headless.shop.global
+  - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -55,7 +55,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: headless.shop.global
+  host: headless.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -91,7 +91,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - headless.shop.global
+    - headless.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -190,7 +190,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: local.shop.svc.cluster.local
     labels:
@@ -199,7 +199,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - local.shop.global
+  - local.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -245,7 +245,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: local.shop.global
+  host: local.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -304,7 +304,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - local.shop.global
+  - local.shop.mesh.internal
   http:
   - match:
     - port: 80
@@ -328,7 +328,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: local.shop.global
+        host: local.shop.mesh.internal
         port:
           number: 80
 ---
@@ -378,14 +378,14 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.5
+  - 240.241.0.5
   endpoints:
   - address: plain.shop.svc.cluster.local
     locality: eu/a
   exportTo:
   - .
   hosts:
-  - plain.shop.global
+  - plain.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -407,7 +407,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: plain.shop.global
+  host: plain.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -458,7 +458,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   endpoints:
   - address: public.shop.svc.cluster.local
     labels:
@@ -467,7 +467,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - public.shop.global
+  - public.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -489,7 +489,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: public.shop.global
+  host: public.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -656,7 +656,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: remote.shop.svc.cluster.local
     labels:
@@ -665,7 +665,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - remote.shop.global
+  - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -687,7 +687,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: remote.shop.global
+  host: remote.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -721,7 +721,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - remote.shop.global
+    - remote.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -809,7 +809,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: spread.shop.svc.cluster.local
     labels:
@@ -818,7 +818,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -840,7 +840,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -876,7 +876,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.global
+    - spread.shop.mesh.internal
     port:
       name: tls
       number: 15443

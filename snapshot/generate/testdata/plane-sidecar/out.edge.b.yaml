@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.6
+  - 240.241.0.6
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -56,7 +56,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - headless.shop.global
+  - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -85,7 +85,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.headless.shop.global
+        sni: outbound_.80_._.headless.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -99,7 +99,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: headless.shop.global
+  host: headless.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       simple: RANDOM
@@ -125,7 +125,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: headless.shop.global
+        host: headless.shop.mesh.internal
         port:
           number: 80
 ---
@@ -140,7 +140,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   exportTo:
   - .
   hosts:
@@ -163,7 +163,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -174,7 +174,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - remote.shop.global
+  - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -203,7 +203,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.remote.shop.global
+        sni: outbound_.80_._.remote.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -217,7 +217,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: remote.shop.global
+  host: remote.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -241,7 +241,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: remote.shop.global
+        host: remote.shop.mesh.internal
         port:
           number: 80
 ---
@@ -256,7 +256,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   exportTo:
   - .
   hosts:
@@ -279,7 +279,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: 192.0.2.1
     labels:
@@ -296,7 +296,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -325,7 +325,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.spread.shop.global
+        sni: outbound_.80_._.spread.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -339,7 +339,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     loadBalancer:
       localityLbSetting:
@@ -371,6 +371,6 @@ spec:
     - port: 80
     route:
     - destination:
-        host: spread.shop.global
+        host: spread.shop.mesh.internal
         port:
           number: 80

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: spread.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - spread.shop.global
+  - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-80
@@ -53,7 +53,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: spread.shop.global
+  host: spread.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -89,7 +89,7 @@ spec:
     istio: eastwest
   servers:
   - hosts:
-    - spread.shop.global
+    - spread.shop.mesh.internal
     port:
       name: tls
       number: 15443

@@ -23,9 +23,9 @@ metadata:
 spec:
   egress:
   - hosts:
-    - '*/api.shop.global'
-    - '*/bare.shop.global'
-    - '*/plain.shop.global'
+    - '*/api.shop.mesh.internal'
+    - '*/bare.shop.mesh.internal'
+    - '*/plain.shop.mesh.internal'
     - ./*
     - ./api.shop.svc.cluster.local
     - ./bare.shop.svc.cluster.local
@@ -77,9 +77,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   hosts:
-  - api.shop.global
+  - api.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-81
@@ -100,7 +100,7 @@ metadata:
   name: mw-shop-prod-api-lfxmit6qlqy7atlc
   namespace: shop
 spec:
-  host: api.shop.global
+  host: api.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -132,7 +132,7 @@ metadata:
 spec:
   hosts:
   - api.shop.svc.cluster.local
-  - api.shop.global
+  - api.shop.mesh.internal
   http:
   - headers: {}
     match:
@@ -342,13 +342,13 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.5
+  - 240.241.0.5
   endpoints:
   - address: bare.shop.svc.cluster.local
   exportTo:
   - .
   hosts:
-  - bare.shop.global
+  - bare.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -368,7 +368,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: bare.shop.global
+  host: bare.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: DISABLE
@@ -401,14 +401,14 @@ spec:
   exportTo:
   - .
   hosts:
-  - bare.shop.global
+  - bare.shop.mesh.internal
   http:
   - match:
     - port: 80
     name: slow
     route:
     - destination:
-        host: bare.shop.global
+        host: bare.shop.mesh.internal
         port:
           number: 80
     timeout: 5s
@@ -462,9 +462,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   hosts:
-  - canary.shop.global
+  - canary.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-81
@@ -485,7 +485,7 @@ metadata:
   name: mw-shop-prod-canary-opamdqbbgahop6co
   namespace: shop
 spec:
-  host: canary.shop.global
+  host: canary.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -517,7 +517,7 @@ metadata:
 spec:
   hosts:
   - canary.shop.svc.cluster.local
-  - canary.shop.global
+  - canary.shop.mesh.internal
   http:
   - match:
     - port: 81
@@ -572,9 +572,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   hosts:
-  - open.shop.global
+  - open.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -595,7 +595,7 @@ metadata:
   name: mw-shop-prod-open-4dvdgdaoedj3rr6p
   namespace: shop
 spec:
-  host: open.shop.global
+  host: open.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -732,9 +732,9 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   hosts:
-  - plain.shop.global
+  - plain.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -755,7 +755,7 @@ metadata:
   name: mw-shop-prod-plain-edxlwhbav7lklfvh
   namespace: shop
 spec:
-  host: plain.shop.global
+  host: plain.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -22,7 +22,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -39,7 +39,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -58,11 +58,11 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - istio-system
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -85,7 +85,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - labels:
       meshwright.io/cluster: edge.b
@@ -113,7 +113,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - name: on-edge-a--i32mzjiy
   - name: on-edge-c--fvg2szj6
@@ -157,7 +157,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.global
+    - reviews.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -178,7 +178,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   http:
   - match:
     - port: 9080
@@ -190,7 +190,7 @@ spec:
           number: 9080
       weight: 63
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v2-on-edge-b--mjzzdsyk
@@ -220,7 +220,7 @@ spec:
           number: 9080
       weight: 63
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v2-on-edge-b--mjzzdsyk

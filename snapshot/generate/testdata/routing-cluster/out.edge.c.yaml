@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -66,7 +66,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -93,7 +93,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -107,7 +107,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - labels:
       meshwright.io/cluster: edge.a
@@ -139,7 +139,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   - reviews.shop.svc.cluster.local
   http:
   - match:
@@ -147,13 +147,13 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: on-edge-a--i32mzjiy
       weight: 80
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: on-edge-b--z3pribfu

@@ -22,7 +22,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -57,7 +57,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - ratings.shop.global
+  - ratings.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -84,7 +84,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.ratings.shop.global
+        sni: outbound_.9080_._.ratings.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -98,7 +98,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: ratings.shop.global
+  host: ratings.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -122,7 +122,7 @@ spec:
     - port: 9080
     route:
     - destination:
-        host: ratings.shop.global
+        host: ratings.shop.mesh.internal
         port:
           number: 9080
 ---
@@ -137,7 +137,7 @@ metadata:
   namespace: back
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -146,7 +146,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -165,7 +165,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -174,7 +174,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -193,7 +193,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -202,7 +202,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -222,7 +222,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -239,7 +239,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -256,7 +256,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -290,7 +290,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.global
+    - reviews.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -311,14 +311,14 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   http:
   - match:
     - port: 9080
     name: copy
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
 ---
@@ -335,12 +335,12 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   http:
   - match:
     - port: 9080
     mirror:
-      host: ratings.shop.global
+      host: ratings.shop.mesh.internal
       port:
         number: 9080
     mirrorPercentage:
@@ -348,7 +348,7 @@ spec:
     name: copy
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
 ---
@@ -369,7 +369,7 @@ spec:
     - port: 9080
       sourceNamespace: front
     mirror:
-      host: ratings.shop.global
+      host: ratings.shop.mesh.internal
       port:
         number: 9080
     mirrorPercentage:

@@ -22,7 +22,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: ratings.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - ratings.shop.global
+  - ratings.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -50,7 +50,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: ratings.shop.svc.cluster.local
     labels:
@@ -59,7 +59,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - ratings.shop.global
+  - ratings.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -79,7 +79,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: ratings.shop.global
+  host: ratings.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -96,7 +96,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: ratings.shop.global
+  host: ratings.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -130,7 +130,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - ratings.shop.global
+    - ratings.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -184,7 +184,7 @@ metadata:
   namespace: back
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   exportTo:
   - .
   hosts:
@@ -207,7 +207,7 @@ metadata:
   namespace: back
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -219,7 +219,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -238,7 +238,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   exportTo:
   - .
   hosts:
@@ -261,7 +261,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -273,7 +273,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -300,7 +300,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -314,7 +314,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -338,7 +338,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -352,7 +352,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -370,7 +370,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   - reviews.shop.svc.cluster.local
   http:
   - match:
@@ -378,7 +378,7 @@ spec:
     name: copy
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
 ---
@@ -395,13 +395,13 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   - reviews.shop.svc.cluster.local
   http:
   - match:
     - port: 9080
     mirror:
-      host: ratings.shop.global
+      host: ratings.shop.mesh.internal
       port:
         number: 9080
     mirrorPercentage:
@@ -409,6 +409,6 @@ spec:
     name: copy
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080

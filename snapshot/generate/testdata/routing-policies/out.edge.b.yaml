@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -57,7 +57,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -84,7 +84,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -98,7 +98,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - name: version-v2
   trafficPolicy:
@@ -118,7 +118,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   - reviews.shop.svc.cluster.local
   http:
   - match:
@@ -141,7 +141,7 @@ spec:
       uri: /
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
   - corsPolicy:
@@ -174,7 +174,7 @@ spec:
     name: headers
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
   - match:
@@ -188,7 +188,7 @@ spec:
       retryOn: 5xx,reset,503
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
     timeout: 10s
@@ -206,7 +206,7 @@ spec:
       uri:
         prefix: /test
     mirror:
-      host: reviews.shop.global
+      host: reviews.shop.mesh.internal
       port:
         number: 9080
       subset: version-v2
@@ -217,13 +217,13 @@ spec:
       attempts: 0
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
   - match:
     - port: 9080
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -48,7 +48,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -63,7 +63,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -99,22 +99,22 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
     - port:
         number: 9090
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9090_._.reviews.shop.global
+        sni: outbound_.9090_._.reviews.shop.mesh.internal
     - port:
         number: 5432
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.5432_._.reviews.shop.global
+        sni: outbound_.5432_._.reviews.shop.mesh.internal
     - port:
         number: 8443
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8443_._.reviews.shop.global
+        sni: outbound_.8443_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -128,7 +128,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - name: version-v1
   - name: version-v2
@@ -149,7 +149,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   - reviews.shop.svc.cluster.local
   http:
   - match:
@@ -159,7 +159,7 @@ spec:
     name: read
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
     timeout: 1s
@@ -168,13 +168,13 @@ spec:
     name: canary
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v1
       weight: 90
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v2
@@ -186,7 +186,7 @@ spec:
     name: read
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9090
     timeout: 1s
@@ -195,13 +195,13 @@ spec:
     name: canary
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9090
         subset: version-v1
       weight: 90
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9090
         subset: version-v2
@@ -211,13 +211,13 @@ spec:
     - port: 5432
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 5432
         subset: version-v1
       weight: 90
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 5432
         subset: version-v2
@@ -226,17 +226,17 @@ spec:
   - match:
     - port: 8443
       sniHosts:
-      - reviews.shop.global
+      - reviews.shop.mesh.internal
       - reviews.shop.svc.cluster.local
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 8443
         subset: version-v1
       weight: 90
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 8443
         subset: version-v2

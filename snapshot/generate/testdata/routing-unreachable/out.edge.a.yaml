@@ -22,7 +22,7 @@ metadata:
   namespace: front
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -39,7 +39,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -59,7 +59,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - labels:
       meshwright.io/cluster: edge.b
@@ -103,7 +103,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   http:
   - match:
     - port: 9080
@@ -112,7 +112,7 @@ spec:
     name: nowhere
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
   - match:
@@ -120,7 +120,7 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: on-edge-b--z3pribfu
@@ -160,7 +160,7 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: on-edge-b--z3pribfu

@@ -22,11 +22,11 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - istio-system
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -50,7 +50,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   subsets:
   - labels:
       version: v1
@@ -98,7 +98,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews.shop.global
+    - reviews.shop.mesh.internal
     port:
       name: tls
       number: 15443

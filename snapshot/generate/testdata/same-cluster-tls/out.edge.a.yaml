@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -30,7 +30,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tls-9080
@@ -72,7 +72,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -125,12 +125,12 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   tls:
   - match:
     - port: 9080
       sniHosts:
-      - reviews.shop.global
+      - reviews.shop.mesh.internal
     route:
     - destination:
         host: reviews.shop.svc.cluster.local

@@ -21,7 +21,7 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/t
 spec: {}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main/inbound-intents/reviews
-spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.global}
+spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-one.mesh.internal}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two
 spec:
@@ -36,7 +36,7 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/t
 spec: {}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews
-spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.global}
+spec: {app: reviews, appLabel: app=reviews, serviceName: reviews, port: 9080, protocol: HTTP, globalName: reviews-two.mesh.internal}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/two/traffic-group-intents/main/inbound-intents/reviews/clients/web
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

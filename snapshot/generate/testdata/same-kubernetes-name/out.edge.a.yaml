@@ -53,7 +53,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -63,7 +63,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews-two.global
+  - reviews-two.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -83,7 +83,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews-two.global
+  host: reviews-two.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -30,7 +30,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews-two.global
+  - reviews-two.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -50,7 +50,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews-two.global
+  host: reviews-two.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -84,7 +84,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - reviews-two.global
+    - reviews-two.mesh.internal
     port:
       name: tls
       number: 15443

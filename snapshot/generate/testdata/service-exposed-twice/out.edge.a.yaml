@@ -37,7 +37,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: cart.shop.svc.cluster.local
     labels:
@@ -46,7 +46,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-8000
@@ -66,7 +66,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -123,7 +123,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.global
+    - cart.shop.mesh.internal
     port:
       name: tls
       number: 15443

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -57,7 +57,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-8000
@@ -84,7 +84,7 @@ spec:
         number: 8000
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8000_._.cart.shop.global
+        sni: outbound_.8000_._.cart.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -98,7 +98,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -122,6 +122,6 @@ spec:
     - port: 8000
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 8000

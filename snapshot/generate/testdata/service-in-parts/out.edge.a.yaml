@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: cart.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - shop
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -56,11 +56,11 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - istio-system
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -90,7 +90,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   subsets:
   - labels:
       version: v2
@@ -111,7 +111,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     connectionPool:
       tcp:
@@ -164,7 +164,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - cart.shop.global
+    - cart.shop.mesh.internal
     port:
       name: tls
       number: 15443
@@ -185,14 +185,14 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   http:
   - match:
     - port: 80
     name: slow
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 80
     timeout: 7s
@@ -201,7 +201,7 @@ spec:
     name: slow
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 9090
     timeout: 7s
@@ -210,7 +210,7 @@ spec:
     - port: 5432
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 5432
 ---

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -36,7 +36,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -61,7 +61,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -88,7 +88,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   subsets:
   - name: version-v2
   trafficPolicy:
@@ -122,17 +122,17 @@ spec:
         number: 5432
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.5432_._.cart.shop.global
+        sni: outbound_.5432_._.cart.shop.mesh.internal
     - port:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.cart.shop.global
+        sni: outbound_.80_._.cart.shop.mesh.internal
     - port:
         number: 9090
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9090_._.cart.shop.global
+        sni: outbound_.9090_._.cart.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -147,7 +147,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   - cart.shop.svc.cluster.local
   http:
   - match:
@@ -159,7 +159,7 @@ spec:
     name: canary
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 80
         subset: version-v2
@@ -168,7 +168,7 @@ spec:
     name: slow
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 80
     timeout: 7s
@@ -181,7 +181,7 @@ spec:
     name: canary
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 9090
         subset: version-v2
@@ -190,7 +190,7 @@ spec:
     name: slow
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 9090
     timeout: 7s
@@ -199,6 +199,6 @@ spec:
     - port: 5432
     route:
     - destination:
-        host: cart.shop.global
+        host: cart.shop.mesh.internal
         port:
           number: 5432

@@ -40,7 +40,7 @@ spec:
     istio: istio-ingressgateway
   servers:
   - hosts:
-    - ./cart.shop.global
+    - ./cart.shop.mesh.internal
     port:
       name: http
       number: 80
@@ -61,7 +61,7 @@ spec:
   gateways:
   - istio-ingress/mw-shop-prod-plain-external-i-ctomgln6xqfs5z6p
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   http:
   - route:
     - destination:

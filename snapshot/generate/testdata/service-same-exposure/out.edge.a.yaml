@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: cart.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -69,7 +69,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: cart.shop.global
+  host: cart.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -88,7 +88,7 @@ spec:
     istio: istio-ingressgateway
   servers:
   - hosts:
-    - ./cart.shop.global
+    - ./cart.shop.mesh.internal
     port:
       name: http
       number: 80
@@ -109,7 +109,7 @@ spec:
   gateways:
   - istio-ingress/mw-shop-prod-one-external-istio-ingressgateway-j3fgdz3thtqlc7jb
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   http:
   - route:
     - destination:
@@ -193,7 +193,7 @@ spec:
     istio: istio-ingressgateway
   servers:
   - hosts:
-    - ./cart.shop.global
+    - ./cart.shop.mesh.internal
     port:
       name: tcp-5432
       number: 5432
@@ -214,7 +214,7 @@ spec:
   gateways:
   - istio-ingress/mw-shop-prod-two-external-istio-ingressgateway-dkgvgehqmx3w3nv4
   hosts:
-  - cart.shop.global
+  - cart.shop.mesh.internal
   tcp:
   - match:
     - port: 5432

@@ -72,7 +72,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: web.shop.svc.cluster.local
     labels:
@@ -80,7 +80,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - web.shop.global
+  - web.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -100,7 +100,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: web.shop.global
+  host: web.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

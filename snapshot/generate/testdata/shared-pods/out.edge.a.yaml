@@ -22,13 +22,13 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: catalog-metrics.shop.svc.cluster.local
   exportTo:
   - .
   hosts:
-  - catalog-metrics.shop.global
+  - catalog-metrics.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9090
@@ -48,7 +48,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog-metrics.shop.global
+  host: catalog-metrics.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: DISABLE
@@ -121,7 +121,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -129,7 +129,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.shop.global
+  - catalog.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -149,7 +149,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.shop.global
+  host: catalog.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

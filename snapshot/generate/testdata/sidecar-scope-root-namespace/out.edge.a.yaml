@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: catalog.istio-system.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.istio-system.global
+  - catalog.istio-system.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -51,7 +51,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.istio-system.global
+  host: catalog.istio-system.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

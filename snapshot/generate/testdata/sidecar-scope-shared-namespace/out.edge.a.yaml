@@ -23,8 +23,8 @@ metadata:
 spec:
   egress:
   - hosts:
-    - '*/catalog.shop.global'
-    - '*/metrics.tools.global'
+    - '*/catalog.shop.mesh.internal'
+    - '*/metrics.tools.mesh.internal'
     - ./catalog.shop.svc.cluster.local
     - ./mail.example.com
     - istio-system/*
@@ -54,7 +54,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -63,7 +63,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.shop.global
+  - catalog.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -82,7 +82,7 @@ metadata:
   namespace: tools
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -91,7 +91,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.shop.global
+  - catalog.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -111,7 +111,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.shop.global
+  host: catalog.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -143,7 +143,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.shop.global
+  host: catalog.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -213,7 +213,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: metrics.tools.svc.cluster.local
     labels:
@@ -222,7 +222,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - metrics.tools.global
+  - metrics.tools.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -242,7 +242,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: metrics.tools.global
+  host: metrics.tools.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

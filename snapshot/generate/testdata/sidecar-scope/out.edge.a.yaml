@@ -23,11 +23,11 @@ metadata:
 spec:
   egress:
   - hosts:
-    - '*/catalog.shop.global'
+    - '*/catalog.shop.mesh.internal'
     - ./catalog.shop.svc.cluster.local
-    - ./ledger.depot.global
+    - ./ledger.depot.mesh.internal
     - ./ledger.depot.svc.cluster.local
-    - ./stock.depot.global
+    - ./stock.depot.mesh.internal
     - ./stock.depot.svc.cluster.local
     - depot/ledger.depot.svc.cluster.local
     - istio-system/*
@@ -43,7 +43,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   exportTo:
   - .
   hosts:
@@ -66,7 +66,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -78,7 +78,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - ledger.depot.global
+  - ledger.depot.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -105,7 +105,7 @@ spec:
         number: 5432
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.5432_._.ledger.depot.global
+        sni: outbound_.5432_._.ledger.depot.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -119,7 +119,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: ledger.depot.global
+  host: ledger.depot.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -143,7 +143,7 @@ spec:
     - port: 5432
     route:
     - destination:
-        host: ledger.depot.global
+        host: ledger.depot.mesh.internal
         port:
           number: 5432
 ---
@@ -158,7 +158,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   exportTo:
   - .
   hosts:
@@ -181,7 +181,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: 192.0.2.20
     labels:
@@ -193,7 +193,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - stock.depot.global
+  - stock.depot.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -220,7 +220,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.stock.depot.global
+        sni: outbound_.80_._.stock.depot.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -234,7 +234,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: stock.depot.global
+  host: stock.depot.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -258,7 +258,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: stock.depot.global
+        host: stock.depot.mesh.internal
         port:
           number: 80
 ---
@@ -273,7 +273,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -282,7 +282,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.shop.global
+  - catalog.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -301,7 +301,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: catalog.shop.svc.cluster.local
     labels:
@@ -310,7 +310,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.shop.global
+  - catalog.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -330,7 +330,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.shop.global
+  host: catalog.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -347,7 +347,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.shop.global
+  host: catalog.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -381,7 +381,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - catalog.shop.global
+    - catalog.shop.mesh.internal
     port:
       name: tls
       number: 15443

@@ -36,9 +36,9 @@ metadata:
 spec:
   egress:
   - hosts:
-    - '*/ledger.depot.global'
-    - '*/stock.depot.global'
-    - ./catalog.shop.global
+    - '*/ledger.depot.mesh.internal'
+    - '*/stock.depot.mesh.internal'
+    - ./catalog.shop.mesh.internal
     - ./catalog.shop.svc.cluster.local
     - depot/ledger.depot.svc.cluster.local
     - depot/stock.depot.svc.cluster.local
@@ -55,7 +55,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   endpoints:
   - address: ledger.depot.svc.cluster.local
     labels:
@@ -64,7 +64,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - ledger.depot.global
+  - ledger.depot.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -83,7 +83,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.4
+  - 240.241.0.4
   endpoints:
   - address: ledger.depot.svc.cluster.local
     labels:
@@ -92,7 +92,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - ledger.depot.global
+  - ledger.depot.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -127,7 +127,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: ledger.depot.global
+  host: ledger.depot.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -144,7 +144,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: ledger.depot.global
+  host: ledger.depot.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -163,7 +163,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - ledger.depot.global
+    - ledger.depot.mesh.internal
     port:
       name: tls
       number: 15443
@@ -217,7 +217,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: stock.depot.svc.cluster.local
     labels:
@@ -226,7 +226,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - stock.depot.global
+  - stock.depot.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -245,7 +245,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.3
+  - 240.241.0.3
   endpoints:
   - address: stock.depot.svc.cluster.local
     labels:
@@ -254,7 +254,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - stock.depot.global
+  - stock.depot.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -289,7 +289,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: stock.depot.global
+  host: stock.depot.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -306,7 +306,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: stock.depot.global
+  host: stock.depot.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -325,7 +325,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - stock.depot.global
+    - stock.depot.mesh.internal
     port:
       name: tls
       number: 15443
@@ -379,7 +379,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -391,7 +391,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - catalog.shop.global
+  - catalog.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -410,7 +410,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -434,7 +434,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: catalog.shop.global
+  host: catalog.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -458,7 +458,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.catalog.shop.global
+        sni: outbound_.80_._.catalog.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -479,6 +479,6 @@ spec:
     - port: 80
     route:
     - destination:
-        host: catalog.shop.global
+        host: catalog.shop.mesh.internal
         port:
           number: 80

@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: db.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - db.shop.global
+  - db.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -51,7 +51,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: db.shop.global
+  host: db.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -85,7 +85,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - db.shop.global
+    - db.shop.mesh.internal
     port:
       name: tls
       number: 15443

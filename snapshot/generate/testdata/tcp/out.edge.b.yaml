@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -34,7 +34,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - db.shop.global
+  - db.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-5432
@@ -53,7 +53,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -77,7 +77,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: db.shop.global
+  host: db.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -101,7 +101,7 @@ spec:
         number: 5432
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.5432_._.db.shop.global
+        sni: outbound_.5432_._.db.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
@@ -122,6 +122,6 @@ spec:
     - port: 5432
     route:
     - destination:
-        host: db.shop.global
+        host: db.shop.mesh.internal
         port:
           number: 5432

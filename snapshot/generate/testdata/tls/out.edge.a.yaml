@@ -22,7 +22,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: vault.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - vault.shop.global
+  - vault.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tls-8200
@@ -51,7 +51,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: vault.shop.global
+  host: vault.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -85,7 +85,7 @@ spec:
     istio: eastwestgateway
   servers:
   - hosts:
-    - vault.shop.global
+    - vault.shop.mesh.internal
     port:
       name: tls
       number: 15443

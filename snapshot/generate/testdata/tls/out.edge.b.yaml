@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -57,7 +57,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - vault.shop.global
+  - vault.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tls-8200
@@ -84,7 +84,7 @@ spec:
         number: 8200
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8200_._.vault.shop.global
+        sni: outbound_.8200_._.vault.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -98,7 +98,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: vault.shop.global
+  host: vault.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -124,6 +124,6 @@ spec:
       - vault.shop.svc.cluster.local
     route:
     - destination:
-        host: vault.shop.global
+        host: vault.shop.mesh.internal
         port:
           number: 8200

@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -57,7 +57,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -84,7 +84,7 @@ spec:
         number: 80
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.80_._.reviews.shop.global
+        sni: outbound_.80_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -98,7 +98,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -122,6 +122,6 @@ spec:
     - port: 80
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 80

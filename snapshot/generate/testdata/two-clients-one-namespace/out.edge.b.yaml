@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -45,7 +45,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -57,7 +57,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -76,7 +76,7 @@ metadata:
   namespace: shop-canary
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -99,7 +99,7 @@ metadata:
   namespace: shop-canary
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -111,7 +111,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-9080
@@ -138,7 +138,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -152,7 +152,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -176,7 +176,7 @@ spec:
         number: 9080
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.9080_._.reviews.shop.global
+        sni: outbound_.9080_._.reviews.shop.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -190,7 +190,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -214,7 +214,7 @@ spec:
     - port: 9080
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
 ---
@@ -237,6 +237,6 @@ spec:
     - port: 9080
     route:
     - destination:
-        host: reviews.shop.global
+        host: reviews.shop.mesh.internal
         port:
           number: 9080

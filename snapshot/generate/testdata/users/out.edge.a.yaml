@@ -22,7 +22,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - reviews.shop.global
+  - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-80
@@ -66,7 +66,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: reviews.shop.global
+  host: reviews.shop.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -196,7 +196,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.global'
+      - '*_.reviews.shop.mesh.internal'
   - from:
     - source:
         ipBlocks:
@@ -212,7 +212,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.global'
+      - '*_.reviews.shop.mesh.internal'
   - from:
     - source:
         ipBlocks:
@@ -228,7 +228,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.global'
+      - '*_.reviews.shop.mesh.internal'
   - from:
     - source:
         ipBlocks:
@@ -242,7 +242,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.global'
+      - '*_.reviews.shop.mesh.internal'
     - key: request.auth.claims[realm_access][roles]
       values:
       - shop
@@ -263,7 +263,7 @@ spec:
     when:
     - key: connection.sni
       notValues:
-      - '*_.reviews.shop.global'
+      - '*_.reviews.shop.mesh.internal'
     - key: request.auth.claims[sub]
       values:
       - tenant/dave

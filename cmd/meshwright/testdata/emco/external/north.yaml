@@ -38,7 +38,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: gauge.tides.svc.cluster.local
     labels:
@@ -46,7 +46,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - gauge.tides.global
+  - gauge.tides.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-8000
@@ -66,7 +66,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: gauge.tides.global
+  host: gauge.tides.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -100,7 +100,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - gauge.tides.global
+    - gauge.tides.mesh.internal
     port:
       name: tls
       number: 32001
@@ -108,7 +108,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - gauge.tides.global
+    - gauge.tides.mesh.internal
     port:
       name: tls-1
       number: 15443

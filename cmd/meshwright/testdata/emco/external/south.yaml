@@ -23,7 +23,7 @@ metadata:
   namespace: tides
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -46,7 +46,7 @@ metadata:
   namespace: tides
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -56,7 +56,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - gauge.tides.global
+  - gauge.tides.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-8000
@@ -83,7 +83,7 @@ spec:
         number: 8000
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.8000_._.gauge.tides.global
+        sni: outbound_.8000_._.gauge.tides.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -97,7 +97,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: gauge.tides.global
+  host: gauge.tides.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -121,6 +121,6 @@ spec:
     - port: 8000
     route:
     - destination:
-        host: gauge.tides.global
+        host: gauge.tides.mesh.internal
         port:
           number: 8000

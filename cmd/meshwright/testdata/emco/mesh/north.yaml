@@ -23,7 +23,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: gauge.default.svc.cluster.local
     labels:
@@ -31,7 +31,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - gauge.default.global
+  - gauge.default.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-30083
@@ -66,7 +66,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: gauge.default.global
+  host: gauge.default.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -85,7 +85,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - gauge.default.global
+    - gauge.default.mesh.internal
     port:
       name: tls
       number: 32001
@@ -93,7 +93,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - gauge.default.global
+    - gauge.default.mesh.internal
     port:
       name: tls-1
       number: 15443

@@ -23,7 +23,7 @@ metadata:
   namespace: default
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -46,7 +46,7 @@ metadata:
   namespace: default
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -56,7 +56,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - gauge.default.global
+  - gauge.default.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-30083
@@ -83,7 +83,7 @@ spec:
         number: 30083
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.30083_._.gauge.default.global
+        sni: outbound_.30083_._.gauge.default.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -97,7 +97,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: gauge.default.global
+  host: gauge.default.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -121,6 +121,6 @@ spec:
     - port: 30083
     route:
     - destination:
-        host: gauge.default.global
+        host: gauge.default.mesh.internal
         port:
           number: 30083

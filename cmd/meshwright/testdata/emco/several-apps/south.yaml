@@ -23,7 +23,7 @@ metadata:
   namespace: default
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -46,7 +46,7 @@ metadata:
   namespace: default
 spec:
   addresses:
-  - 240.240.0.1
+  - 240.241.0.1
   endpoints:
   - address: 192.0.2.10
     labels:
@@ -56,7 +56,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - gauge.default.global
+  - gauge.default.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-3550
@@ -75,7 +75,7 @@ metadata:
   namespace: istio-system
 spec:
   addresses:
-  - 240.240.0.2
+  - 240.241.0.2
   endpoints:
   - address: store.default.svc.cluster.local
     labels:
@@ -83,7 +83,7 @@ spec:
   exportTo:
   - .
   hosts:
-  - store.default.global
+  - store.default.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: tcp-6379
@@ -110,7 +110,7 @@ spec:
         number: 3550
       tls:
         mode: ISTIO_MUTUAL
-        sni: outbound_.3550_._.gauge.default.global
+        sni: outbound_.3550_._.gauge.default.mesh.internal
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -124,7 +124,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: gauge.default.global
+  host: gauge.default.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -156,7 +156,7 @@ metadata:
 spec:
   exportTo:
   - .
-  host: store.default.global
+  host: store.default.mesh.internal
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
@@ -175,7 +175,7 @@ spec:
     istio: ingressgateway
   servers:
   - hosts:
-    - store.default.global
+    - store.default.mesh.internal
     port:
       name: tls
       number: 32001
@@ -183,7 +183,7 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
   - hosts:
-    - store.default.global
+    - store.default.mesh.internal
     port:
       name: tls-1
       number: 15443
@@ -210,7 +210,7 @@ spec:
     - port: 3550
     route:
     - destination:
-        host: gauge.default.global
+        host: gauge.default.mesh.internal
         port:
           number: 3550
 ---
