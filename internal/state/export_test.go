@@ -14,9 +14,14 @@ import (
 // TestObjectsWithStateInAnotherStore writes the objects of a random store with their states to
 // an empty one. Each must then have the same state there.
 func TestObjectsWithStateInAnotherStore(t *testing.T) {
-	restrictions := 0
 	rapid.Check(t, func(rt *rapid.T) {
-		from := seededSet(rt)
+		// Random commands seldom leave a restriction of deleted objects, so each store begins with one.
+		restricted := putOp(lengthen("G/restricted"), &intent.GroupSpec{Namespace: "x"}, nil)
+		restricted.State = &intent.ObjectState{Restrictions: []intent.Path{"placements/x"}}
+		from := mustApply(rt, seededSet(rt), transaction(restricted))
+		if len(from.StateOf(from.Get(restricted.Path)).Restrictions) == 0 {
+			rt.Fatal("the group has no restriction")
+		}
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			from, _, _ = from.Apply(randomCommand(rt))
 		}
@@ -36,7 +41,6 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 				if err := state.Validate(o.Path); err != nil {
 					rt.Fatalf("the state of %s: %v", o.Path, err)
 				}
-				restrictions += len(state.Restrictions)
 				ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: o, State: state})
 			}
 		}
@@ -45,7 +49,4 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 			rt.Fatalf("(-from +to):\n%s", diff)
 		}
 	})
-	if restrictions == 0 {
-		t.Error("no store had a restriction of deleted objects")
-	}
 }
