@@ -1,7 +1,10 @@
 package intentapi_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"log/slog"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,8 +15,12 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -280,4 +287,283 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	root.must(204, "DELETE", "/v2/role-bindings/installer", "")
 	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
 	diff(t, "status", 403, (<-held).status)
+}
+
+// startWithAccess starts an API that authenticates callers, with the fleet that all
+// tests use, and a caller for each role.
+func startWithAccess(t *testing.T, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
+	t.Helper()
+	issuer = accesstest.NewIssuer(t)
+	s = start(t, append([]func(*intentapi.Config, *raftstore.Config){func(c *intentapi.Config, _ *raftstore.Config) {
+		verifier, err := access.New(access.Config{
+			Issuers: []string{issuer.URL}, Audiences: []string{accesstest.Audience}, Admins: []string{issuer.URL + "#root"},
+			Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Access = verifier
+	}}, configure...)...)
+	root := s.withToken(issuer.Token("root"))
+	root.fleet()
+	for name, role := range map[string]string{
+		"viewer": `"viewer","project":"shop"`, "viewer-elsewhere": `"viewer","project":"bank"`, "viewer-everywhere": `"viewer","project":"*"`,
+		"editor": `"editor","project":"shop"`, "editor-elsewhere": `"editor","project":"bank"`, "editor-everywhere": `"editor","project":"*"`,
+		"installer": `"installer","cluster":"acme/edge-1"`, "installer-elsewhere": `"installer","cluster":"acme/edge-2"`,
+		"edge": `"edge","cluster":"acme/edge-1"`, "edge-elsewhere": `"edge","cluster":"acme/edge-2"`,
+		"admin": `"admin"`,
+	} {
+		root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+"#"+name+`"}]}}`)
+	}
+	return s, issuer
+}
+
+// callers are the callers that startWithAccess gives a role, and others without one.
+var callers = []string{
+	"viewer", "viewer-elsewhere", "viewer-everywhere", "editor", "editor-elsewhere", "editor-everywhere",
+	"installer", "installer-elsewhere", "edge", "edge-elsewhere", "admin", "stranger",
+}
+
+// TestRoles sends every request of the OpenAPI document as every caller. A caller gets
+// the same status as an admin, or a 403. testdata/roles.txt has who may do what.
+func TestRoles(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	tokens := map[string]string{}
+	for _, name := range callers {
+		tokens[name] = issuer.Token(name)
+	}
+	root := s.withToken(issuer.Token("root"))
+	var table strings.Builder
+	paths := s.openapi.tree["paths"].(map[string]any)
+	for _, template := range slices.Sorted(maps.Keys(paths)) {
+		operations := paths[template].(map[string]any)
+		for _, method := range slices.Sorted(maps.Keys(operations)) {
+			path, body := s.openapi.example(operations[method].(map[string]any), template, method)
+			method = strings.ToUpper(method)
+			root.status(method, path, body) // the first request may change the result of the next ones
+			want := root.status(method, path, body)
+			var allowed []string
+			for _, name := range callers {
+				switch got := s.withToken(tokens[name]).status(method, path, body); got {
+				case want:
+					allowed = append(allowed, name)
+				case http.StatusForbidden:
+				default:
+					t.Errorf("%s %s as %s: %d, want %d or 403", method, path, name, got, want)
+				}
+			}
+			switch got := s.status(method, path, body); got {
+			case want:
+				allowed = append(allowed, "anybody")
+			case http.StatusUnauthorized:
+			default:
+				t.Errorf("%s %s without a credential: %d, want %d or 401", method, path, got, want)
+			}
+			fmt.Fprintf(&table, "%s %s\n\t%s\n", method, template, strings.Join(allowed, " "))
+		}
+	}
+	const file = "testdata/roles.txt"
+	golden.Check(t, file, table.String())
+}
+
+// TestOperationsStateRoles checks that every operation of the OpenAPI document has
+// x-roles, and that only the expected ones are public.
+func TestOperationsStateRoles(t *testing.T) {
+	s := start(t)
+	open := []string{}
+	for template, operations := range s.openapi.tree["paths"].(map[string]any) {
+		for method, operation := range operations.(map[string]any) {
+			security, stated := operation.(map[string]any)["security"].([]any)
+			if roles, _ := operation.(map[string]any)["x-roles"].([]any); (len(roles) == 0) != stated || len(security) > 0 {
+				t.Errorf("%s %s must state either x-roles or an empty security", method, template)
+			}
+			if stated {
+				open = append(open, template)
+			}
+		}
+	}
+	slices.Sort(open)
+	diff(t, "for anybody", []string{"/docs", "/healthz", "/openapi.json", "/openapi.yaml", "/readyz"}, open)
+}
+
+// status sends a request and returns the status of the response. A refusal must give a
+// reason.
+func (s *server) status(method, path, body string) int {
+	s.t.Helper()
+	resp, err := s.open(s.t.Context(), method, path, body)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden {
+		var problem map[string]any
+		if err := json.NewDecoder(resp.Body).Decode(&problem); err != nil || problem["detail"] == "" {
+			s.t.Errorf("%s %s: %d without a reason: %v", method, path, resp.StatusCode, err)
+		}
+	}
+	return resp.StatusCode
+}
+
+// example makes a request of an operation from the examples in the OpenAPI document,
+// for the fleet that all tests use. It is a dry run if the operation has one.
+func (c *openapiChecker) example(operation map[string]any, template, method string) (path, body string) {
+	path = strings.NewReplacer("{provider}", "acme", "{cluster}", "edge-1", "{project}", "shop", "{compositeApp}", "store", "{version}", "v1",
+		"{group}", "production", "{tg}", "traffic", "{inbound}", "basket", "{client}", "web", "{ap}", "read", "{binding}", "viewer",
+		"{", "", "}", "").Replace(template)
+	name := path[strings.LastIndexByte(path, '/')+1:]
+	parameters, _ := operation["parameters"].([]any)
+	for _, p := range parameters {
+		if p, _ := c.resolve(p); p["name"] == "dryRun" {
+			path += "?dryRun=true"
+		}
+	}
+	if operation["requestBody"] == nil {
+		return path, ""
+	}
+	request, _ := c.resolve(operation["requestBody"])
+	media, ok := request["content"].(map[string]any)["application/json"].(map[string]any)
+	if !ok {
+		return path, ""
+	}
+	_, schema := c.resolve(media["schema"])
+	examples, _ := media["examples"].(map[string]any)
+	if method == "put" {
+		examples = c.tree["components"].(map[string]any)["examples"].(map[string]any)
+		examples = map[string]any{"": examples[schema[strings.LastIndexByte(schema, '/')+1:]]}
+	}
+	if len(examples) == 0 {
+		return path, "{}"
+	}
+	example, _ := c.resolve(examples[slices.Sorted(maps.Keys(examples))[0]])
+	value := example["value"]
+	if object := maps.Clone(value.(map[string]any)); method == "put" && object["metadata"] != nil {
+		object["metadata"] = map[string]any{"name": name}
+		value = object
+	}
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err) // it was JSON
+	}
+	return path, string(text)
+}
+
+// startLagging starts an API whose node can be behind, with a clock that the test
+// sets.
+func startLagging(t *testing.T) (store *faultyStore, passed *atomic.Int64, caller func(name string) *server) {
+	t.Helper()
+	store, passed = &faultyStore{}, &atomic.Int64{}
+	begin := time.Now()
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.Store = store
+		c.Now = func() time.Time { return begin.Add(time.Duration(passed.Load())) }
+	})
+	return store, passed, func(name string) *server { return s.withToken(issuer.Token(name)) }
+}
+
+// TestWriteAfterRoleRemoval sends every write of the OpenAPI document to a node that does
+// not know yet that the caller has lost its role. Each must be refused, because a write
+// needs the role at the time when it is applied.
+func TestWriteAfterRoleRemoval(t *testing.T) {
+	store, _, caller := startLagging(t)
+	root := caller("root")
+	caller("viewer").must(200, "GET", inboundPath, "") // from now on, the node trusts the roles that it knows
+	paths := root.openapi.tree["paths"].(map[string]any)
+	for _, template := range slices.Sorted(maps.Keys(paths)) {
+		operations := paths[template].(map[string]any)
+		for _, method := range slices.Sorted(maps.Keys(operations)) {
+			operation := operations[method].(map[string]any)
+			if method == "get" {
+				continue
+			}
+			path, body := root.writeExample(operation, template, method)
+			method = strings.ToUpper(method)
+			role := strings.Replace(operation["x-roles"].([]any)[0].(string), ":*", "-everywhere", 1)
+			binding := "/v2/role-bindings/" + role
+			lost := root.must(200, "GET", binding, "").body
+
+			store.paused.Store(store.Store.Set())
+			if _, err := store.Store.Propose(t.Context(), state.Command{
+				Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: intent.Path(binding)}},
+			}); err != nil {
+				t.Fatal(err)
+			}
+			before := store.Store.Set().Revision()
+			var headers []string
+			if method == "PATCH" {
+				headers = []string{"Content-Type: application/apply-patch+yaml"}
+			}
+			r := caller(role).do(method, path, body, headers...)
+			if r.status != 403 || !strings.Contains(r.body, "may not do this: the role") {
+				t.Errorf("%s %s, by a caller that has lost the role %s: status %d, want 403 for the missing role: %s"+
+					"If the handler proposes no command, it must call authorizeLatest. If the example is at fault, see writeExample.",
+					method, path, role, r.status, r.body)
+			}
+			diff(t, "revision", before, store.Store.Set().Revision())
+			store.paused.Store(nil)
+			root.must(201, "PUT", binding, lost)
+		}
+	}
+}
+
+// writeExample returns a request that would succeed in the fleet that all tests use: the
+// example in the OpenAPI document, or another one where the document has none that fits.
+func (s *server) writeExample(operation map[string]any, template, method string) (path, body string) {
+	s.t.Helper()
+	path, body = s.openapi.example(operation, template, method)
+	path = strings.TrimSuffix(path, "?dryRun=true")
+	object, isRollback := strings.CutSuffix(path, "/rollback")
+	switch {
+	case isRollback:
+		if s.status("GET", object, "") == 404 {
+			item := strings.TrimSuffix(template, "/rollback")
+			put := s.openapi.tree["paths"].(map[string]any)[item].(map[string]any)["put"].(map[string]any)
+			_, example := s.openapi.example(put, item, "put")
+			s.must(201, "PUT", object, example)
+		}
+		body = `{"resourceVersion":` + s.must(200, "GET", object, "").header.Get("ETag") + `}`
+	case strings.HasSuffix(template, "/labels/{clusterLabel}"):
+		s.do("PUT", clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`)
+		path, body = clustersPath+"/edge-1/labels/core", `{"clusterLabel":"core"}`
+	case strings.HasSuffix(template, "/app-intents/{appIntent}"):
+		path, body = intentsPath+"/placements/app-intents/basket", `{"metadata":{"name":"basket"},"spec":{"app":"basket","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-1"}]}}}`
+	case method == "patch": // takes the same fields as a PUT
+		put := s.openapi.tree["paths"].(map[string]any)[template].(map[string]any)["put"].(map[string]any)
+		_, body = s.openapi.example(put, template, "put")
+		path += "?fieldManager=test&force=true"
+	case template == "/v2/transactions":
+		body = tx(op("DELETE", accessPath)) // the example needs an admin
+	case template == "/v2/relay-authority":
+		body = relayAuthorityBody(s.t, newRelayAuthority(s.t))
+	case template == "/v2/backup":
+		path += "?store=" + s.store.Set().StoreID()
+		body = s.must(200, "GET", "/v2/backup", "").body
+	}
+	return path, body
+}
+
+// TestReadAfterRoleRemoval checks that a node that is behind answers a caller that has
+// lost its role for at most MaxRoleAge, and then refuses callers whose roles it can't
+// check.
+func TestReadAfterRoleRemoval(t *testing.T) {
+	store, passed, caller := startLagging(t)
+	root, viewer := caller("root"), caller("viewer")
+	viewer.must(200, "GET", inboundPath, "")
+	store.paused.Store(store.Store.Set())
+	if _, err := store.Store.Propose(t.Context(), state.Command{
+		Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: "/v2/role-bindings/viewer"}},
+	}); err != nil {
+		t.Fatal(err)
+	}
+	store.cutOff.Store(true)
+	maxAge := intentapi.DefaultConfig().MaxRoleAge
+	passed.Add(int64(maxAge - time.Second))
+	viewer.must(200, "GET", inboundPath, "")
+	passed.Add(int64(time.Second))
+	r := viewer.must(503, "GET", inboundPath, "")
+	diff(t, "Retry-After", "5", r.header.Get("Retry-After"))
+	root.must(200, "GET", inboundPath, "")
+	viewer.must(200, "GET", "/metrics", "")
+
+	store.cutOff.Store(false)
+	viewer.must(403, "GET", inboundPath, "")
 }

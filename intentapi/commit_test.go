@@ -2,6 +2,7 @@ package intentapi_test
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -63,4 +64,168 @@ func TestStoreErrors(t *testing.T) {
 		f.propose = func() error { return c.err }
 		diff(t, c.err.Error(), parse(t, c.want), s.must(c.status, "POST", clustersPath, `{"metadata":{"name":"edge-1"}}`).problem(t))
 	}
+}
+
+// warnings returns the warnings of a response, nil if it has none.
+func (r reply) warnings(t testing.TB) any { return r.member(t, "warnings") }
+
+// TestWarnings checks that every kind of write returns the warnings, and that the
+// status has them until the cause is gone.
+func TestWarnings(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	diff(t, "status of a sound fleet", parse(t, `[]`), s.must(200, "GET", inboundPath+"/status", "").warnings(t))
+	diff(t, "status of its cluster", parse(t, `[]`), s.must(200, "GET", edge1+"/status", "").warnings(t))
+
+	const text = "authorization of the service is open, so this access point has no effect: everybody may call"
+	said := []any{"access point web/read: " + text}
+	open := strings.Replace(inboundBody, `"port"`, `"authorization":"open","port"`, 1)
+	diff(t, "dry run", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
+	diff(t, "replaced", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
+	diff(t, "sent again", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
+	diff(t, "unchanged", any(said), s.must(200, "PUT", inboundPath, open).warnings(t))
+	diff(t, "dry run of what is there", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
+	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", inboundPath, `,"body":`+open))).warnings(t))
+	want := []any{map[string]any{"intent": accessPath, "message": text}}
+	for _, path := range []string{inboundPath, accessPath, groupPath, tgPath, edge1} {
+		diff(t, "status of "+path, any(want), s.must(200, "GET", path+"/status", "").warnings(t))
+	}
+
+	mended := s.must(200, "PUT", inboundPath, inboundBody)
+	diff(t, "mended", nil, mended.warnings(t))
+	diff(t, "status of what is mended", parse(t, `[]`), s.must(200, "GET", inboundPath+"/status", "").warnings(t))
+	diff(t, "GET", nil, s.must(200, "GET", inboundPath, "").warnings(t))
+}
+
+// TestWarningsAboutMissingObjects checks that a write names what some clusters can't
+// get, and that the number of warnings is bounded.
+func TestWarningsAboutMissingObjects(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	r := s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
+	diff(t, "a lost gateway", any([]any{
+		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 no longer has an address of its east-west gateway: the last known one is kept",
+		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-1: this cluster no longer has an east-west gateway: the last known one is kept",
+	}), r.warnings(t))
+
+	var ops []string
+	for i := range 120 {
+		name := fmt.Sprintf("lone-%03d", i)
+		ops = append(ops, op("PUT", inboundsPath+"/"+name, `,"body":{"metadata":{"name":"`+name+`"},"spec":{"app":"lone","appLabel":"a=b","serviceName":"`+name+`","port":1,"protocol":"TCP"}}`))
+	}
+	warnings := s.must(200, "POST", "/v2/transactions", tx(ops...)).warnings(t).([]any)
+	if len(warnings) != 101 {
+		t.Fatalf("%d warnings", len(warnings))
+	}
+	diff(t, "first", any("inbound intent lone-000: the service runs on no cluster: place app lone in its deployment intent group"), warnings[0])
+	diff(t, "last", any("and 20 more: see the status of each intent"), warnings[100])
+}
+
+// TestEachWarning checks each warning in the response to a create, a replace and a dry
+// run, and in the status of the intent.
+func TestEachWarning(t *testing.T) {
+	const tcpPath = inboundsPath + "/db"
+	rule := func(name, spec string) string { return `{"metadata":{"name":"` + name + `"},"spec":` + spec + `}` }
+	for _, test := range []struct {
+		name             string
+		before           []string // collections and bodies, in pairs
+		collection, body string
+		intent, message  string    // of the warning
+		other            [2]string // intent and message of another one that follows
+	}{
+		{
+			name:       "a client in a cluster without an east-west gateway",
+			before:     []string{clustersPath, `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`, groupsPath, `{"metadata":{"name":"callers"},"spec":{"namespace":"callers","placements":[{"app":"cli","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]}],"serviceAccounts":{"cli":"cli"}}}`},
+			collection: inboundPath + "/clients",
+			body:       `{"metadata":{"name":"cli"},"spec":{"app":"cli","appLabel":"app=cli","namespaces":[],"cidrs":[],"group":{"project":"shop","compositeApp":"store","version":"v1","group":"callers"}}}`,
+			intent:     inboundPath + "/clients/cli",
+			message:    "its app runs on acme/edge-3, where no east-west gateway is known: its calls work, but other clusters can't call services there",
+		},
+		{
+			name:       "a service with no placement",
+			collection: inboundsPath,
+			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,
+			intent:     inboundsPath + "/lone",
+			message:    "the service runs on no cluster: place app lone in its deployment intent group",
+		},
+		{
+			name:       "a client of a service with no placement",
+			before:     []string{inboundsPath, `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`},
+			collection: inboundsPath + "/lone/clients",
+			body:       `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
+			intent:     inboundsPath + "/lone",
+			message:    "the service runs on no cluster: place app lone in its deployment intent group",
+		},
+		{
+			name: "ALLOW on a TCP service with HTTP fields",
+			before: []string{
+				inboundsPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"protocol":"TCP"}}`,
+				tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`,
+			},
+			collection: tcpPath + "/clients/web/access-points",
+			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"]}}`,
+			intent:     tcpPath + "/clients/web/access-points/read",
+			message:    "methods and paths don't exist in a TCP or TLS service, so this access point allows nothing: set the service's protocol to HTTP if it speaks that, or give ports, or only * for url and access",
+		},
+		{
+			name:       "ALLOW on a TCP port with HTTP fields",
+			before:     []string{inboundsPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"protocol":"TCP"}}`, tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
+			collection: tcpPath + "/clients/web/access-points",
+			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"],"ports":[5432]}}`,
+			intent:     tcpPath + "/clients/web/access-points/read",
+			message:    "methods and paths have no effect on TCP and TLS ports: every call is allowed on ports 5432",
+		},
+		{
+			name:       "a route that shadows another",
+			before:     []string{inboundPath + "/routing-rules", rule("narrow", `{"match":[{"path":{"prefix":"/v1/items"}}],"timeout":"1s"}`)},
+			collection: inboundPath + "/routing-rules",
+			body:       rule("wide", `{"priority":10,"match":[{"path":{"prefix":"/v1"}}],"timeout":"2s"}`),
+			intent:     inboundPath + "/routing-rules/narrow",
+			other:      [2]string{inboundPath + "/routing-rules/wide", "no call reaches routing rule narrow, because this rule comes first and matches every call that it matches"},
+			message:    "no call reaches it: routing rule wide comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific",
+		},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			s := start(t)
+			s.fleet()
+			for i := 0; i < len(test.before); i += 2 {
+				s.must(201, "POST", test.before[i], test.before[i+1])
+			}
+			var written struct{ Metadata struct{ Name string } }
+			parseInto(t, test.body, &written)
+			path, warnings := test.collection+"/"+written.Metadata.Name, [][2]string{{test.intent, test.message}}
+			if test.other[0] != "" {
+				warnings = append(warnings, test.other)
+			}
+			var said []any
+			for _, w := range warnings {
+				p := intent.Path(w[0])
+				said = append(said, p.Kind().Noun()+" "+p.Name()+": "+w[1])
+			}
+			diff(t, "dry run of POST", any(said), s.must(200, "POST", test.collection+"?dryRun=true", test.body).warnings(t))
+			diff(t, "dry run of PUT", any(said), s.must(200, "PUT", path+"?dryRun=true", test.body).warnings(t))
+			diff(t, "POST", any(said), s.must(201, "POST", test.collection, test.body).warnings(t))
+			s.must(204, "DELETE", path, "")
+			diff(t, "PUT", any(said), s.must(201, "PUT", path, test.body).warnings(t))
+			for _, w := range warnings {
+				want := any([]any{map[string]any{"intent": w[0], "message": w[1]}})
+				diff(t, "status of "+w[0], want, s.must(200, "GET", w[0]+"/status", "").warnings(t))
+			}
+		})
+	}
+}
+
+// TestDeletionWarnings checks that a deletion which affects who may call a service
+// returns warnings, although its response has no body.
+func TestDeletionWarnings(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	r := s.must(204, "DELETE", accessPath, "")
+	diff(t, "warnings", []string{
+		`299 - "client web: it has no ALLOW access point, so it may call nothing: declare one, with * for url and access if it may call everything"`,
+	}, r.header.Values("Warning"))
+	r = s.must(204, "DELETE", inboundPath+"?cascade=true", "")
+	diff(t, "warnings", []string{
+		`299 - "inbound intent basket: it is deleted, and the policies that limited its callers with it: from now on everybody inside the mesh may call the service"`,
+	}, r.header.Values("Warning"))
 }

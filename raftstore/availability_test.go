@@ -110,3 +110,28 @@ func TestAvailableWithFullDisk(t *testing.T) {
 		}
 	})
 }
+
+// TestDegraded isolates all members. WaitCurrent must wait for a leader, and return without
+// one after degradedAfter.
+func TestDegraded(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		if err := all[0].WaitCurrent(t.Context()); err != nil || all[0].Degraded() != nil {
+			t.Fatalf("with a leader: %v, %v", err, all[0].Degraded())
+		}
+		isolate(w, "a", "b", "c")
+		start := time.Now()
+		if err := all[1].WaitCurrent(t.Context()); err != nil {
+			t.Error(err)
+		}
+		if took := time.Since(start); took < degradedAfter || took > 2*degradedAfter {
+			t.Errorf("without a leader it waited for %s, want some %s", took, degradedAfter)
+		}
+		if all[1].Degraded() == nil {
+			t.Error("the node does not say that it is degraded")
+		}
+		isolate(w)
+		wait.True(t, "it has a leader again", func() bool { return all[1].Degraded() == nil })
+		mustPropose(t, all[1], cluster("a"))
+	})
+}

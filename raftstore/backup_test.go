@@ -9,9 +9,6 @@ import (
 	"sync"
 	"testing"
 	"testing/iotest"
-	"time"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -101,77 +98,6 @@ func TestBackupUnderLoad(t *testing.T) {
 	stop()
 	writers.Wait()
 	checkRestart(t, s, c)
-}
-
-// TestRestoreInParts cancels a restore of many parts, with snapshots in between, and
-// then completes one. Nothing may be restored in part.
-func TestRestoreInParts(t *testing.T) {
-	c := testConfig(t.TempDir())
-	c.SnapshotThreshold, c.SnapshotInterval = 2, 20*time.Millisecond
-	s := mustBeReady(t, c)
-	mustPropose(t, s, cluster("gone"))
-	backup := state.NewSet()
-	for start := 0; start < 5000; start += intent.MaxOps {
-		var some []string
-		for i := start; i < min(5000, start+intent.MaxOps); i++ {
-			some = append(some, fmt.Sprintf("c%06d", i))
-		}
-		next, _, err := backup.Apply(cluster(some...))
-		if err != nil {
-			t.Fatal(err)
-		}
-		backup = next
-	}
-	before := records(t, s.Set())[1:] // the header tells the time
-
-	ctx, cancel := context.WithCancel(t.Context())
-	broken := make(chan error, 1)
-	go func() {
-		_, err := s.Restore(ctx, backup, "", nil)
-		broken <- err
-	}()
-	<-s.Changed() // by the first part
-	cancel()
-	if err := <-broken; !errors.Is(err, intent.ErrUnavailable) {
-		t.Errorf("a restore that was given up: error %v, want one that says that nothing changed", err)
-	}
-	mustClose(t, s)
-	s = mustBeReady(t, c)
-	if diff := cmp.Diff(before, records(t, s.Set().WithoutPendingRestore())[1:]); diff != "" {
-		t.Errorf("after a restore that was given up (-before +after):\n%s", diff)
-	}
-
-	r, err := s.Restore(t.Context(), backup, "", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(r.Changes) != 5001 || r.Revision != s.Set().Revision() || s.Set().Get(clusterPath("gone")) != nil {
-		t.Errorf("%d changes, revision %d of %d", len(r.Changes), r.Revision, s.Set().Revision())
-	}
-	if diff := cmp.Diff(names(backup), names(s.Set())); diff != "" {
-		t.Errorf("after a restore (-backup +store):\n%s", diff)
-	}
-	checkRestart(t, s, c)
-}
-
-// TestRestoreByFollower restores an object of the largest size, by way of a follower.
-func TestRestoreByFollower(t *testing.T) {
-	a := mustBeReady(t, peerConfig(t))
-	b := mustBeReady(t, peerConfig(t, a))
-	large := cluster("large")
-	large.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-1000)
-	mustPropose(t, b, large)
-	backup := mustRead(t, b, mustBackup(t, b))
-	mustPropose(t, b, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{{Method: intent.Delete, Path: clusterPath("large")}}})
-	if _, err := b.Restore(t.Context(), backup, "", nil); err != nil {
-		t.Fatal(err)
-	}
-	mustCatchUp(t, a)
-	for _, s := range []*Store{a, b} {
-		if o := s.Set().Get(clusterPath("large")); o == nil || o.Metadata.Description != large.Ops[0].Object.Metadata.Description {
-			t.Errorf("after the restore it is %v", o)
-		}
-	}
 }
 
 func TestReadBackupErrors(t *testing.T) {

@@ -80,28 +80,6 @@ func replicaConfig(t *testing.T, w *memoryNetwork, host string, hosts ...string)
 	return c
 }
 
-// TestBootstrapNeedsAllAddresses checks that a node does not start if it could get a
-// store that a later bootstrap would not look for.
-func TestBootstrapNeedsAllAddresses(t *testing.T) {
-	for _, test := range []struct {
-		name   string
-		join   []string
-		expect int
-		want   string
-	}{
-		{"one name for one node", []string{"all"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
-		{"one name for three nodes", []string{"all"}, 3, "field Join must have an address for each of the 3 nodes that BootstrapExpect counts, has 1"},
-		{"a node beyond the list", []string{"a"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
-		{"a part of the list", []string{"a", "b", "c"}, 1, "field Join must have an address for each of the 1 nodes that BootstrapExpect counts, has 3"},
-	} {
-		c := hostConfig(t, newMemoryNetwork(1, time.Millisecond), "b", test.join...)
-		c.BootstrapExpect = test.expect
-		if err := c.Validate(); fmt.Sprint(err) != test.want {
-			t.Errorf("%s: error %v, want %s", test.name, err, test.want)
-		}
-	}
-}
-
 // TestNoSecondStore grows a store from one node to three, and stops all of them. Then some
 // lose their disks, and start long before those that still have the store. They must wait,
 // and then take that store for theirs, even if it has lost its majority.
@@ -172,18 +150,37 @@ func TestScaleUpBeforeFirstNode(t *testing.T) {
 	}
 }
 
-// TestJoinWhileLookupHangs lets a node join although the name of another one, which is
-// away, gets no answer from DNS.
-func TestJoinWhileLookupHangs(t *testing.T) {
+// TestBootstrapTogether starts three new nodes at once. They must bootstrap one store.
+func TestBootstrapTogether(t *testing.T) {
 	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		mustBeReady(t, hostConfig(t, w, "b"))
-		c := replicaConfig(t, w, "c", "a", "b", "c")
-		c.network.Lookup = func(ctx context.Context, host string) ([]string, error) {
-			if host == "a" {
-				<-ctx.Done()
-			}
-			return []string{host}, ctx.Err()
+		var all []*Store
+		for _, host := range []string{"a", "b", "c"} {
+			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
 		}
-		mustBeReady(t, c)
+		for _, s := range all {
+			waitReady(t, s)
+			if s.Set().StoreID() != all[0].Set().StoreID() {
+				t.Errorf("stores %s and %s", s.Set().StoreID(), all[0].Set().StoreID())
+			}
+		}
+		wait.True(t, "all vote", func() bool { return len(voters(t, all[0])) == 5 })
+	})
+}
+
+// TestBootstrapWithReadReplica bootstraps a store while a read replica, which has the
+// lowest id, waits for one.
+func TestBootstrapWithReadReplica(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		replica := hostConfig(t, w, "d", "all")
+		replica.ReadReplica = true
+		setNodeID(t, replica.Dir, strings.Repeat("0", 32))
+		all := []*Store{mustOpen(t, replica)}
+		for _, host := range []string{"a", "b", "c"} {
+			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
+		}
+		for _, s := range all {
+			waitReady(t, s)
+		}
+		wait.True(t, "all others vote", func() bool { return len(voters(t, all[0])) == 5 })
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"iter"
 	"log/slog"
 	"math/rand/v2"
 	"os"
@@ -20,27 +19,6 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
-
-// rounds counts up to short, or runs for as long as TEST_DURATION says.
-func rounds(t *testing.T, short int) iter.Seq[int] {
-	t.Helper()
-	long := os.Getenv("TEST_DURATION")
-	if long == "" {
-		return func(yield func(int) bool) {
-			for i := 0; i < short && yield(i); i++ {
-			}
-		}
-	}
-	d, err := time.ParseDuration(long)
-	if err != nil {
-		t.Fatalf("TEST_DURATION: %v", err)
-	}
-	end := time.Now().Add(d)
-	return func(yield func(int) bool) {
-		for i := 0; time.Now().Before(end) && yield(i); i++ {
-		}
-	}
-}
 
 // usedDir makes a data directory with two snapshots and a log of small and large
 // entries. The log reaches back to the older snapshot, or only to the newer one.

@@ -1,16 +1,22 @@
 package raftstore
 
 import (
+	"bytes"
+	"crypto/rand"
+	"encoding/base64"
 	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/meshwright/meshwright/internal/state"
-
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
@@ -133,33 +139,176 @@ func TestRemoveUnfinishedSnapshot(t *testing.T) {
 	}
 }
 
-func TestAddressInUse(t *testing.T) {
-	s := mustBeReady(t, testConfig(t.TempDir()))
-	c := testConfig(t.TempDir())
-	c.Addr = s.Address()
-	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), c.Addr) {
-		t.Errorf("error %v, want one that names the address", err)
-	}
-	c.Addr = "127.0.0.1:0"
-	mustBeReady(t, c) // the failed Open let go of the directory
+// newKey returns an encryption key as it is written in a file of keys.
+func newKey() string {
+	secret := make([]byte, 32)
+	rand.Read(secret)
+	return base64.StdEncoding.EncodeToString(secret)
 }
 
-func TestConfigValidate(t *testing.T) {
-	for field, spoil := range map[string]func(*Config){
-		"Dir":              func(c *Config) { c.Dir = "" },
-		"Addr":             func(c *Config) { c.Addr = "" },
-		"DiskTimeout":      func(c *Config) { c.DiskTimeout = 0 },
-		"HeartbeatTimeout": func(c *Config) { c.ElectionTimeout = 0 }, // raft's name
-		"SnapshotInterval": func(c *Config) { c.SnapshotInterval = 0 },
-		"Settings":         func(c *Config) { c.Settings.HostSuffix = "-" },
-	} {
+// keyFile writes a file of keys and returns its path.
+func keyFile(t testing.TB, keys ...string) string {
+	t.Helper()
+	return testfile.Temp(t, strings.Join(keys, "\n")+"\n")
+}
+
+// filesWith lists the files below a directory that contain a text.
+func filesWith(t testing.TB, dir, text string) []string {
+	t.Helper()
+	var out []string
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(path)
+		if bytes.Contains(data, []byte(text)) {
+			out = append(out, filepath.Base(path))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// TestEncryptedDirectory writes a secret with and without a key. With a key, neither the
+// data directory nor a backup may show it.
+func TestEncryptedDirectory(t *testing.T) {
+	const secret = "q7Zk1vX0pR8sT3uW5yB2nD4fG6hJ9kL"
+	for _, encrypted := range []bool{false, true} {
 		c := testConfig(t.TempDir())
-		if err := c.Validate(); err != nil {
+		var want []string
+		if encrypted {
+			c.EncryptionKeyFile = keyFile(t, newKey())
+		} else {
+			want = []string{"raft.db", "state.bin"}
+		}
+		s := mustBeReady(t, c)
+		write := cluster("a")
+		write.Ops[0].Object.Metadata.Description = secret
+		mustPropose(t, s, write)
+		snapshotNow(t, s)
+		mustPropose(t, s, cluster("b"))
+		before := records(t, s.Set())
+		backup := mustBackup(t, s)
+		if bytes.Contains(backup, []byte(secret)) == encrypted {
+			t.Errorf("encrypted %t: the secret can be read in a backup: %t", encrypted, encrypted)
+		}
+		mustClose(t, s)
+		if diff := cmp.Diff(want, filesWith(t, c.Dir, secret)); diff != "" {
+			t.Errorf("encrypted %t: files that show the secret (-want +got):\n%s", encrypted, diff)
+		}
+		s = mustBeReady(t, c)
+		if diff := cmp.Diff(before, records(t, s.Set())); diff != "" {
+			t.Errorf("encrypted %t: after a restart (-before +after):\n%s", encrypted, diff)
+		}
+		if _, err := s.Restore(t.Context(), mustRead(t, s, backup), "", nil); err != nil {
+			t.Error(err)
+		}
+		mustClose(t, s)
+	}
+}
+
+// TestMembersWithDifferentKeys connects members that have keys of their own, or none.
+func TestMembersWithDifferentKeys(t *testing.T) {
+	config := peerConfig(t)
+	config.EncryptionKeyFile = keyFile(t, newKey())
+	a := mustBeReady(t, config)
+	mustPropose(t, a, cluster("a"))
+	short := a.raft.ReloadableConfig()
+	short.TrailingLogs = 0 // so that the others can't do without the snapshot
+	if err := a.raft.ReloadConfig(short); err != nil {
+		t.Fatal(err)
+	}
+	snapshotNow(t, a)
+	for _, key := range []string{"", keyFile(t, newKey())} {
+		config := peerConfig(t, a)
+		config.EncryptionKeyFile = key
+		b := mustBeReady(t, config)
+		mustPropose(t, b, cluster(uniqueName()))
+		mustCatchUp(t, b)
+		if diff := cmp.Diff(records(t, a.Set()), records(t, b.Set())); diff != "" {
+			t.Errorf("set (-a +b):\n%s", diff)
+		}
+	}
+}
+
+// writeSecret makes a data directory with a secret in its log, among deleted log
+// entries, and in a snapshot.
+func writeSecret(t *testing.T, c Config, secret string) []string {
+	t.Helper()
+	s := mustBeReady(t, c)
+	for i := range 3 {
+		write := cluster(fmt.Sprint("c", i))
+		write.Ops[0].Object.Metadata.Description = secret
+		mustPropose(t, s, write)
+		if i == 0 {
+			short := s.raft.ReloadableConfig()
+			short.TrailingLogs = 0
+			if err := s.raft.ReloadConfig(short); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if i < 2 {
+			snapshotNow(t, s)
+		}
+	}
+	defer mustClose(t, s)
+	return records(t, s.Set())[1:]
+}
+
+// TestRotateKey gives a node without encryption a key, then another one. It must not
+// start without the right key.
+func TestRotateKey(t *testing.T) {
+	const secret = "q7Zk1vX0pR8sT3uW5yB2nD4fG6hJ9kL"
+	c := testConfig(t.TempDir())
+	want := writeSecret(t, c, secret)
+	if diff := cmp.Diff([]string{"raft.db", "state.bin", "state.bin"}, filesWith(t, c.Dir, secret)); diff != "" {
+		t.Fatalf("files that show the secret (-want +got):\n%s", diff)
+	}
+	one, two := newKey(), newKey()
+	idOf := func(key string) string {
+		keys, err := archive.ReadKeyring(keyFile(t, key))
+		if err != nil {
 			t.Fatal(err)
 		}
-		spoil(&c)
-		if _, err := Open(c); err == nil || !strings.Contains(err.Error(), field) {
-			t.Errorf("%s: error %v, want one that names the field", field, err)
+		return keys.CurrentKeyID()
+	}
+	for i, step := range []struct {
+		keys []string
+		want string // "" when it starts
+	}{
+		{[]string{one}, ""},
+		{nil, "encrypted with key " + idOf(one)},
+		{[]string{two}, "encrypted with key " + idOf(one)},
+		{[]string{two, one}, ""},
+		{[]string{two}, ""},
+		{[]string{one}, "encrypted with key " + idOf(two)},
+	} {
+		c.EncryptionKeyFile = ""
+		if len(step.keys) > 0 {
+			c.EncryptionKeyFile = keyFile(t, step.keys...)
 		}
+		if i == 3 { // the remains of a crash during the copy
+			testfile.Write(t, filepath.Join(c.Dir, logstore.FileName+".tmp"), secret)
+		}
+		if step.want != "" {
+			if _, err := Open(c); err == nil || !strings.Contains(err.Error(), step.want) || !strings.Contains(err.Error(), "--encryption-key-file") {
+				t.Errorf("step %d: error %v, want %s", i, err, step.want)
+			}
+			continue
+		}
+		s := mustBeReady(t, c)
+		if diff := cmp.Diff(want, records(t, s.Set())[1:]); diff != "" {
+			t.Errorf("step %d (-want +got):\n%s", i, diff)
+		}
+		mustClose(t, s)
+		if found := filesWith(t, c.Dir, secret); len(found) > 0 {
+			t.Errorf("step %d: the secret can be read in %v", i, found)
+		}
+	}
+	if _, err := os.Stat(filepath.Join(c.Dir, logstore.FileName+".tmp")); !os.IsNotExist(err) {
+		t.Errorf("a copy was left: %v", err)
 	}
 }

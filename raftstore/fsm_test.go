@@ -1,10 +1,8 @@
 package raftstore
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -14,8 +12,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/internal/testing/testfile"
-	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 func entry(t testing.TB, c state.Command) *raft.Log {
@@ -121,82 +117,6 @@ func TestUnknownEntryFailsNode(t *testing.T) {
 	}
 	if err := s.WaitReady(t.Context()); !errors.Is(err, state.ErrUnknownCommand) {
 		t.Errorf("WaitReady says %v", err)
-	}
-}
-
-// damageNewestSnapshot flips a bit in the newest snapshot, and returns the last entry
-// in it.
-func damageNewestSnapshot(t *testing.T, dir string) uint64 {
-	t.Helper()
-	const kept = 2 // snapshots
-	files, err := raft.NewFileSnapshotStoreWithLogger(dir, kept, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	metas, err := files.List()
-	if err != nil || len(metas) != kept {
-		t.Fatalf("snapshots %v, %v; want %d", metas, err, kept)
-	}
-	path := filepath.Join(dir, "snapshots", metas[0].ID, "state.bin")
-	data := []byte(testfile.Read(t, path))
-	data[len(data)/2] ^= 1
-	testfile.Write(t, path, data)
-	return metas[0].Index
-}
-
-func TestDamagedSnapshot(t *testing.T) {
-	c := testConfig(t.TempDir())
-	s := mustBeReady(t, c)
-	snapshotAfter := func(name string) {
-		for _, n := range []string{"1", "2", "3", "4", "5"} {
-			mustPropose(t, s, cluster(name+n))
-		}
-		snapshotNow(t, s)
-	}
-	snapshotAfter("a")
-	snapshotAfter("b")
-	mustPropose(t, s, cluster("c"))
-	want := records(t, s.Set())
-	mustClose(t, s)
-	end := damageNewestSnapshot(t, c.Dir)
-
-	// The log reaches back to the older snapshot: nothing is lost.
-	s = mustBeReady(t, c)
-	if diff := cmp.Diff(want, records(t, s.Set())); diff != "" {
-		t.Errorf("set from the older snapshot (-want +got):\n%s", diff)
-	}
-	if txs, ok := s.Since(5); !ok || len(txs) != 6 {
-		t.Errorf("Since(5) gives %d transactions, %t: it was not the older snapshot", len(txs), ok)
-	}
-	mustClose(t, s)
-
-	// It does not any more: the older snapshot must not be taken.
-	log, err := logstore.Open(c.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(log.DeleteRange(1, end), log.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if _, err = Open(c); err == nil || !strings.Contains(err.Error(), "CRC mismatch") {
-		t.Errorf("Open says %v, want that the snapshot does not match its checksum", err)
-	}
-}
-
-func TestCloseDuringSnapshot(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	f := newFSM(ctx, testConfig(t.TempDir()), newMetrics(nil), nil)
-	snap, err := f.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cancel()
-	sink, err := raft.NewInmemSnapshotStore().Create(1, 1, 1, raft.Configuration{}, 1, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := snap.Persist(sink); !errors.Is(err, context.Canceled) {
-		t.Errorf("error %v, want that of the context", err)
 	}
 }
 

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"maps"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -265,4 +267,106 @@ func stuck(part []porcupine.Operation, info porcupine.LinearizationInfo) string 
 		fmt.Fprintf(&b, "client %d, %d to %d: %s\n", op.ClientId, op.Call, op.Return, register.DescribeOperation(op.Input, op.Output))
 	}
 	return b.String()
+}
+
+var (
+	histories   = flag.Int("histories", 20, "how many random histories TestHistories makes")
+	historySeed = flag.Uint64("history-seed", 0, "make this history alone, with the nodes' logs")
+)
+
+// historyLasts is how long clients work.
+const historyLasts = 6 * time.Second
+
+// runHistory lets clients work with a store of three or five nodes while faults happen,
+// and returns their operations.
+func runHistory(t *testing.T, seed uint64, broken fault) *history {
+	t.Helper()
+	h := &history{}
+	withRig(t, seed, 5*time.Millisecond, func(t *testing.T, f *rig, must func(error)) {
+		must(f.start("n0:1"))
+		for i := range []int{2, 2, 4}[f.random.IntN(3)] {
+			must(f.start(fmt.Sprintf("n%d:1", i+1), "n0:1"))
+		}
+		for _, s := range f.nodes() {
+			waitReady(t, s)
+		}
+		ctx, stop := context.WithTimeout(t.Context(), historyLasts)
+		defer stop()
+		var clients sync.WaitGroup
+		for id := range 3 {
+			c := &client{history: h, id: id, random: rand.New(rand.NewPCG(seed, uint64(id+2))), nodes: f.nodes, broken: broken, seen: map[string]*intent.Object{}}
+			clients.Go(func() { c.run(ctx) })
+		}
+		for ctx.Err() == nil {
+			time.Sleep(time.Duration(f.random.Int64N(int64(2 * time.Second)))) // the bubble's time
+			must(f.trouble())
+		}
+		clients.Wait()
+		must(f.mend())
+		f.agree(t, h)
+	})
+	return h
+}
+
+// TestHistories lets clients read and write while random faults happen to nodes and
+// network. All operations must have an order that agrees with every client's results. A
+// failure names its seed: repeat it with -history-seed.
+func TestHistories(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
+	if *historySeed != 0 {
+		checkHistory(t, *historySeed)
+		return
+	}
+	cores := runtime.GOMAXPROCS(0)
+	var made, operations atomic.Int64
+	t.Run("all", func(t *testing.T) { // returns when the parallel ones are done
+		for core := range cores {
+			t.Run(fmt.Sprint(core), func(t *testing.T) {
+				t.Parallel()
+				for range rounds(t, (*histories+cores-1)/cores) {
+					operations.Add(int64(checkHistory(t, rand.Uint64())))
+					made.Add(1)
+				}
+			})
+		}
+	})
+	t.Logf("%d legal histories, %d operations", made.Load(), operations.Load())
+}
+
+// checkHistory makes a history, fails the test if it is not linearizable, and returns
+// its number of operations.
+func checkHistory(t *testing.T, seed uint64) int {
+	t.Helper()
+	defer func() {
+		if t.Failed() {
+			t.Logf("the seed of this history is %d", seed)
+		}
+	}()
+	h := runHistory(t, seed, sound)
+	if !h.check(t) {
+		t.Fatal("not linearizable")
+	}
+	return len(h.ops)
+}
+
+// TestHistoriesFindFaults breaks the store on purpose, to see that TestHistories would
+// notice.
+func TestHistoriesFindFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("make test-long runs this test")
+	}
+	for _, broken := range []fault{staleReads, earlyAnswers, noConditions, doubledRepeats} {
+		t.Run(string(broken), func(t *testing.T) {
+			const most = 1000
+			for n := range most {
+				if !runHistory(t, uint64(n+1), broken).check(t) {
+					t.Logf("found out by history %d", n+1)
+					return
+				}
+			}
+			t.Errorf("%d histories did not find it out", most)
+		})
+	}
 }

@@ -3,10 +3,15 @@ package raftstore
 import (
 	"context"
 	"encoding/json"
+	"fmt"
+	"iter"
 	"log/slog"
 	"os"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -14,6 +19,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // TestMain lets the test binary be the process that TestKill kills.
@@ -176,4 +183,101 @@ func names(set *state.Set) []string {
 	}
 	slices.Sort(out)
 	return out
+}
+
+// rounds counts up to short, or runs for as long as TEST_DURATION says.
+func rounds(t *testing.T, short int) iter.Seq[int] {
+	t.Helper()
+	long := os.Getenv("TEST_DURATION")
+	if long == "" {
+		return func(yield func(int) bool) {
+			for i := 0; i < short && yield(i); i++ {
+			}
+		}
+	}
+	d, err := time.ParseDuration(long)
+	if err != nil {
+		t.Fatalf("TEST_DURATION: %v", err)
+	}
+	end := time.Now().Add(d)
+	return func(yield func(int) bool) {
+		for i := 0; time.Now().Before(end) && yield(i); i++ {
+		}
+	}
+}
+
+var nameCount atomic.Int64
+
+func uniqueName() string { return fmt.Sprintf("n%d", nameCount.Add(1)) }
+
+// hostConfig returns the config of a node on a host of the network, which joins other
+// hosts.
+func hostConfig(t testing.TB, w *memoryNetwork, host string, join ...string) Config {
+	t.Helper()
+	c := testConfig(t.TempDir())
+	c.ElectionTimeout = 500 * time.Millisecond
+	c.network, c.Addr = w.of(host+port), host+port
+	for _, name := range join {
+		c.Join = append(c.Join, name+port)
+	}
+	return c
+}
+
+// port is the same on all hosts.
+const port = ":9019"
+
+// isolate cuts hosts off from all others. Without any it repairs the network.
+func isolate(w *memoryNetwork, hosts ...string) {
+	w.set([]string{"a" + port, "b" + port, "c" + port}, func(from, to string) bool {
+		return slices.Contains(hosts, strings.TrimSuffix(from, port)) || slices.Contains(hosts, strings.TrimSuffix(to, port))
+	})
+}
+
+// peerConfig returns the config of a node on loopback that joins others.
+func peerConfig(t testing.TB, join ...*Store) Config {
+	t.Helper()
+	c := testConfig(t.TempDir())
+	c.ElectionTimeout = 500 * time.Millisecond
+	for _, s := range join {
+		c.Join = append(c.Join, s.Address())
+	}
+	return c
+}
+
+// bubble runs a test with a network in memory and the clock of testing/synctest.
+func bubble(t *testing.T, test func(t *testing.T, w *memoryNetwork)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		w := newMemoryNetwork(1, time.Millisecond)
+		t.Cleanup(func() { // after the stores are closed
+			for _, host := range []string{"a", "b", "c", "d", "x", "y", "z"} {
+				w.hangUp(host + port)
+			}
+			w.carrying.Wait()
+		})
+		test(t, w)
+	})
+}
+
+// threeMembers starts a store on the hosts a, b and c, which all vote.
+func threeMembers(t *testing.T, w *memoryNetwork) []*Store {
+	t.Helper()
+	all := []*Store{mustBeReady(t, hostConfig(t, w, "a")), mustBeReady(t, hostConfig(t, w, "b", "a")), mustBeReady(t, hostConfig(t, w, "c", "a"))}
+	// A member that has not heard of the last promotion refuses its vote to the others.
+	for _, s := range all {
+		wait.True(t, "all vote, as "+s.Address()+" knows", func() bool { return voters(t, s) == "a b c" })
+	}
+	return all
+}
+
+// voters returns the hosts of the members that vote.
+func voters(t testing.TB, s *Store) string {
+	t.Helper()
+	var out []string
+	for _, m := range s.raftMembers() {
+		if _, host := transport.ParseAddress(m.Address); roleOf(m) == intent.Voter {
+			out = append(out, strings.TrimSuffix(host, port))
+		}
+	}
+	return strings.Join(out, " ")
 }

@@ -3,139 +3,19 @@ package raftstore
 import (
 	"context"
 	"errors"
-	"fmt"
+	"flag"
 	"slices"
-	"strings"
+	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
-
-// hostConfig returns the config of a node on a host of the network, which joins other
-// hosts.
-func hostConfig(t testing.TB, w *memoryNetwork, host string, join ...string) Config {
-	t.Helper()
-	c := testConfig(t.TempDir())
-	c.ElectionTimeout = 500 * time.Millisecond
-	c.network, c.Addr = w.of(host+port), host+port
-	for _, name := range join {
-		c.Join = append(c.Join, name+port)
-	}
-	return c
-}
-
-// port is the same on all hosts.
-const port = ":9019"
-
-// isolate cuts hosts off from all others. Without any it repairs the network.
-func isolate(w *memoryNetwork, hosts ...string) {
-	w.set([]string{"a" + port, "b" + port, "c" + port}, func(from, to string) bool {
-		return slices.Contains(hosts, strings.TrimSuffix(from, port)) || slices.Contains(hosts, strings.TrimSuffix(to, port))
-	})
-}
-
-// peerConfig returns the config of a node on loopback that joins others.
-func peerConfig(t testing.TB, join ...*Store) Config {
-	t.Helper()
-	c := testConfig(t.TempDir())
-	c.ElectionTimeout = 500 * time.Millisecond
-	for _, s := range join {
-		c.Join = append(c.Join, s.Address())
-	}
-	return c
-}
-
-// bubble runs a test with a network in memory and the clock of testing/synctest.
-func bubble(t *testing.T, test func(t *testing.T, w *memoryNetwork)) {
-	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		w := newMemoryNetwork(1, time.Millisecond)
-		t.Cleanup(func() { // after the stores are closed
-			for _, host := range []string{"a", "b", "c", "d", "x", "y", "z"} {
-				w.hangUp(host + port)
-			}
-			w.carrying.Wait()
-		})
-		test(t, w)
-	})
-}
-
-// threeMembers starts a store on the hosts a, b and c, which all vote.
-func threeMembers(t *testing.T, w *memoryNetwork) []*Store {
-	t.Helper()
-	all := []*Store{mustBeReady(t, hostConfig(t, w, "a")), mustBeReady(t, hostConfig(t, w, "b", "a")), mustBeReady(t, hostConfig(t, w, "c", "a"))}
-	// A member that has not heard of the last promotion refuses its vote to the others.
-	for _, s := range all {
-		wait.True(t, "all vote, as "+s.Address()+" knows", func() bool { return voters(t, s) == "a b c" })
-	}
-	return all
-}
-
-// voters returns the hosts of the members that vote.
-func voters(t testing.TB, s *Store) string {
-	t.Helper()
-	var out []string
-	for _, m := range s.raftMembers() {
-		if _, host := transport.ParseAddress(m.Address); roleOf(m) == intent.Voter {
-			out = append(out, strings.TrimSuffix(host, port))
-		}
-	}
-	return strings.Join(out, " ")
-}
-
-// TestEveryNodeTakesWrites writes through each member. All must return the same
-// results, and show the acknowledged writes.
-func TestEveryNodeTakesWrites(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		all := threeMembers(t, w)
-		var want []string
-		for i, s := range all {
-			name := fmt.Sprint("c", i)
-			want = append(want, name)
-			r := mustPropose(t, s, cluster(name))
-			if r.Revision != intent.Revision(i+1) || s.Set().Get(clusterPath(name)) != r.Objects[0] || len(r.Changes) != 1 {
-				t.Errorf("node %d answered %+v and shows %v", i, r, s.Set().Get(clusterPath(name)))
-			}
-			_, err := s.Propose(t.Context(), cluster(name))
-			var refusal *intent.Error
-			if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict {
-				t.Errorf("node %d refuses with %v", i, err)
-			}
-		}
-		for i, s := range all {
-			mustCatchUp(t, s)
-			if diff := cmp.Diff(want, names(s.Set())); diff != "" {
-				t.Errorf("node %d (-want +got):\n%s", i, diff)
-			}
-		}
-	})
-}
-
-// TestBootstrapTogether starts three new nodes at once. They must bootstrap one store.
-func TestBootstrapTogether(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		var all []*Store
-		for _, host := range []string{"a", "b", "c"} {
-			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
-		}
-		for _, s := range all {
-			waitReady(t, s)
-			if s.Set().StoreID() != all[0].Set().StoreID() {
-				t.Errorf("stores %s and %s", s.Set().StoreID(), all[0].Set().StoreID())
-			}
-		}
-		wait.True(t, "all vote", func() bool { return len(voters(t, all[0])) == 5 })
-	})
-}
 
 // memberOn returns the member on a host.
 func memberOn(t testing.TB, s *Store, host string) intent.Member {
@@ -200,74 +80,6 @@ func TestReadReplica(t *testing.T) {
 	})
 }
 
-// TestNoMajority isolates the members. Proposals and barriers must fail as unavailable,
-// until there is a majority again.
-func TestNoMajority(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		all := threeMembers(t, w)
-		isolate(w, "a", "b")
-		short, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-		defer cancel()
-		for i, s := range all {
-			if err := s.Barrier(short); !errors.Is(err, intent.ErrUnavailable) {
-				t.Errorf("node %d: barrier says %v", i, err)
-			}
-		}
-		wait.True(t, "the leader steps down", func() bool { _, id := all[0].raft.LeaderWithID(); return id == "" })
-		if _, err := all[0].Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
-			t.Errorf("a proposal that nobody could take: %v", err)
-		}
-		isolate(w)
-		mustPropose(t, all[0], cluster("b"))
-		checkClusters(t, all[0], "b")
-	})
-}
-
-// TestIsolateLeader proposes to a leader that has just been isolated. The proposal must
-// be repeated with the next leader.
-func TestIsolateLeader(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		all := threeMembers(t, w)
-		isolate(w, "a")
-		answered := make(chan error, 1)
-		go func() {
-			_, err := all[0].Propose(t.Context(), cluster("old"))
-			answered <- err
-		}()
-		mustPropose(t, all[1], cluster("new"))
-		isolate(w)
-		if err := <-answered; err != nil {
-			t.Errorf("the proposal that was cut off: %v", err)
-		}
-		checkClusters(t, all[0], "new", "old")
-	})
-}
-
-// TestDegraded isolates all members. WaitCurrent must wait for a leader, and return without
-// one after degradedAfter.
-func TestDegraded(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		all := threeMembers(t, w)
-		if err := all[0].WaitCurrent(t.Context()); err != nil || all[0].Degraded() != nil {
-			t.Fatalf("with a leader: %v, %v", err, all[0].Degraded())
-		}
-		isolate(w, "a", "b", "c")
-		start := time.Now()
-		if err := all[1].WaitCurrent(t.Context()); err != nil {
-			t.Error(err)
-		}
-		if took := time.Since(start); took < degradedAfter || took > 2*degradedAfter {
-			t.Errorf("without a leader it waited for %s, want some %s", took, degradedAfter)
-		}
-		if all[1].Degraded() == nil {
-			t.Error("the node does not say that it is degraded")
-		}
-		isolate(w)
-		wait.True(t, "it has a leader again", func() bool { return all[1].Degraded() == nil })
-		mustPropose(t, all[1], cluster("a"))
-	})
-}
-
 // TestRemoveMembersAtOnce removes two members at once, which together would take away
 // the majority. One removal must be refused.
 func TestRemoveMembersAtOnce(t *testing.T) {
@@ -296,47 +108,6 @@ func TestRemoveMembersAtOnce(t *testing.T) {
 	})
 }
 
-// TestBootstrapWithReadReplica bootstraps a store while a read replica, which has the
-// lowest id, waits for one.
-func TestBootstrapWithReadReplica(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		replica := hostConfig(t, w, "d", "all")
-		replica.ReadReplica = true
-		setNodeID(t, replica.Dir, strings.Repeat("0", 32))
-		all := []*Store{mustOpen(t, replica)}
-		for _, host := range []string{"a", "b", "c"} {
-			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
-		}
-		for _, s := range all {
-			waitReady(t, s)
-		}
-		wait.True(t, "all others vote", func() bool { return len(voters(t, all[0])) == 5 })
-	})
-}
-
-// TestUnreachableMembers checks that a metric counts the members that are down.
-func TestUnreachableMembers(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
-		metrics := prometheus.NewRegistry()
-		config := hostConfig(t, w, "a")
-		config.Registerer = metrics
-		a := mustBeReady(t, config)
-		mustBeReady(t, hostConfig(t, w, "b", "a"))
-		c := mustBeReady(t, hostConfig(t, w, "c", "a"))
-		wait.True(t, "all vote", func() bool { return voters(t, a) == "a b c" })
-		expect := func(want float64) {
-			t.Helper()
-			time.Sleep(2 * clockInterval) // the bubble's time
-			if got := metricstest.Values(t, metrics)["meshwright_raftstore_unreachable_members"]; got != want {
-				t.Errorf("%v members are unreachable, want %v", got, want)
-			}
-		}
-		expect(0)
-		mustClose(t, c)
-		expect(1)
-	})
-}
-
 // TestStopOfLeader stops the leader. It must transfer leadership: the next write does not
 // wait until the others notice that they have no leader, and no outcome is unknown.
 func TestStopOfLeader(t *testing.T) {
@@ -351,4 +122,124 @@ func TestStopOfLeader(t *testing.T) {
 		}
 		mustPropose(t, all[2], cluster("c"))
 	})
+}
+
+var cycles = flag.Int("cycles", 1, "how often TestGrowAndShrink goes from one member to five and back")
+
+// memberPool is the running members of a store, which writers pick from.
+type memberPool struct {
+	t  *testing.T
+	mu sync.Mutex // guards up
+	up []*Store
+}
+
+func (f *memberPool) at(i int) *Store {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.up[i%len(f.up)]
+}
+
+// grow adds members until there are so many, all voting.
+func (f *memberPool) grow(size int) {
+	f.t.Helper()
+	for len(f.up) < size {
+		c := peerConfig(f.t, f.at(0))
+		c.ElectionTimeout = DefaultConfig().ElectionTimeout
+		s := mustBeReady(f.t, c)
+		f.mu.Lock()
+		f.up = append(f.up, s)
+		f.mu.Unlock()
+		wait.True(f.t, "the new member votes", s.isRegistered)
+	}
+}
+
+// shrink removes the oldest members, which are those that lead.
+func (f *memberPool) shrink(size int) {
+	f.t.Helper()
+	for len(f.up) > size {
+		leaving := f.at(0)
+		if err := f.at(1).RemoveMember(f.t.Context(), string(leaving.transport.NodeID)); err != nil {
+			f.t.Fatal(err)
+		}
+		if err := waitFailed(f.t, leaving); !errors.Is(err, transport.ErrRemoved) {
+			f.t.Errorf("a member that was removed failed with %v", err)
+		}
+		f.mu.Lock()
+		f.up = f.up[1:]
+		f.mu.Unlock()
+		mustClose(f.t, leaving)
+	}
+}
+
+// write makes clusters until ctx ends, by way of any member, and returns their
+// names and how long each took. A write that a leaving member refuses, or whose
+// outcome it can't tell, is repeated elsewhere: it counts once.
+func (f *memberPool) write(ctx context.Context, writer int) (made []string, took []time.Duration) {
+	for i := writer; ctx.Err() == nil; i++ {
+		name := uniqueName()
+		c := cluster(name)
+		c.ID = name
+		start := time.Now()
+		for {
+			_, err := f.at(i).Propose(context.WithoutCancel(ctx), c)
+			if err == nil {
+				break
+			}
+			if !errors.Is(err, intent.ErrUnavailable) && !errors.Is(err, intent.ErrUnknownOutcome) {
+				f.t.Errorf("write %s: %v", name, err)
+				return made, took
+			}
+			i++
+		}
+		made, took = append(made, name), append(took, time.Since(start))
+	}
+	return made, took
+}
+
+// TestGrowAndShrink grows a store from one member to five and back, while clients write
+// through all members. No write may be lost, or take long.
+func TestGrowAndShrink(t *testing.T) {
+	first := testConfig(t.TempDir())
+	first.ElectionTimeout = DefaultConfig().ElectionTimeout // it is going to lead others, in real time
+	f := &memberPool{t: t, up: []*Store{mustBeReady(t, first)}}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var mu sync.Mutex
+	var made []string
+	var took []time.Duration
+	var writing sync.WaitGroup
+	for w := range 4 {
+		writing.Go(func() {
+			names, times := f.write(ctx, w)
+			mu.Lock()
+			defer mu.Unlock()
+			made, took = append(made, names...), append(took, times...)
+		})
+	}
+	for range *cycles {
+		for _, size := range []int{3, 5} {
+			f.grow(size)
+		}
+		for _, size := range []int{3, 1} {
+			f.shrink(size)
+		}
+	}
+	stop()
+	writing.Wait()
+	left := f.at(0)
+	mustCatchUp(t, left)
+	lost := 0
+	for _, name := range made {
+		if left.Set().Get(clusterPath(name)) == nil {
+			lost++
+		}
+	}
+	if lost > 0 || left.Set().Len(intent.KindCluster) != len(made) {
+		t.Errorf("%d of %d acknowledged writes are lost, the store has %d", lost, len(made), left.Set().Len(intent.KindCluster))
+	}
+	slices.Sort(took)
+	at := func(part float64) time.Duration {
+		return took[int(part*float64(len(took)-1))].Round(100 * time.Microsecond)
+	}
+	t.Logf("%d cycles, %d writes, none lost; a write took %s (median), %s (p99), %s at most", *cycles, len(made), at(0.5), at(0.99), at(1))
 }

@@ -1,11 +1,13 @@
 package raftstore
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -41,4 +43,51 @@ func TestOtherStores(t *testing.T) {
 		mustOpen(t, hostConfig(t, w, "c", "a"))
 		expect("with a new node that waits to join", 0)
 	})
+}
+
+// TestRefuseOtherStore sends requests from a member of another store. All must be
+// refused.
+func TestRefuseOtherStore(t *testing.T) {
+	s, other := mustBeReady(t, peerConfig(t)), mustBeReady(t, peerConfig(t))
+	HandleQuery(s, "topic", func(query string) string { return query })
+	for _, request := range []struct{ method, path string }{
+		{"POST", "/proposals"}, {"POST", "/members"}, {"POST", "/removed"}, {"POST", "/queries/topic"},
+	} {
+		err := other.transport.Call(t.Context(), request.method, s.transport.Address, request.path, nil, nil, nil)
+		if err == nil || !strings.Contains(err.Error(), "belongs to store") {
+			t.Errorf("%s %s: %v", request.method, request.path, err)
+		}
+	}
+}
+
+// TestStartWithoutJoin starts a member that lost its disk without --join. It has a
+// store of its own then, and its log names the fix.
+func TestStartWithoutJoin(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		mustClose(t, all[2])
+		c := hostConfig(t, w, "c")
+		log := captureLog(&c)
+		mustBeReady(t, c)
+		want := "to make it a member of store " + all[0].Set().StoreID() + ", start it with --join and an empty data directory"
+		wait.True(t, "it says what to do", func() bool { return log.Contains(want) })
+	})
+}
+
+// TestInviteMemberOfOtherStore invites a node that has a store.
+func TestInviteMemberOfOtherStore(t *testing.T) {
+	a, b := mustBeReady(t, peerConfig(t)), mustBeReady(t, peerConfig(t))
+	_, err := a.InviteMember(t.Context(), b.Address())
+	if refusal, ok := err.(*intent.Error); !ok || refusal.Kind != intent.Conflict || !strings.Contains(err.Error(), "empty data directory") {
+		t.Errorf("inviting a node that has a store: %v", err)
+	}
+	mustClose(t, b)
+	c := peerConfig(t, a)
+	c.Dir = b.config.Dir
+	log := captureLog(&c)
+	b = mustBeReady(t, c)
+	wait.True(t, "it says why it does not join", func() bool { return log.Contains("another store answers") })
+	if b.Set().StoreID() == a.Set().StoreID() {
+		t.Error("a node that had a store has joined another one")
+	}
 }

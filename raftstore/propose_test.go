@@ -4,9 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 	"go.opentelemetry.io/otel"
 	"go.opentelemetry.io/otel/propagation"
@@ -99,5 +103,163 @@ func TestTraceForwardedProposal(t *testing.T) {
 			}
 		}
 		return false
+	})
+}
+
+func TestRefusalLeavesSet(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	mustPropose(t, s, cluster("a"))
+	before, changed := s.Set(), s.Changed()
+	twice := cluster("b", "a") // the second one exists: neither is made
+	_, err := s.Propose(t.Context(), twice)
+	var refusal *intent.Error
+	if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict || refusal.Op != 1 {
+		t.Errorf("error %v, want a conflict at operation 1", err)
+	}
+	if s.Set() != before {
+		t.Error("a refused command put another set in place")
+	}
+	select {
+	case <-changed:
+		t.Error("a refused command woke those who wait for a change")
+	default:
+	}
+	mustPropose(t, s, cluster("c"))
+	<-changed
+}
+
+func TestConcurrentProposals(t *testing.T) {
+	const writers, each = 32, 20
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	var mu sync.Mutex
+	acknowledged := make([]string, writers*each) // by revision - 1
+	var wg sync.WaitGroup
+	for w := range writers {
+		wg.Go(func() {
+			for i := range each {
+				name := fmt.Sprintf("w%d-%d", w, i)
+				r, err := s.Propose(t.Context(), cluster(name))
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				mu.Lock()
+				acknowledged[r.Revision-1] = name
+				mu.Unlock()
+			}
+		})
+	}
+	wg.Wait()
+	txs, ok := s.Since(0)
+	if !ok {
+		t.Fatal("Since(0) is compacted")
+	}
+	var applied []string
+	for i, tx := range txs {
+		if tx.Revision != intent.Revision(i+1) {
+			t.Fatalf("transaction %d has revision %d", i, tx.Revision)
+		}
+		applied = append(applied, tx.Changes[0].Path.Name())
+	}
+	if diff := cmp.Diff(acknowledged, applied); diff != "" {
+		t.Errorf("what was acknowledged, and what the feed shows (-want +got):\n%s", diff)
+	}
+	slices.Sort(acknowledged)
+	if diff := cmp.Diff(acknowledged, names(s.Set())); diff != "" {
+		t.Errorf("set (-want +got):\n%s", diff)
+	}
+}
+
+func TestTooLarge(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	c := cluster("a")
+	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes)
+	if _, err := s.Propose(t.Context(), c); !errors.Is(err, intent.ErrTooLarge) {
+		t.Errorf("error %v, want intent.ErrTooLarge", err)
+	}
+	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-4096)
+	mustPropose(t, s, c)
+}
+
+func TestProposeWithCanceledContext(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := s.Propose(ctx, cluster("a")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
+		t.Errorf("error %v, want intent.ErrUnavailable because of the context", err)
+	}
+	if err := s.Barrier(ctx); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
+		t.Errorf("barrier: error %v, want intent.ErrUnavailable because of the context", err)
+	}
+}
+
+// TestEveryNodeTakesWrites writes through each member. All must return the same
+// results, and show the acknowledged writes.
+func TestEveryNodeTakesWrites(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		var want []string
+		for i, s := range all {
+			name := fmt.Sprint("c", i)
+			want = append(want, name)
+			r := mustPropose(t, s, cluster(name))
+			if r.Revision != intent.Revision(i+1) || s.Set().Get(clusterPath(name)) != r.Objects[0] || len(r.Changes) != 1 {
+				t.Errorf("node %d answered %+v and shows %v", i, r, s.Set().Get(clusterPath(name)))
+			}
+			_, err := s.Propose(t.Context(), cluster(name))
+			var refusal *intent.Error
+			if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict {
+				t.Errorf("node %d refuses with %v", i, err)
+			}
+		}
+		for i, s := range all {
+			mustCatchUp(t, s)
+			if diff := cmp.Diff(want, names(s.Set())); diff != "" {
+				t.Errorf("node %d (-want +got):\n%s", i, diff)
+			}
+		}
+	})
+}
+
+// TestNoMajority isolates the members. Proposals and barriers must fail as unavailable,
+// until there is a majority again.
+func TestNoMajority(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		isolate(w, "a", "b")
+		short, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		for i, s := range all {
+			if err := s.Barrier(short); !errors.Is(err, intent.ErrUnavailable) {
+				t.Errorf("node %d: barrier says %v", i, err)
+			}
+		}
+		wait.True(t, "the leader steps down", func() bool { _, id := all[0].raft.LeaderWithID(); return id == "" })
+		if _, err := all[0].Propose(t.Context(), cluster("a")); !errors.Is(err, intent.ErrUnavailable) {
+			t.Errorf("a proposal that nobody could take: %v", err)
+		}
+		isolate(w)
+		mustPropose(t, all[0], cluster("b"))
+		checkClusters(t, all[0], "b")
+	})
+}
+
+// TestIsolateLeader proposes to a leader that has just been isolated. The proposal must
+// be repeated with the next leader.
+func TestIsolateLeader(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		isolate(w, "a")
+		answered := make(chan error, 1)
+		go func() {
+			_, err := all[0].Propose(t.Context(), cluster("old"))
+			answered <- err
+		}()
+		mustPropose(t, all[1], cluster("new"))
+		isolate(w)
+		if err := <-answered; err != nil {
+			t.Errorf("the proposal that was cut off: %v", err)
+		}
+		checkClusters(t, all[0], "new", "old")
 	})
 }

@@ -1,23 +1,23 @@
 package raftstore
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/client_golang/prometheus"
+	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 func TestProposeAndRestartFromLog(t *testing.T) {
@@ -40,142 +40,6 @@ func TestProposeAndRestartFromLog(t *testing.T) {
 	}
 	if r := mustPropose(t, s, cluster("next")); r.Revision != 21 {
 		t.Errorf("revision %d after a restart, want 21", r.Revision)
-	}
-}
-
-func TestRestartFromSnapshotAndLog(t *testing.T) {
-	c := testConfig(t.TempDir())
-	s := mustBeReady(t, c)
-	for i := range 10 {
-		mustPropose(t, s, cluster(fmt.Sprintf("a%d", i)))
-	}
-	snapshotNow(t, s)
-	for i := range 5 {
-		mustPropose(t, s, cluster(fmt.Sprintf("b%d", i)))
-	}
-	s = checkRestart(t, s, c)
-	if _, ok := s.Since(9); ok {
-		t.Error("Since reaches behind the snapshot that was restored")
-	}
-	txs, ok := s.Since(10)
-	if !ok || len(txs) != 5 || txs[0].Revision != 11 {
-		t.Errorf("Since(10) = %v, %t; want the 5 transactions behind the snapshot", txs, ok)
-	}
-}
-
-func TestSnapshotTakenByThreshold(t *testing.T) {
-	c := testConfig(t.TempDir())
-	c.SnapshotThreshold, c.SnapshotInterval = 10, 5*time.Millisecond
-	s := mustBeReady(t, c)
-	for i := 0; ; i++ {
-		mustPropose(t, s, cluster(fmt.Sprintf("c%d", i)))
-		if found, _ := filepath.Glob(filepath.Join(c.Dir, "snapshots", "*", "state.bin")); len(found) > 0 {
-			return // the test's own deadline ends a run without one
-		}
-	}
-}
-
-// TestSnapshotAfterLongReplay kills a node before a snapshot is due. The next start
-// must take one.
-func TestSnapshotAfterLongReplay(t *testing.T) {
-	c := testConfig(t.TempDir())
-	c.SnapshotThreshold, c.SnapshotInterval = 10, time.Hour
-	s := mustBeReady(t, c)
-	for i := range 10 {
-		mustPropose(t, s, cluster(fmt.Sprintf("c%d", i)))
-	}
-	mustClose(t, s)
-	mustBeReady(t, c)
-	wait.True(t, "a snapshot", func() bool {
-		found, err := filepath.Glob(filepath.Join(c.Dir, "snapshots", "*", "state.bin"))
-		return err == nil && len(found) > 0
-	})
-}
-
-func TestRefusalLeavesSet(t *testing.T) {
-	s := mustBeReady(t, testConfig(t.TempDir()))
-	mustPropose(t, s, cluster("a"))
-	before, changed := s.Set(), s.Changed()
-	twice := cluster("b", "a") // the second one exists: neither is made
-	_, err := s.Propose(t.Context(), twice)
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict || refusal.Op != 1 {
-		t.Errorf("error %v, want a conflict at operation 1", err)
-	}
-	if s.Set() != before {
-		t.Error("a refused command put another set in place")
-	}
-	select {
-	case <-changed:
-		t.Error("a refused command woke those who wait for a change")
-	default:
-	}
-	mustPropose(t, s, cluster("c"))
-	<-changed
-}
-
-func TestConcurrentProposals(t *testing.T) {
-	const writers, each = 32, 20
-	s := mustBeReady(t, testConfig(t.TempDir()))
-	var mu sync.Mutex
-	acknowledged := make([]string, writers*each) // by revision - 1
-	var wg sync.WaitGroup
-	for w := range writers {
-		wg.Go(func() {
-			for i := range each {
-				name := fmt.Sprintf("w%d-%d", w, i)
-				r, err := s.Propose(t.Context(), cluster(name))
-				if err != nil {
-					t.Error(err)
-					return
-				}
-				mu.Lock()
-				acknowledged[r.Revision-1] = name
-				mu.Unlock()
-			}
-		})
-	}
-	wg.Wait()
-	txs, ok := s.Since(0)
-	if !ok {
-		t.Fatal("Since(0) is compacted")
-	}
-	var applied []string
-	for i, tx := range txs {
-		if tx.Revision != intent.Revision(i+1) {
-			t.Fatalf("transaction %d has revision %d", i, tx.Revision)
-		}
-		applied = append(applied, tx.Changes[0].Path.Name())
-	}
-	if diff := cmp.Diff(acknowledged, applied); diff != "" {
-		t.Errorf("what was acknowledged, and what the feed shows (-want +got):\n%s", diff)
-	}
-	slices.Sort(acknowledged)
-	if diff := cmp.Diff(acknowledged, names(s.Set())); diff != "" {
-		t.Errorf("set (-want +got):\n%s", diff)
-	}
-}
-
-func TestTooLarge(t *testing.T) {
-	s := mustBeReady(t, testConfig(t.TempDir()))
-	c := cluster("a")
-	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes)
-	if _, err := s.Propose(t.Context(), c); !errors.Is(err, intent.ErrTooLarge) {
-		t.Errorf("error %v, want intent.ErrTooLarge", err)
-	}
-	c.Ops[0].Object.Metadata.Description = strings.Repeat("x", MaxEntryBytes-4096)
-	mustPropose(t, s, c)
-}
-
-func TestProposeWithCanceledContext(t *testing.T) {
-	s := mustBeReady(t, testConfig(t.TempDir()))
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := s.Propose(ctx, cluster("a")); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
-		t.Errorf("error %v, want intent.ErrUnavailable because of the context", err)
-	}
-	if err := s.Barrier(ctx); !errors.Is(err, intent.ErrUnavailable) || !errors.Is(err, context.Canceled) {
-		t.Errorf("barrier: error %v, want intent.ErrUnavailable because of the context", err)
 	}
 }
 
@@ -286,40 +150,160 @@ func useSuffix(t *testing.T, s *Store) {
 	}})
 }
 
-func TestMetrics(t *testing.T) {
+func TestAddressInUse(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
 	c := testConfig(t.TempDir())
-	reg := prometheus.NewPedanticRegistry()
-	c.Registerer = reg
+	c.Addr = s.Address()
+	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), c.Addr) {
+		t.Errorf("error %v, want one that names the address", err)
+	}
+	c.Addr = "127.0.0.1:0"
+	mustBeReady(t, c) // the failed Open let go of the directory
+}
+
+// TestAdvertiseHostName listens on a host name. Other nodes must get that name: the
+// certificate may be for it alone, and its address may change.
+func TestAdvertiseHostName(t *testing.T) {
+	c := peerConfig(t)
+	c.Addr = "localhost:0"
+	if s := mustOpen(t, c); !strings.HasPrefix(s.Address(), "localhost:") || strings.HasSuffix(s.Address(), ":0") {
+		t.Errorf("a node that listens on localhost is at %s", s.Address())
+	}
+}
+
+// TestCloseWaitsForGoroutines closes a store. No goroutine of the store or of raft may
+// be left.
+func TestCloseWaitsForGoroutines(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	var wg sync.WaitGroup
+	for range 32 {
+		wg.Go(func() {
+			_, err := s.Propose(t.Context(), cluster(uniqueName()))
+			if err := errors.Join(err, s.Barrier(t.Context())); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	wg.Wait()
+	mustClose(t, s)
+	wait.True(t, "all goroutines are gone", func() bool {
+		stacks := make([]byte, 1<<20)
+		all := string(stacks[:runtime.Stack(stacks, true)])
+		return !strings.Contains(all, "raftstore.(*") && !strings.Contains(all, "raft.(*")
+	})
+}
+
+// TestStoreID restarts a store, which must keep the id of its first start.
+func TestStoreID(t *testing.T) {
+	c := testConfig(t.TempDir())
+	s := mustBeReady(t, c)
+	id := s.Set().StoreID()
+	if len(id) != 32 {
+		t.Errorf("store id %q, want 32 digits", id)
+	}
+	mustClose(t, s)
+	if again := mustBeReady(t, c).Set().StoreID(); again != id {
+		t.Errorf("store id %q after a restart, want %q", again, id)
+	}
+}
+
+// TestFailedWriteFailsNode lets a write to the log fail. The node must fail and repeat
+// nothing, and have all acknowledged writes after a restart.
+func TestFailedWriteFailsNode(t *testing.T) {
+	c := testConfig(t.TempDir())
 	s := mustBeReady(t, c)
 	mustPropose(t, s, cluster("a"))
-	s.Propose(t.Context(), cluster("a"))
-	// Raft delivers the result of an entry before it counts the entry as applied.
-	wait.True(t, "all entries count as applied", func() bool { return s.raft.AppliedIndex() == s.raft.CommitIndex() })
-	want := map[string]float64{
-		"meshwright_raftstore_backup_bytes":                          0,
-		"meshwright_raftstore_backup_failures_total":                 0,
-		"meshwright_raftstore_backup_timestamp_seconds":              0,
-		"meshwright_raftstore_proposals_total applied":               1,
-		"meshwright_raftstore_proposals_total refused":               1,
-		"meshwright_raftstore_clock_offset_seconds":                  0,
-		"meshwright_raftstore_disk_full":                             0,
-		"meshwright_raftstore_forwarded_proposals_total applied":     0,
-		"meshwright_raftstore_forwarded_proposals_total unavailable": 0,
-		"meshwright_raftstore_forwarded_proposals_total unknown":     0,
-		"meshwright_raftstore_log_faults_total failed":               0,
-		"meshwright_raftstore_log_faults_total full":                 0,
-		"meshwright_raftstore_log_faults_total stalled":              0,
-		"meshwright_raftstore_leader_last_contact_seconds":           0,
-		"meshwright_raftstore_is_leader":                             1,
-		"meshwright_raftstore_other_stores":                          0,
-		"meshwright_raftstore_ready":                                 1,
-		"meshwright_raftstore_revision":                              1,
-		"meshwright_raftstore_snapshot_bytes":                        0,
-		"meshwright_raftstore_unapplied_entries":                     0,
-		"meshwright_raftstore_unreachable_members":                   0,
-		"meshwright_raftstore_voters":                                1,
+	if err := s.bolt.Close(); err != nil { // the disk goes away
+		t.Fatal(err)
 	}
-	if diff := cmp.Diff(want, metricstest.Values(t, reg)); diff != "" {
-		t.Errorf("metrics (-want +got):\n%s", diff)
+	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
+		t.Errorf("error %v, want intent.ErrUnknownOutcome", err)
 	}
+	err := waitFailed(t, s)
+	if !strings.Contains(err.Error(), "not open") {
+		t.Errorf("failed with %v, want that the file is not open", err)
+	}
+	if got := s.Ready(); got != err {
+		t.Errorf("Ready says %v, want %v", got, err)
+	}
+	if _, err := s.Propose(t.Context(), cluster("c")); !errors.Is(err, intent.ErrUnavailable) {
+		t.Errorf("error %v, want intent.ErrUnavailable", err)
+	}
+	wait.True(t, "a failed node does not campaign", func() bool { return s.raft.ReloadableConfig().ElectionTimeout > c.ElectionTimeout })
+	mustClose(t, s)
+
+	s = mustBeReady(t, c)
+	if s.Set().Get(clusterPath("a")) == nil {
+		t.Error("an acknowledged write is gone")
+	}
+}
+
+// TestStalledWriteFailsNode blocks a write to the log. The node must fail and give up
+// leadership, although raft still waits for the write.
+func TestStalledWriteFailsNode(t *testing.T) {
+	c := testConfig(t.TempDir())
+	c.DiskTimeout = 2 * time.Second // a busy disk takes its time, too
+	var stalls atomic.Bool
+	answers := make(chan struct{})
+	c.disk.wrapLog = breaks(func() error {
+		if stalls.Load() {
+			<-answers
+		}
+		return nil
+	})
+	s := mustBeReady(t, c)
+	mustPropose(t, s, cluster("a"))
+	stalls.Store(true)
+	if _, err := s.Propose(t.Context(), cluster("b")); !errors.Is(err, intent.ErrUnknownOutcome) {
+		t.Errorf("error %v, want intent.ErrUnknownOutcome", err)
+	}
+	if err := waitFailed(t, s); !strings.Contains(err.Error(), "the disk does not answer") {
+		t.Errorf("failed with %v, want that the disk does not answer", err)
+	}
+	wait.True(t, "a node whose disk does not answer gives up the lead", func() bool { return s.raft.State() != raft.Leader })
+	close(answers)
+	mustClose(t, s)
+	c.disk.wrapLog = testConfig("").disk.wrapLog
+	s = mustBeReady(t, c)
+	if s.Set().Get(clusterPath("a")) == nil {
+		t.Error("an acknowledged write is gone")
+	}
+}
+
+// faulty is a log store whose writes fail as broken says.
+type faulty struct {
+	logstore.Store
+	broken func() error
+}
+
+func (f *faulty) StoreLogs(logs []*raft.Log) error {
+	if err := f.broken(); err != nil {
+		return err
+	}
+	return f.Store.StoreLogs(logs)
+}
+
+func (f *faulty) DeleteRange(lo, hi uint64) error {
+	if err := f.broken(); err != nil {
+		return err
+	}
+	return f.Store.DeleteRange(lo, hi)
+}
+
+func (f *faulty) Set(key, value []byte) error {
+	if err := f.broken(); err != nil {
+		return err
+	}
+	return f.Store.Set(key, value)
+}
+
+func (f *faulty) SetUint64(key []byte, value uint64) error {
+	if err := f.broken(); err != nil {
+		return err
+	}
+	return f.Store.SetUint64(key, value)
+}
+
+func breaks(broken func() error) func(logstore.Store) logstore.Store {
+	return func(log logstore.Store) logstore.Store { return &faulty{log, broken} }
 }

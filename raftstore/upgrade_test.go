@@ -1,16 +1,27 @@
 package raftstore
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
+	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // nextFormat is that of a release to come.
@@ -72,4 +83,103 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Errorf("a node %s the older release failed with %v", what, err)
 		}
 	}
+}
+
+// TestReleases opens a data directory of each format, and compares the records of its Set.
+// testdata/releases/FORMAT has both; neither changes once the format is released.
+func TestReleases(t *testing.T) {
+	if dir := filepath.Join("testdata/releases", fmt.Sprint(state.NewestFormat)); *golden.Update {
+		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
+			writeRelease(t, dir)
+		}
+	}
+	dirs, err := filepath.Glob("testdata/releases/*")
+	if err != nil || len(dirs) == 0 {
+		t.Fatalf("no releases: %v", err)
+	}
+	for _, dir := range dirs {
+		t.Run(filepath.Base(dir), func(t *testing.T) { openRelease(t, dir) })
+	}
+}
+
+func openRelease(t *testing.T, dir string) {
+	text := testfile.Read(t, filepath.Join(dir, "records.jsonl"))
+	c := testConfig(t.TempDir())
+	if err := os.CopyFS(c.Dir, os.DirFS(filepath.Join(dir, "data"))); err != nil {
+		t.Fatal(err)
+	}
+	s := mustBeReady(t, c)
+	want, got := strings.Split(strings.TrimSuffix(text, "\n"), "\n"), records(t, s.Set())
+
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("records (-want +got):\n%s", diff)
+	}
+
+	mustPropose(t, s, cluster("later"))
+	snapshotNow(t, s)
+	checkRestart(t, s, c)
+}
+
+// writeRelease makes a data directory that has something of every kind, in a snapshot
+// and in the log after it.
+func writeRelease(t *testing.T, dir string) {
+	t.Helper()
+	c := testConfig(t.TempDir())
+	s := mustBeReady(t, c)
+	commands := fleet(t)
+	for i, command := range commands {
+		if i == len(commands)/2 {
+			snapshotNow(t, s)
+		}
+		mustPropose(t, s, command)
+	}
+	text := strings.Join(records(t, s.Set()), "\n") + "\n"
+	mustClose(t, s)
+	if err := os.Remove(filepath.Join(c.Dir, logstore.ReserveName)); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.CopyFS(filepath.Join(dir, "data"), os.DirFS(c.Dir)); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "records.jsonl"), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// fleet returns testdata/fleet.yaml as commands, a second apart, and one command of each
+// other kind. Add new kinds here if they leave something in the Set.
+func fleet(t *testing.T) []state.Command {
+	t.Helper()
+	text := []byte(testfile.Read(t, "testdata/fleet.yaml"))
+	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	var out []state.Command
+	add := func(c state.Command) {
+		at = at.Add(time.Second)
+		c.At, c.By = at, "ann"
+		out = append(out, c)
+	}
+	for i, doc := range bytes.Split(text, []byte("\n---\n")) {
+		var body struct {
+			Anchor   intent.Path     `json:"anchor"`
+			Metadata intent.Metadata `json:"metadata"`
+			Spec     json.RawMessage `json:"spec"`
+		}
+		if err := yaml.UnmarshalStrict(doc, &body); err != nil {
+			t.Fatalf("document %d: %v", i, err)
+		}
+		o := &intent.Object{Path: body.Anchor, Metadata: body.Metadata, Spec: intent.NewSpec(body.Anchor.Kind())}
+		if err := yaml.UnmarshalStrict(body.Spec, o.Spec); err != nil {
+			t.Fatalf("%s: %v", body.Anchor, err)
+		}
+		o.Metadata.Name = o.Path.Name()
+		o.Normalize()
+		if err := o.Validate(); err != nil {
+			t.Fatal(err)
+		}
+		add(state.Command{Kind: state.Transact, ID: fmt.Sprint("key-", i), Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+	}
+	a := intent.ClusterPath("edge", "a")
+	add(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: a, Type: "networking.istio.io/v1/Gateway", Version: "v1", Revision: 3, At: at}}})
+	add(state.Command{Kind: state.Transact, Ops: []intent.Op{{Method: intent.Delete, Path: intent.ClusterPath("edge", "gone")}}})
+	return out
 }

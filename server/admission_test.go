@@ -11,7 +11,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
@@ -131,24 +133,6 @@ func TestStreamsAreLimited(t *testing.T) {
 	}
 }
 
-// TestConnectionLimit checks that a connection above the limit is closed at once.
-func TestConnectionLimit(t *testing.T) {
-	h := startServer(t, newStore(t), func(c *Config) { c.MaxConnections = 1 })
-	c := h.connect(t, "a.example")
-	c.Ask(virtualServices)
-	c.Next()
-	stream, err := h.dial(t, "b.example").StreamAggregatedResources(t.Context())
-	if err == nil {
-		_, err = stream.Recv()
-	}
-	if err == nil {
-		t.Error("a connection above the limit was served")
-	}
-	if h.metric(t, "refused_total", "connections") == 0 {
-		t.Error("the refusal is not counted")
-	}
-}
-
 // TestIstiodLeavesNodeThatIsBehind puts a node that is not up to date and a good one behind
 // one address. A client that retries on its channel, as istiod does, must get nothing from
 // the first, and reach the second.
@@ -182,4 +166,42 @@ func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
 			diff(t, "first response", []string{"shop/r"}, names(t, response))
 		})
 	}
+}
+
+// TestNoResponseBeforeStoreIsLoaded checks that a client gets nothing before the store
+// is loaded, and then everything.
+func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
+	m := newMemoryStore()
+	m.Ready = make(chan struct{})
+	h := startServer(t, m)
+	c := h.connect(t, "a.example:15010")
+	c.Ask(virtualServices)
+	wait.True(t, "the stream waits", func() bool { return goroutines("(*Server).waitUntilCurrent") > 0 })
+	m.apply(t, cluster(t, "a"))
+	if h.tracker.Status(clusterPath("a")).Connectivity != response.NeverSeen {
+		t.Error("the stream was admitted before the store was loaded")
+	}
+	m.apply(t, cluster(t, "b"),
+		fleettest.PutOp(t, trafficGroup.Group(), &intent.GroupSpec{Namespace: "shop"}),
+		fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}), route(t, "r", "one", "a"))
+	close(m.Ready)
+	diff(t, "first response", []string{"shop/r"}, names(t, c.Next()))
+	if unknown := h.metric(t, "unknown_cluster_streams_total"); unknown != 0 {
+		t.Errorf("%v streams were counted as unknown while the store was loading", unknown)
+	}
+}
+
+// TestNoResponseWhileNodeIsBehind checks that a client that comes from another
+// node gets nothing older than it has.
+func TestNoResponseWhileNodeIsBehind(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "old", "one", "a"))
+	m.current = make(chan struct{})
+	h := startServer(t, m)
+	c := h.connect(t, "a.example:15010")
+	c.Ask(virtualServices)
+	wait.True(t, "the stream waits", func() bool { return goroutines("(*memoryStore).WaitCurrent") > 0 })
+	m.apply(t, route(t, "new", "two", "a"))
+	close(m.current)
+	diff(t, "first response", []string{"shop/new", "shop/old"}, names(t, c.Next()))
 }

@@ -133,3 +133,21 @@ func TestCertificateMustLoad(t *testing.T) {
 	}
 	_ = h.server.plaintextListeners[0].Close()
 }
+
+// TestConnectionLimit checks that a connection above the limit is closed at once.
+func TestConnectionLimit(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.MaxConnections = 1 })
+	c := h.connect(t, "a.example")
+	c.Ask(virtualServices)
+	c.Next()
+	stream, err := h.dial(t, "b.example").StreamAggregatedResources(t.Context())
+	if err == nil {
+		_, err = stream.Recv()
+	}
+	if err == nil {
+		t.Error("a connection above the limit was served")
+	}
+	if h.metric(t, "refused_total", "connections") == 0 {
+		t.Error("the refusal is not counted")
+	}
+}

@@ -1,24 +1,18 @@
 package server
 
 import (
-	"context"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
-	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/anypb"
-	mcp "istio.io/api/mcp/v1alpha1"
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
 
-	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -39,151 +33,6 @@ var orderedTypes = map[string]resource.TypeID{
 	destinationRules: resource.DestinationRule,
 	gateways:         resource.Gateway,
 	virtualServices:  resource.VirtualService,
-}
-
-// checkedClient is a client of either protocol. It keeps its configuration and checks
-// it after each response.
-type checkedClient struct {
-	t           *testing.T
-	h           *testServer
-	random      *rand.Rand
-	node        string
-	cluster     string
-	delta       bool
-	sendsNACKs  bool // some responses, at random
-	checkConfig func(*checkedClient, failFunc)
-
-	resources     map[string]map[string]*mcp.Resource // by type URL and name
-	versions      map[string]string
-	plain         *xdstest.Istiod
-	deltaClient   *xdstest.Delta
-	cancel        context.CancelFunc
-	queuedAnswers []func() // answers that it has not sent, in order
-	log           []string
-}
-
-// connect opens a stream and subscribes to all types, in random order. The client
-// keeps the configuration that it has.
-func (c *checkedClient) connect() {
-	c.t.Helper()
-	if c.cancel != nil {
-		c.cancel()
-	}
-	ctx, cancel := context.WithCancel(c.t.Context())
-	c.cancel, c.queuedAnswers = cancel, nil
-	c.log = append(c.log, "connect")
-	client := c.h.dial(c.t, c.cluster+".example:15010")
-	urls := slices.Sorted(maps.Keys(orderedTypes))
-	c.random.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
-	node := &core.Node{Id: c.node}
-	if c.delta {
-		c.deltaClient = xdstest.NewDelta(ctx, c.t, client)
-		for _, url := range urls {
-			have := map[string]string{}
-			for name, r := range c.resources[url] {
-				have[name] = r.Metadata.Version
-			}
-			c.deltaClient.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: url, InitialResourceVersions: have, Node: node})
-			node = nil
-		}
-		return
-	}
-	c.plain = xdstest.NewIstiod(ctx, c.t, client)
-	for _, url := range urls {
-		c.plain.Send(&discovery.DiscoveryRequest{TypeUrl: url, ResponseNonce: "2026-08-27", Node: node})
-		node = nil
-	}
-}
-
-// receiveArrived takes the responses that have arrived.
-func (c *checkedClient) receiveArrived() {
-	c.t.Helper()
-	for c.waiting() > 0 {
-		c.receive()
-	}
-}
-
-func (c *checkedClient) waiting() int {
-	if c.delta {
-		return len(c.deltaClient.Responses)
-	}
-	return len(c.plain.Responses)
-}
-
-// receive waits for a response, applies and checks it, and queues the answer.
-func (c *checkedClient) receive() {
-	c.t.Helper()
-	if c.delta {
-		r := c.deltaClient.Next()
-		// A response is not sent again, and a new Sidecar waits for the hosts. So no change
-		// would follow the refusal to have no Sidecar, which no real client has a reason for.
-		canRefuse := r.TypeUrl != sidecars || len(r.Resources) > 0
-		if c.sendsNACKs && c.random.IntN(4) == 0 && canRefuse {
-			c.log = append(c.log, "refuse "+r.TypeUrl)
-			c.queuedAnswers = append(c.queuedAnswers, func() { c.deltaClient.Nack(r) })
-			return
-		}
-		for _, name := range r.RemovedResources {
-			delete(c.resources[r.TypeUrl], name)
-		}
-		for _, resource := range r.Resources {
-			c.put(r.TypeUrl, resource.Resource)
-		}
-		c.queuedAnswers = append(c.queuedAnswers, func() { c.deltaClient.Ack(r) })
-		c.check(r.TypeUrl, r.SystemVersionInfo)
-		return
-	}
-	r := c.plain.Next()
-	c.resources[r.TypeUrl] = nil
-	for _, resource := range r.Resources {
-		c.put(r.TypeUrl, resource)
-	}
-	c.queuedAnswers = append(c.queuedAnswers, func() { c.plain.Ack(r) })
-	c.check(r.TypeUrl, r.VersionInfo)
-}
-
-func (c *checkedClient) put(typeURL string, entry *anypb.Any) {
-	var m mcp.Resource
-	if err := entry.UnmarshalTo(&m); err != nil {
-		c.t.Fatal(err)
-	}
-	if c.resources[typeURL] == nil {
-		c.resources[typeURL] = map[string]*mcp.Resource{}
-	}
-	c.resources[typeURL][m.Metadata.Name] = &m
-}
-
-// specs returns the specs of all resources of a type that a client has, by name.
-func specs[T any, P interface {
-	*T
-	proto.Message
-}](c *checkedClient, typeURL string) map[string]P {
-	out := map[string]P{}
-	for name, r := range c.resources[typeURL] {
-		spec := P(new(T))
-		if err := r.Body.UnmarshalTo(spec); err != nil {
-			c.t.Fatal(err)
-		}
-		out[name] = spec
-	}
-	return out
-}
-
-// failFunc reports an error in a client's configuration.
-type failFunc func(format string, args ...any)
-
-// check calls judge, once the client has its first responses.
-func (c *checkedClient) check(typeURL, version string) {
-	c.t.Helper()
-	c.versions[typeURL] = version
-	c.log = append(c.log, fmt.Sprint(typeURL, " ", slices.Sorted(maps.Keys(c.resources[typeURL]))))
-	if len(c.versions) < len(orderedTypes) && c.versions[virtualServices] == "" {
-		return // its first answers
-	}
-	c.checkConfig(c, func(format string, args ...any) {
-		c.t.Helper()
-		c.t.Fatalf("%s: %s", c.node, fmt.Sprintf(format, args...))
-	})
 }
 
 // checkResources checks that no route refers to something that is missing, or to a
@@ -229,43 +78,6 @@ func checkResources(c *checkedClient, fail failFunc) {
 			fail("%s has no policy", host)
 		}
 	}
-}
-
-// sendAnswers sends the first n queued answers.
-func (c *checkedClient) sendAnswers(n int) {
-	for range min(n, len(c.queuedAnswers)) {
-		c.queuedAnswers[0]()
-		c.queuedAnswers = c.queuedAnswers[1:]
-	}
-}
-
-// outdatedTypes returns the types of which the client does not have the current
-// version.
-func (c *checkedClient) outdatedTypes() (urls []string) {
-	for url, id := range orderedTypes {
-		if c.versions[url] != c.h.desired(c.cluster, id).Version() {
-			urls = append(urls, url)
-		}
-	}
-	return urls
-}
-
-// newCheckedClient connects client number i, with the delta or the state-of-the-world
-// protocol.
-func newCheckedClient(t *testing.T, h *testServer, seed uint64, i int, cluster string, delta bool, judge func(*checkedClient, failFunc)) *checkedClient {
-	t.Helper()
-	random := rand.New(rand.NewPCG(seed, uint64(i)))
-	c := &checkedClient{
-		t: t, h: h, random: random, node: fmt.Sprint("istiod-", i), cluster: cluster, delta: delta, checkConfig: judge,
-		resources: map[string]map[string]*mcp.Resource{}, versions: map[string]string{},
-	}
-	c.connect()
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("%s (delta %v):\n%s", c.node, c.delta, strings.Join(c.log, "\n"))
-		}
-	})
-	return c
 }
 
 // TestMakeBeforeBreak adds, removes and renames random resources. It checks the
@@ -335,4 +147,223 @@ func changeAllAndSync(t *testing.T, m *memoryStore, h *testServer, w *randomReso
 		resourceOf(t, "security.istio.io/v1", "RequestAuthentication", "ra-last", `{}`, "a", "b"))...)
 	h.waitUntilBuilt(t)
 	syncClients(clients)
+}
+
+// checkIntents checks that each route leads to a host, port and subset that its
+// callers know, and names a gateway that exists. It also checks that each known host
+// in the mesh has a DestinationRule: without it, callers would use plain text.
+func checkIntents(c *checkedClient, fail failFunc) {
+	c.t.Helper()
+	k := c.configuration()
+	for name, v := range k.routes {
+		for _, g := range v.Gateways {
+			if !strings.Contains(g, "/") {
+				g = namespaceOf(name) + "/" + g
+			}
+			if k.gateways[g] == nil {
+				fail("%s names gateway %s, which does not exist", name, g)
+			}
+		}
+		for _, l := range routeTargets(name, v) {
+			for _, ns := range l.namespaces {
+				if what := k.findMissing(ns, l.to); what != "" {
+					fail("%s routes calls from namespace %s to %s, which is unknown there", name, ns, what)
+				}
+			}
+		}
+	}
+	for name, e := range k.entries {
+		ns := namespaceOf(name)
+		if e.ExportTo[0] != "." {
+			ns = e.ExportTo[0]
+		}
+		if e.Location == networking.ServiceEntry_MESH_INTERNAL && len(k.findRules(ns, e.Hosts[0])) == 0 {
+			fail("namespace %s knows %s, but has no DestinationRule for it", ns, e.Hosts[0])
+		}
+	}
+}
+
+// checkForwarded checks that gateways forward everything that clients in other
+// clusters send to them.
+func checkForwarded(t *testing.T, clients []*checkedClient) (endpoints int) {
+	t.Helper()
+	chains := map[string]map[string]bool{}
+	for _, c := range clients {
+		if c.h.clusterSnapshot(c.cluster).Delivery != intent.DeliverBundle { // xDS delivers nothing there
+			chains[c.cluster] = c.configuration().forwardedNames()
+		}
+	}
+	for _, c := range clients {
+		k := c.configuration()
+		for _, problem := range findNotForwarded(k, chains) {
+			t.Errorf("%s: %s, where no gateway forwards it", c.node, problem)
+		}
+		for _, e := range k.entries {
+			endpoints += len(e.Endpoints)
+		}
+	}
+	return endpoints
+}
+
+// TestMakeBeforeBreakWithIntents writes random intents for three clusters. It checks
+// the configuration of each client after each response with checkIntents. The clients
+// use either protocol, answer slowly and reconnect. Whenever all are up to date, it
+// also checks that gateways forward the calls of clients in other clusters.
+func TestMakeBeforeBreakWithIntents(t *testing.T) {
+	accepted := map[intent.Kind]int{}
+	endpoints := 0
+	for _, seed := range []uint64{1, 2, 3, 4, 5, 6, uint64(time.Now().UnixNano())} {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(seed, 99))
+			f := newRandomIntents(t, random)
+			h := startServer(t, f.store, func(c *Config) {
+				c.SubscribeTimeout = time.Hour // clients subscribe to all types
+				c.RemovalDelay = time.Duration(random.IntN(2)) * time.Millisecond
+			})
+			h.unwatch()
+			h.waitUntilBuilt(t)
+			var clients []*checkedClient
+			for i := range 2 * len(fleetClusters) {
+				clients = append(clients, newCheckedClient(t, h, seed, i, fleetClusters[i/2], i%2 == 1, checkIntents))
+			}
+			for range 10 {
+				for range 60 {
+					c := pick(random, clients)
+					switch n := random.IntN(40); {
+					case n < 8:
+						f.change()
+					case n < 16:
+						h.waitUntilBuilt(t)
+					case n < 27:
+						c.receiveArrived()
+					case n < 39:
+						c.receiveArrived()
+						c.sendAnswers(1 + random.IntN(3))
+					default:
+						c.connect()
+					}
+				}
+				h.waitUntilBuilt(t)
+				syncClients(clients)
+				endpoints += checkForwarded(t, clients)
+			}
+			for kind, n := range f.accepted {
+				accepted[kind] += n
+			}
+		})
+	}
+	if t.Failed() {
+		return
+	}
+	others := []intent.Kind{intent.KindIstioResource, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}
+	for _, kind := range intent.Kinds {
+		if !slices.Contains(others, kind) && accepted[kind] == 0 {
+			t.Errorf("no %s was ever written", kind)
+		}
+	}
+	if endpoints == 0 {
+		t.Error("no client ever called another cluster")
+	}
+}
+
+// TestCallerWithSidecarFollowsMovedService moves a service to another cluster and back.
+// It checks that a caller whose namespace has a Sidecar knows the service all the
+// time: either the Kubernetes service, or the route to the other cluster.
+func TestCallerWithSidecarFollowsMovedService(t *testing.T) {
+	const name = "srv.shop.svc.cluster.local"
+	m := newMemoryStore()
+	for i, cluster := range []string{"a", "b"} {
+		m.apply(t, fleettest.PutOp(t, clusterPath(cluster), &intent.ClusterSpec{
+			Network: cluster, Authorities: []string{cluster + ".example"},
+			Gateways: []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: []string{fmt.Sprintf("198.51.100.%d", i)}}},
+		}))
+	}
+	group := func(name, namespace, app, cluster string) intent.Op {
+		return fleettest.PutOp(t, intent.Path("/v2/projects/p/composite-apps/ca/v1/deployment-intent-groups/"+name), &intent.GroupSpec{
+			Namespace: namespace, SidecarScope: namespace == "front",
+			Placements: []intent.Placement{{App: app, Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: cluster}}}},
+		})
+	}
+	m.apply(t, group("g", "shop", "server", "a"), group("front", "front", "web", "a"), fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}))
+	in := trafficGroup + "/inbound-intents/srv"
+	m.apply(t, fleettest.PutOp(t, in, &intent.InboundSpec{App: "server", AppLabel: "app=srv", ServiceName: "srv", Port: 80, Protocol: "HTTP", TargetPort: 8000}),
+		fleettest.PutOp(t, in+"/clients/web", &intent.ClientSpec{App: "web", AppLabel: "app=web", Namespaces: []string{}, CIDRs: []string{}, Group: &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "front"}}))
+	h := startServer(t, m, func(c *Config) { c.SubscribeTimeout, c.RemovalDelay = time.Hour, time.Millisecond })
+
+	led := map[*checkedClient]bool{}
+	judge := func(c *checkedClient, fail failFunc) {
+		want := "shop/" + name // the Service in its own namespace
+		for route, v := range specs[networking.VirtualService](c, virtualServices) {
+			if namespaceOf(route) == "front" && slices.Contains(v.Hosts, name) {
+				want, led[c] = "./"+name, true
+			}
+		}
+		for _, s := range specs[networking.Sidecar](c, sidecars) {
+			if !slices.Contains(s.Egress[0].Hosts, want) {
+				fail("the caller does not know %s", want)
+			}
+		}
+	}
+	clients := []*checkedClient{newCheckedClient(t, h, 1, 0, "a", false, judge), newCheckedClient(t, h, 1, 1, "a", true, judge)}
+	syncClients(clients)
+	for _, cluster := range []string{"b", "a", "b"} {
+		m.apply(t, group("g", "shop", "server", cluster))
+		h.waitUntilBuilt(t)
+		syncClients(clients)
+	}
+	for _, c := range clients {
+		if len(c.resources[sidecars]) != 1 || !led[c] {
+			t.Errorf("%s has %d Sidecars, and had a route to the other cluster: %v", c.node, len(c.resources[sidecars]), led[c])
+		}
+	}
+}
+
+// TestFirstResponsesInOrder checks that the first responses come in order, however the
+// client subscribes, and that a client that never subscribes to some types gets the
+// others after a while.
+func TestFirstResponsesInOrder(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = time.Hour })
+	c := h.connect(t, "a.example:15010")
+	order := []string{
+		"security.istio.io/v1/PeerAuthentication", "security.istio.io/v1/RequestAuthentication", policies,
+		sidecars, serviceEntries, destinationRules, gateways, virtualServices,
+	}
+	for i := range order {
+		c.Ask(order[len(order)-1-i])
+	}
+	place := map[string]int{}
+	for i := range order {
+		place[c.Next().TypeUrl] = i
+	}
+	for _, pair := range [][2]int{{0, 3}, {1, 3}, {2, 3}, {3, 5}, {5, 4}, {5, 6}, {4, 7}, {6, 7}} {
+		if place[order[pair[0]]] > place[order[pair[1]]] {
+			t.Errorf("%s was answered before %s", order[pair[1]], order[pair[0]])
+		}
+	}
+
+	h = startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = 10 * time.Millisecond })
+	c = h.connect(t, "a.example:15010")
+	c.Ask(virtualServices)
+	diff(t, "answer to a client that asks for one type", virtualServices, c.Next().TypeUrl)
+}
+
+// TestRoutesWaitForRefusedHost checks that routes to a new host wait while the client
+// refuses that host.
+func TestRoutesWaitForRefusedHost(t *testing.T) {
+	m := newStore(t)
+	h := startServer(t, m)
+	c := h.open(t, "a.example:15010")
+	c.Ask(serviceEntries, nil)
+	c.Ask(virtualServices, nil)
+	c.Ask(gateways, nil)
+	for range 3 {
+		c.Ack(c.Next())
+	}
+	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
+	c.Nack(c.expect("the entry", resource.ServiceEntry, []string{"shop/one"}, nil))
+	m.apply(t, route(t, "r2", "one.entry.example", "a"))
+	h.waitUntilBuilt(t)
+	m.apply(t, entry(t, "two", "a"))
+	c.Ack(c.expect("both entries", resource.ServiceEntry, []string{"shop/one", "shop/two"}, nil))
+	c.expect("the routes", resource.VirtualService, []string{"shop/r", "shop/r2"}, nil)
 }

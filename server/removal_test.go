@@ -63,56 +63,6 @@ func TestRemovedHostGoesAfterDraining(t *testing.T) {
 	})
 }
 
-// TestFirstResponsesInOrder checks that the first responses come in order, however the
-// client subscribes, and that a client that never subscribes to some types gets the
-// others after a while.
-func TestFirstResponsesInOrder(t *testing.T) {
-	h := startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = time.Hour })
-	c := h.connect(t, "a.example:15010")
-	order := []string{
-		"security.istio.io/v1/PeerAuthentication", "security.istio.io/v1/RequestAuthentication", policies,
-		sidecars, serviceEntries, destinationRules, gateways, virtualServices,
-	}
-	for i := range order {
-		c.Ask(order[len(order)-1-i])
-	}
-	place := map[string]int{}
-	for i := range order {
-		place[c.Next().TypeUrl] = i
-	}
-	for _, pair := range [][2]int{{0, 3}, {1, 3}, {2, 3}, {3, 5}, {5, 4}, {5, 6}, {4, 7}, {6, 7}} {
-		if place[order[pair[0]]] > place[order[pair[1]]] {
-			t.Errorf("%s was answered before %s", order[pair[1]], order[pair[0]])
-		}
-	}
-
-	h = startServer(t, newStore(t), func(c *Config) { c.SubscribeTimeout = 10 * time.Millisecond })
-	c = h.connect(t, "a.example:15010")
-	c.Ask(virtualServices)
-	diff(t, "answer to a client that asks for one type", virtualServices, c.Next().TypeUrl)
-}
-
-// TestRoutesWaitForRefusedHost checks that routes to a new host wait while the client
-// refuses that host.
-func TestRoutesWaitForRefusedHost(t *testing.T) {
-	m := newStore(t)
-	h := startServer(t, m)
-	c := h.open(t, "a.example:15010")
-	c.Ask(serviceEntries, nil)
-	c.Ask(virtualServices, nil)
-	c.Ask(gateways, nil)
-	for range 3 {
-		c.Ack(c.Next())
-	}
-	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
-	c.Nack(c.expect("the entry", resource.ServiceEntry, []string{"shop/one"}, nil))
-	m.apply(t, route(t, "r2", "one.entry.example", "a"))
-	h.waitUntilBuilt(t)
-	m.apply(t, entry(t, "two", "a"))
-	c.Ack(c.expect("both entries", resource.ServiceEntry, []string{"shop/one", "shop/two"}, nil))
-	c.expect("the routes", resource.VirtualService, []string{"shop/r", "shop/r2"}, nil)
-}
-
 // TestHostGoesWithRefusedRoute changes a route, which the client refuses, and changes
 // it back. No response with routes is due then, but the new host must still go.
 func TestHostGoesWithRefusedRoute(t *testing.T) {

@@ -9,9 +9,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -96,73 +94,4 @@ func FuzzRequests(f *testing.F) {
 			t.Errorf("six requests made %d subscriptions and %d responses", len(s.subscriptions), sent)
 		}
 	})
-}
-
-// fixedCache is a snapshot cache that may go back to an older snapshot.
-type fixedCache struct {
-	SnapshotCache
-	current *snapshot.Snapshot
-}
-
-func (c *fixedCache) Snapshot(intent.Path) *snapshot.Snapshot { return c.current }
-
-// TestNoOlderRevisionIsSent checks that a stream sends nothing from a snapshot that
-// is older than the last one that it sent.
-func TestNoOlderRevisionIsSent(t *testing.T) {
-	m := newStore(t)
-	m.apply(t, route(t, "r", "one", "a"))
-	h := startServer(t, m)
-	older := h.clusterSnapshot("a")
-	m.apply(t, route(t, "r", "two", "a"))
-	h.waitUntilBuilt(t)
-	cache := &fixedCache{h.snapshots, h.clusterSnapshot("a")}
-	config := h.server.config
-	config.Snapshots, config.Registerer = cache, nil
-	server, err := New(config)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	sent := []string{}
-	s := newBareStream(t, server, stateOfTheWorld, func(message any) error {
-		b := message.(encoded)
-		sent = append(sent, unmarshalled(t, b).VersionInfo)
-		return nil
-	})
-	newer := cache.current
-	for _, step := range []struct {
-		snap *snapshot.Snapshot
-		asks string
-	}{{newer, virtualServices}, {older, virtualServices}, {older, gateways}, {newer, ""}} {
-		cache.current = step.snap
-		if step.asks != "" {
-			if err := s.handleRequest(request{typeURL: step.asks}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := s.push(true); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want := []string{newer.Resources(resource.VirtualService).Version(), newer.Resources(resource.Gateway).Version(), newer.Resources(resource.VirtualService).Version()}
-	diff(t, "versions sent", want, sent)
-}
-
-// TestSubscriptionsAreLimited checks the limits for the number of subscriptions and
-// the length of a type URL.
-func TestSubscriptionsAreLimited(t *testing.T) {
-	h := startServer(t, newStore(t))
-
-	s := newBareStream(t, h.server, stateOfTheWorld, func(any) error { return nil })
-	var err error
-	n := 0
-	for ; err == nil && n < 1000; n++ {
-		err = s.handleRequest(request{typeURL: "x.istio.io/v1/K" + string(rune('A'+n))})
-	}
-	if len(s.subscriptions) != maxSubscriptions || err == nil {
-		t.Errorf("%d subscriptions after %d requests, error %v", len(s.subscriptions), n, err)
-	}
-	if err := s.handleRequest(request{typeURL: sixtyFourKB}); err == nil {
-		t.Error("an endless type URL is accepted")
-	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/testing/protocmp"
+	mcp "istio.io/api/mcp/v1alpha1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
@@ -266,4 +267,24 @@ func goroutines(function string) int {
 		}
 	}
 	return n
+}
+
+// connect opens a stream as an istiod that dials authority.
+func (h *testServer) connect(t testing.TB, authority string, options ...grpc.DialOption) *xdstest.Istiod {
+	t.Helper()
+	return xdstest.NewIstiod(t.Context(), t, h.dial(t, authority, options...))
+}
+
+// names returns the resources of a response by namespace/name.
+func names(t testing.TB, r *discovery.DiscoveryResponse) []string {
+	t.Helper()
+	out := []string{}
+	for _, entry := range r.Resources {
+		var m mcp.Resource
+		if err := entry.UnmarshalTo(&m); err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, m.Metadata.Name)
+	}
+	return out
 }

@@ -2,6 +2,8 @@ package main
 
 import (
 	"crypto/tls"
+	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
@@ -84,4 +86,20 @@ func TestFluentdCAIsReadAgain(t *testing.T) {
 	s.waitForLog("certificate signed by unknown authority")
 	replaceFile(t, old.CAFile, testfile.Read(t, current.CAFile))
 	waitForLine(t, handshakes.String, "verified")
+}
+
+// TestServerProcess starts the server as a process of its own, from a file of
+// settings, asks it for its status, and ends it with SIGTERM.
+func TestServerProcess(t *testing.T) {
+	settings := testfile.Temp(t, "data-dir: "+t.TempDir()+"\nrest-addr: 127.0.0.1:0\nxds-addr: 127.0.0.1:0\nxds-tls-addr: 127.0.0.1:0\nraft-addr: 127.0.0.1:0\n")
+	p := startProcess(t, t.TempDir(), nil, "server", "--config", settings)
+	url := "http://" + p.waitForLog("node started")["rest"].(string)
+	waitForPage(t, url+"/readyz", `{"status":"ready"}`)
+	mustRun(t, "", nil, "status", "--server", url)
+	p.stop()
+	for line := range strings.Lines(p.stdout.String()) {
+		if !json.Valid([]byte(line)) {
+			t.Errorf("a log line is no JSON: %s", line)
+		}
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"sync"
@@ -242,4 +243,26 @@ func connectIstiod(t *testing.T, r *Relay) *xdstest.Istiod {
 	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, r.XDSAddr().String()))
 	istiod.Ask("networking.istio.io/v1/VirtualService")
 	return istiod
+}
+
+// region returns the configuration of a relay of cluster 0 that is the hub for relays of
+// others.
+func (f *fleet) region(others []int, hubs ...*hub) Config {
+	f.t.Helper()
+	c := f.config(fleettest.ClusterPath(0), hubs...)
+	c.XDSTLSAddr = "127.0.0.1:0"
+	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
+	for _, i := range others {
+		c.Clusters = append(c.Clusters, fleettest.ClusterPath(i).ClusterName())
+	}
+	return c
+}
+
+// regionRole returns the operation that lets the relay of cluster 0 have the configuration
+// of another cluster.
+func regionRole(t *testing.T, i int) intent.Op {
+	t.Helper()
+	return fleettest.PutOp(t, intent.Path(fmt.Sprint("/v2/role-bindings/region-", i)), &intent.RoleBindingSpec{
+		Role: intent.Edge, Cluster: fleettest.ClusterPath(i).ClusterName(), Subjects: []intent.Subject{{User: "spiffe://meshwright/edge/edge/c0"}},
+	})
 }

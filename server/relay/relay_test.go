@@ -1,10 +1,13 @@
 package relay
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
+	"log/slog"
+	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
@@ -83,63 +86,18 @@ func waitForStatus(t *testing.T, r *Relay, condition, text string) {
 	wait.True(t, condition, func() bool { return strings.Contains(statusOf(t, r), text) })
 }
 
-// TestThreeDaysAway checks that a relay that was away for three days and 10,000 changes gets
-// one update, after which both sides have the same.
-func TestThreeDaysAway(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	putRoutes(t, f, "first", 1, 100)
-	h := f.startHub("")
-	c := f.config(fleettest.ClusterPath(1), h)
-	r := f.startInSync(c, h)
-	mustStop(t, r)
-	h.stop()
-
-	for i := range 10_000 {
-		f.store.MustApply(t, route(t, 1+i%120, fmt.Sprint("day", i)))
+func TestMain(m *testing.M) {
+	if dir := os.Getenv(fleetVariable); dir != "" {
+		simulateRelays(dir)
 	}
-	c.now = func() time.Time { return time.Now().Add(3 * 24 * time.Hour) }
-	r = startRelay(t, c)
-	h = f.startHub(h.addr)
-	f.waitInSync(r, h)
-	if updates := testutil.ToFloat64(r.metrics.updates.WithLabelValues("applied")); updates != 1 {
-		t.Errorf("the relay applied %v updates, want one", updates)
-	}
-}
-
-// TestChain checks that a relay can be the hub of two others: one of its own cluster, and one
-// of another cluster for which it has the role edge.
-func TestChain(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	putRoutes(t, f, "first", 1, 20)
-	h := f.startHub("")
-	f.store.MustApply(t, regionRole(t, 1))
-	region := f.startInSync(f.region([]int{1}, h), h)
-
-	var leaves []*Relay
-	for i := range 2 {
-		c := f.config(fleettest.ClusterPath(i), &hub{addr: region.XDSTLSAddr().String()})
-		leaves = append(leaves, startRelay(t, c))
-		f.waitInSync(leaves[i], h)
-	}
-	putRoutes(t, f, "second", 1, 3)
-	f.waitInSync(leaves[1], h)
-	if n := len(connectIstiod(t, leaves[1]).Next().Resources); n < 20 {
-		t.Errorf("an istiod at the end gets %d resources", n)
-	}
-
-	// The hub gets the report of a relay that it does not see.
-	reported := map[intent.Path]bool{}
-	wait.True(t, "the hub has the reports of both clusters", func() bool {
-		for _, a := range h.tracker.TakeAcknowledgments() {
-			reported[a.Cluster] = reported[a.Cluster] || a.Relay != nil
+	if text := os.Getenv(configVariable); text != "" {
+		c := DefaultConfig()
+		if err := json.Unmarshal([]byte(text), &c); err != nil {
+			panic(err)
 		}
-		return reported[fleettest.ClusterPath(0)] && reported[fleettest.ClusterPath(1)]
-	})
-
-	// A revocation also reaches relays that the hub does not see.
-	f.store.MustApply(t, f.store.Set().PutRelay(fleettest.ClusterPath(1), intent.RelaySpec{CertificatesValidFrom: time.Now().Add(time.Second)}))
-	waitForStatus(t, leaves[1], "the revoked relay is refused", "revoked")
-	if status := statusOf(t, leaves[0]); !strings.Contains(status, `"connected":true`) {
-		t.Errorf("the relay of the other cluster: %s", status)
+		c.Logger = slog.New(slog.DiscardHandler)
+		fmt.Fprintln(os.Stderr, Run(context.Background(), c))
+		os.Exit(1)
 	}
+	os.Exit(m.Run())
 }

@@ -1,9 +1,15 @@
 package relay
 
 import (
+	"io"
+	"net"
+	"os"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -73,4 +79,105 @@ func TestHubCutOff(t *testing.T) {
 	r = startRelay(t, c)
 	waitForStatus(t, r, "the other hub serves the relay", `"connected":true`)
 	f.startInSync(f.config(fleettest.ClusterPath(0), cutOff), cutOff)
+}
+
+// TestRefusedCluster checks that a relay which may not have one of its clusters any more
+// still serves the others without interruption.
+func TestRefusedCluster(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	h := f.startHub("")
+	r := startRelay(t, f.region([]int{1}, h))
+	wait.True(t, "both clusters are connected", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
+	own := func() time.Time {
+		s := r.startedLinks()[0].status
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.since
+	}
+	since := own()
+	f.store.MustApply(t, fleettest.RemoveOp("/v2/role-bindings/region-1"))
+	waitForStatus(t, r, "one cluster is refused", "the role edge")
+	f.store.MustApply(t, regionRole(t, 1))
+	wait.True(t, "both clusters are connected again", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
+	if own() != since {
+		t.Error("the other cluster was interrupted")
+	}
+}
+
+// startSlowLink starts a proxy that delays everything to and from an address, as a link with a
+// round-trip time does. It returns its own address.
+func startSlowLink(t *testing.T, addr string, roundTrip time.Duration) string {
+	t.Helper()
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = lis.Close() })
+	go func() {
+		for {
+			client, err := lis.Accept()
+			if err != nil {
+				return
+			}
+			go func() {
+				time.Sleep(roundTrip) // TCP's handshake
+				server, err := net.Dial("tcp", addr)
+				if err != nil {
+					_ = client.Close()
+					return
+				}
+				go copyDelayed(server, client, roundTrip/2)
+				copyDelayed(client, server, roundTrip/2)
+			}()
+		}
+	}()
+	return lis.Addr().String()
+}
+
+// copyDelayed writes each chunk a fixed time after it was read, and closes dst at the end.
+func copyDelayed(dst io.WriteCloser, src io.Reader, delay time.Duration) {
+	type chunk struct {
+		data []byte
+		due  time.Time
+	}
+	chunks := make(chan chunk, 1000)
+	go func() {
+		defer close(chunks)
+		for {
+			data := make([]byte, 16<<10)
+			n, err := src.Read(data)
+			if err != nil {
+				return
+			}
+			chunks <- chunk{data[:n], time.Now().Add(delay)}
+		}
+	}()
+	for c := range chunks {
+		time.Sleep(time.Until(c.due))
+		_, _ = dst.Write(c.data) // the other direction notices a closed connection
+	}
+	_ = dst.Close()
+}
+
+// TestSlowLink lets a relay join and get its configuration over a link with a round trip of
+// three seconds. The link and the relay's timeouts run five times as fast as the real ones.
+func TestSlowLink(t *testing.T) {
+	const speedup = 5 // gRPC gives each connection at least a second
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
+	c := f.config(cluster, &hub{addr: startSlowLink(t, h.addr, 3*time.Second/speedup)})
+	c.connectTimeout /= speedup
+	token, hash := access.NewJoinToken(cluster)
+	f.store.MustApply(t, f.store.Set().PutRelay(cluster, intent.RelaySpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	c.Token = token
+	if err := os.Remove(c.identityPath()); err != nil {
+		t.Fatal(err)
+	}
+	r := f.startInSync(c, h)
+	wait.True(t, "the timeouts are short again", func() bool {
+		r.upstream.mu.Lock()
+		defer r.upstream.mu.Unlock()
+		return r.upstream.connectTimeout() == c.connectTimeout
+	})
 }

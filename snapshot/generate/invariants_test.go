@@ -152,3 +152,37 @@ func portName(entry *networking.ServiceEntry, number uint32) string {
 	}
 	return ""
 }
+
+// checkKinds checks the invariants of the objects of each kind.
+func (f *generatedFleet) checkKinds(t testing.TB, cluster *intent.Object) {
+	t.Helper()
+	resources := f.objects[cluster.Path]
+	checkIngress(t, resources)
+	for r, spec := range specsOf[*networking.ServiceEntry](f, cluster.Path) {
+		if f.set.Get(r.Origins[0]).Kind() == intent.KindOutbound {
+			checkExternalService(t, f.set, resources, r, spec)
+		}
+	}
+	for r, spec := range specsOf[*networking.VirtualService](f, cluster.Path) {
+		f.checkDestinations(t, cluster.Path, r, spec)
+	}
+	for r, spec := range specsOf[*networking.Sidecar](f, cluster.Path) {
+		checkSidecar(t, r.Namespace, spec, resources)
+	}
+	for i := range resources {
+		if in := f.set.Get(resources[i].Origins[0].Inbound()); in != nil {
+			checkInbound(t, in.Spec.(*intent.InboundSpec), &resources[i])
+		}
+	}
+}
+
+// checkInbound checks that a service without a mesh gets none of Istio's objects.
+func checkInbound(t testing.TB, spec *intent.InboundSpec, r *resource.Config) {
+	t.Helper()
+	if !spec.IsInMesh() && r.Type.IsXDS() {
+		t.Errorf("%s %s is an object of Istio for a service without a mesh", r.Type.Kind, r.Name)
+	}
+	if r.Type.ID == resource.NetworkPolicy {
+		checkNetworkPolicy(t, r)
+	}
+}

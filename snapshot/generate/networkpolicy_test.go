@@ -1,6 +1,7 @@
 package generate_test
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 
@@ -46,5 +47,34 @@ func TestNetworkPolicyAdmitsIngressGateway(t *testing.T) {
 	}}
 	if diff := cmp.Diff(want, resources[i].Spec.(*structpb.Struct).AsMap()); diff != "" {
 		t.Errorf("policy (-want +got):\n%s", diff)
+	}
+}
+
+// checkNetworkPolicy checks that every rule has peers and ports: a rule without peers
+// would accept everybody, and one without ports would open every port.
+func checkNetworkPolicy(t testing.TB, r *resource.Config) {
+	t.Helper()
+	spec := r.Spec.(*structpb.Struct).AsMap()["spec"].(map[string]any)
+	if types := spec["policyTypes"]; !reflect.DeepEqual(types, []any{"Ingress"}) {
+		t.Errorf("%s has the policy types %v", r.Name, types)
+	}
+	if selector, _ := spec["podSelector"].(map[string]any); selector["matchLabels"] == nil {
+		t.Errorf("%s selects every pod", r.Name)
+	}
+	rules, _ := spec["ingress"].([]any)
+	for _, rule := range rules {
+		fields := rule.(map[string]any)
+		if from, _ := fields["from"].([]any); len(from) == 0 {
+			t.Errorf("%s accepts everybody: %v", r.Name, rule)
+		}
+		ports, _ := fields["ports"].([]any)
+		if len(ports) == 0 {
+			t.Errorf("%s opens every port: %v", r.Name, rule)
+		}
+		for _, port := range ports {
+			if port := port.(map[string]any); port["port"] == nil || port["protocol"] == nil {
+				t.Errorf("%s opens every port or protocol: %v", r.Name, port)
+			}
+		}
 	}
 }

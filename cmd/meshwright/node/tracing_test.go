@@ -10,14 +10,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	gocmp "github.com/google/go-cmp/cmp"
 	collector "go.opentelemetry.io/proto/otlp/collector/trace/v1"
 	tracev1 "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/process"
@@ -128,39 +125,5 @@ func TestTraces(t *testing.T) {
 		if id := `"trace_id":"` + id + `"`; strings.Count(log.String(), id) != 1 {
 			t.Errorf("the log should have %s once:\n%s", id, log.String())
 		}
-	}
-}
-
-// acknowledge subscribes to one type as an edge, and acknowledges the first
-// answer.
-func acknowledge(t *testing.T, n *Node, typeURL string) {
-	t.Helper()
-	conn, err := grpc.NewClient(n.XDSAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL, ResponseNonce: "junk"}); err != nil {
-		t.Fatal(err)
-	}
-	answer, err := stream.Recv()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL, VersionInfo: answer.VersionInfo, ResponseNonce: answer.Nonce}); err != nil {
-		t.Fatal(err)
-	}
-	// The acknowledgment has arrived when a request behind it is answered.
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: "networking.istio.io/v1/Gateway"}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := stream.Recv(); err != nil {
-		t.Fatal(err)
 	}
 }

@@ -1,0 +1,118 @@
+package node
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"io"
+	"net"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
+
+// TestSignedBundle checks the signature of each format of a bundle, with OpenSSL and cosign
+// if they are installed.
+func TestSignedBundle(t *testing.T) {
+	public, private, err := ed25519.GenerateKey(rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	write := func(name string, content []byte) string {
+		path := filepath.Join(dir, name)
+		testfile.Write(t, path, content)
+		return path
+	}
+	privateDER, err1 := x509.MarshalPKCS8PrivateKey(private)
+	publicDER, err2 := x509.MarshalPKIXPublicKey(public)
+	if err1 != nil || err2 != nil {
+		t.Fatal(err1, err2)
+	}
+	c := testConfig(t)
+	c.SigningKeyFile = write("key", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER}))
+	publicFile := write("key.pub", pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER}))
+	n := start(t, c)
+	putCluster(t, n)
+	for _, format := range []string{"application/json", "application/yaml", "application/gzip"} {
+		resp := sendRequest(t, n, "GET", clusterURL+"/bundle", "", func(r *http.Request) { r.Header.Set("Accept", format) })
+		body, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if err != nil || resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s: %s, %v", format, resp.Status, err)
+		}
+		signature, err := base64.StdEncoding.DecodeString(resp.Header.Get("Meshwright-Signature"))
+		if err != nil || !ed25519.Verify(public, body, signature) {
+			t.Errorf("%s: the signature %q is invalid", format, resp.Header.Get("Meshwright-Signature"))
+		}
+		h := resp.Header
+		text := access.DeliveryText(intent.Path(clusterURL).ClusterName(), h.Get("Meshwright-Store"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
+		if delivery, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature")); err != nil || !ed25519.Verify(public, text, delivery) {
+			t.Errorf("%s: the signature %q of the delivery is invalid", format, h.Get("Meshwright-Delivery-Signature"))
+		}
+		if version, err := exec.CommandContext(t.Context(), "openssl", "version").Output(); err != nil || !strings.HasPrefix(string(version), "OpenSSL 3") {
+			continue
+		}
+		out, err := exec.CommandContext(t.Context(), "openssl", "pkeyutl", "-verify", "-pubin", "-inkey", publicFile, "-rawin",
+			"-in", write("bundle", body), "-sigfile", write("bundle.sig", signature)).CombinedOutput()
+		if err != nil {
+			t.Errorf("%s: openssl: %v: %s", format, err, out)
+		}
+	}
+	if cosign, err := exec.LookPath("cosign"); err == nil {
+		for _, tag := range []string{"latest", "manifests"} {
+			out, err := exec.CommandContext(t.Context(), cosign, "verify", "--key", publicFile, "--insecure-ignore-tlog", "--allow-http-registry",
+				n.RESTAddr()+"/bundles/"+intent.Path(clusterURL).ClusterName()+":"+tag).CombinedOutput()
+			if err != nil {
+				t.Errorf("cosign verify %s: %v: %s", tag, err, out)
+			}
+		}
+	}
+
+	c = testConfig(t)
+	c.SigningKeyFile = publicFile
+	if _, err := Start(t.Context(), c); err == nil || !strings.Contains(err.Error(), publicFile) {
+		t.Errorf("a start with a public key: %v", err)
+	}
+}
+
+// TestDNSRebinding checks that a node without authentication refuses requests for host
+// names that are not its own: a web page could have such a name resolve to this machine.
+func TestDNSRebinding(t *testing.T) {
+	for _, insecure := range []bool{false, true} {
+		c := testConfig(t)
+		c.Insecure = insecure
+		n := start(t, c)
+		_, port, err := net.SplitHostPort(n.RESTAddr())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for host, here := range map[string]bool{
+			"127.0.0.1:" + port: true, "[::1]": true, "LocalHost:" + port: true, "192.0.2.1": true,
+			"page.example:" + port: false, "localhost.page.example": false,
+		} {
+			status, _ := call(t, n, "GET", "/v2/status", "", func(r *http.Request) { r.Host = host })
+			if answered := status == http.StatusOK; answered != (here || insecure) {
+				t.Errorf("insecure %t: a request for %s is answered with %d", insecure, host, status)
+			}
+		}
+	}
+}
+
+// TestConsole checks that the console is served beside the API.
+func TestConsole(t *testing.T) {
+	n := start(t, testConfig(t))
+	for path, want := range map[string]string{"/": "<title>Meshwright", "/ui/activity": "<title>Meshwright", "/v2/caller": `{"roles":[{"role":"admin"}]}`, "/uix": "there is no such path"} {
+		if _, body := call(t, n, "GET", path, ""); !strings.Contains(body, want) {
+			t.Errorf("GET %s: %s, want %s", path, body, want)
+		}
+	}
+}

@@ -1,0 +1,154 @@
+package node
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/rand"
+	"encoding/base64"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+)
+
+// TestRemovedNodeStops checks that a removed node stops without an error, also when it is
+// started again, so that a supervisor does not go on trying.
+func TestRemovedNodeStops(t *testing.T) {
+	stays := start(t, testConfig(t))
+	c := testConfig(t)
+	c.Join = stays.store.Address()
+	goes := start(t, c)
+	for _, m := range stays.store.Members(t.Context()) {
+		if m.Address == goes.store.Address() {
+			if err := stays.store.RemoveMember(t.Context(), m.ID); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if err := goes.Wait(); err != nil {
+		t.Errorf("the removed node: %v", err)
+	}
+	again, err := Start(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := again.Wait(); err != nil {
+		t.Errorf("the removed node, started again: %v", err)
+	}
+}
+
+// TestRestoreWithClients restores a backup while an istiod and a watcher are
+// connected. Both stay connected and get the differences.
+func TestRestoreWithClients(t *testing.T) {
+	n := start(t, testConfig(t))
+	putCluster(t, n)
+	putGroup(t, n)
+	putEntry(t, n, "one")
+	edge := watchEntries(t, n)
+	edge.waitFor("one", "one")
+	backup := mustCall(t, n, 200, "GET", "/v2/backup", "")
+	putEntry(t, n, "two")
+	edge.waitFor("one", "one", "two")
+
+	resp := sendRequest(t, n, "GET", "/v2/watch", "")
+	defer resp.Body.Close()
+	mustCall(t, n, 200, "POST", "/v2/backup?store="+n.store.Set().StoreID(), backup)
+	edge.waitFor("one", "one")
+	putEntry(t, n, "three")
+	edge.waitFor("one", "one", "three")
+
+	want := []string{`"path":"` + tgURL + `/istio-resources/two","type":"DELETE"`, `"path":"` + tgURL + `/istio-resources/three","type":"PUT"`}
+	for lines := bufio.NewScanner(resp.Body); len(want) > 0 && lines.Scan(); {
+		if data, ok := strings.CutPrefix(lines.Text(), "data: "); ok {
+			if !strings.Contains(data, want[0]) {
+				t.Errorf("event %s, want %s", data, want[0])
+			}
+			want = want[1:]
+		}
+	}
+	if len(want) > 0 {
+		t.Errorf("the watch ended before %v", want)
+	}
+}
+
+// findText lists the files below a directory that contain one of the texts.
+func findText(t *testing.T, dir string, texts ...string) []string {
+	t.Helper()
+	var out []string
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		data, err := os.ReadFile(path)
+		if slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(data, []byte(text)) }) {
+			out = append(out, filepath.Base(path))
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// TestPrivateKeyIsEncrypted writes a private key by REST, and looks for it in the data
+// directory, backups and log. Without an EncryptionKeyFile it must be there: this shows
+// that the search finds keys.
+func TestPrivateKeyIsEncrypted(t *testing.T) {
+	certFile, privateKeyFile := accesstest.NewAuthority(t).ServerFiles() // a random key, which compression does not hide
+	text := testfile.Read(t, privateKeyFile)
+	certificate, key := inBase64(t, certFile), inBase64(t, privateKeyFile)
+	secrets := []string{key[100:140], strings.Split(text, "\n")[1]} // as it is sent, and as it is in the file
+	secret := make([]byte, 32)
+	rand.Read(secret)
+	keyFile := filepath.Join(t.TempDir(), "encryption-keys")
+	encryptionKey := base64.StdEncoding.EncodeToString(secret)
+	testfile.Write(t, keyFile, encryptionKey)
+	for _, isEncrypted := range []bool{false, true} {
+		c := testConfig(t)
+		log := &process.Log{}
+		c.LogOutput, c.LogLevel = log, "debug"
+		c.BackupDir = filepath.Join(c.DataDir, "backups")
+		c.BackupInterval = time.Second
+		if isEncrypted {
+			c.EncryptionKeyFile = keyFile
+		}
+		n := start(t, c)
+		putGroup(t, n)
+		mustCall(t, n, 201, "PUT", tgURL+"/inbound-intents/web", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","serviceName":"web","port":80,"protocol":"HTTP",
+			"externalSupport":true,"externalName":"web.example","external":{"externalCerts":{"serviceCertificate":"`+certificate+`","servicePrivateKey":"`+key+`"}}}}`)
+		testfile.Write(t, filepath.Join(c.DataDir, "downloaded"), mustCall(t, n, 200, "GET", "/v2/backup", ""))
+		waitForBackup(t, c.BackupDir)
+		mustStop(t, n)
+		found := findText(t, c.DataDir, secrets...)
+		if isEncrypted && len(found) > 0 || !isEncrypted && (!slices.Contains(found, "raft.db") || !slices.Contains(found, "downloaded")) {
+			t.Errorf("encrypted %t: the private key can be read in %v", isEncrypted, found)
+		}
+		for _, secret := range append(secrets, encryptionKey) {
+			if strings.Contains(log.String(), secret) {
+				t.Errorf("encrypted %t: the log shows a key", isEncrypted)
+			}
+		}
+	}
+}
+
+// waitForBackup waits for the next scheduled backup.
+func waitForBackup(t *testing.T, dir string) {
+	t.Helper()
+	started := time.Now()
+	wait.True(t, "a backup is made", func() bool {
+		files, _ := filepath.Glob(filepath.Join(dir, "*.backup")) // the pattern is valid
+		return slices.ContainsFunc(files, func(file string) bool {
+			info, err := os.Stat(file)
+			return err == nil && info.ModTime().After(started)
+		})
+	})
+}

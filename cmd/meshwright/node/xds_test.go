@@ -1,0 +1,98 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// putFirstEntry registers a cluster with one ServiceEntry.
+func putFirstEntry(t *testing.T, n *Node, name string) {
+	t.Helper()
+	putCluster(t, n)
+	putGroup(t, n)
+	putEntry(t, n, name)
+}
+
+// TestLeaderChangeDuringPush stops the leader while edges of all nodes get new objects. No response may lack
+// an object of an earlier one, and an edge that moves to another node gets all that was acknowledged.
+func TestLeaderChangeDuringPush(t *testing.T) {
+	nodes, written := threeNodes(t), []string{"e00"}
+	putFirstEntry(t, nodes[0], written[0])
+	var edges []*entryStream
+	for _, n := range nodes {
+		edges = append(edges, watchEntries(t, n))
+	}
+	for _, e := range edges {
+		e.next()
+	}
+	leader := max(0, slices.IndexFunc(nodes, func(n *Node) bool { return n.store.IsLeader() }))
+	survivor, had := nodes[(leader+1)%3], []int{1, 1, 1}
+	for i := 1; i < 20; i++ {
+		written = append(written, fmt.Sprintf("e%02d", i))
+		if putEntry(t, survivor, written[i]); i == 10 { // no edge has read or acknowledged these yet
+			if err := nodes[leader].Stop(); err != nil {
+				t.Fatal(err)
+			}
+			edges[leader], had[leader] = watchEntries(t, nodes[(leader+2)%3]), len(written)
+		}
+	}
+	for i, e := range edges {
+		for had[i] < len(written) {
+			got := e.next()
+			if len(got) < had[i] || !slices.Equal(got, written[:len(got)]) {
+				t.Fatalf("edge %d had %d objects, and gets %v", i, had[i], got)
+			}
+			had[i] = len(got)
+		}
+	}
+}
+
+// TestInvalidObjectReachesNoEdge replaces an object with one that istiod would drop.
+func TestInvalidObjectReachesNoEdge(t *testing.T) {
+	n := start(t, testConfig(t))
+	putFirstEntry(t, n, "a")
+	e := watchEntries(t, n)
+	e.next()
+	invalid := strings.Replace(entryBody("a"), `"hosts":[`, `"hosts":["not a host",`, 1)
+	if status, answer := call(t, n, "PUT", tgURL+"/istio-resources/a", invalid); !strings.Contains(answer, "refused by Istio") {
+		t.Fatalf("%d %s", status, answer)
+	}
+	putEntry(t, n, "b")
+	if got := e.next(); !slices.Equal(got, []string{"a", "b"}) {
+		t.Errorf("the next response has %v", got)
+	}
+}
+
+// TestIstiodMovesBetweenNodes checks that an istiod gets everything that any node has
+// acknowledged, whichever node it connects to, and that every node knows of its
+// connection.
+func TestIstiodMovesBetweenNodes(t *testing.T) {
+	nodes := threeNodes(t)
+	putCluster(t, nodes[0])
+	mustCall(t, nodes[1], 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
+	mustCall(t, nodes[2], 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	var want []string
+	for i, name := range []string{"a", "b", "c"} {
+		putEntry(t, nodes[i%3], name)
+		want = append(want, name)
+		if got := watchEntries(t, nodes[(i+1)%3]).next(); !slices.Equal(got, want) {
+			t.Errorf("the first answer has %v, want %v", got, want)
+		}
+	}
+	var status struct {
+		Connectivity string
+		Connections  []struct{ Member string }
+	}
+	for _, n := range nodes {
+		mustGet(t, n, clusterURL+"/status", &status)
+		seen := map[string]int{}
+		for _, c := range status.Connections {
+			seen[c.Member]++
+		}
+		if status.Connectivity != "Connected" || len(seen) != 3 {
+			t.Errorf("node %s reports %s, with connections to %v", n.store.Address(), status.Connectivity, seen)
+		}
+	}
+}

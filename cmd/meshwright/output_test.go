@@ -1,0 +1,20 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// TestTablesWithoutControlCharacters prints text that others chose: it must not command
+// the terminal.
+func TestTablesWithoutControlCharacters(t *testing.T) {
+	url := startServer(t, 200, "application/json", `[{"metadata":{"name":"a","description":"one\ntwo\u001b[2J\tthree"}}]`)
+	got := meshwright("", nil, "get", "/v2/cluster-providers/edge/clusters", "--server", url)
+	want := result{cli.ExitOK, "NAME   VERSION   GENERATION   UPDATED   LABELS   DESCRIPTION\na      -         -            -         -        one two [2J three\n", ""}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}

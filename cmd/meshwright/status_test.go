@@ -1,0 +1,52 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// TestRelayStatus prints what istiods do not use, for the fleet and for one cluster.
+func TestRelayStatus(t *testing.T) {
+	fleet := startServer(t, 200, "application/json", `{"revision":7,"builtRevision":7,"clusters":{"total":3,"connected":3,"needsAttention":3},"needsAttention":[
+		{"cluster":"edge/a","state":"Rejected","message":"istiod does not use 3 of 40 objects"},{"cluster":"edge/b","state":"Pending","lag":{"types":1,"oldestRevision":6}}]}`)
+	cluster := startServer(t, 200, "application/json", `{"cluster":"edge/a","state":"Rejected","message":"istiod does not use 3 of 40 objects","revision":7,"delivery":"xds","connectivity":"Connected","since":"2026-01-02T03:04:05Z","relay":{
+		"version":"1.4.0","revision":7,"at":"2026-01-02T03:04:06Z","istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":37,
+		"unused":[{"kind":"Gateway","namespace":"shop","name":"web","state":"Shadowed","message":"another one is there"}]}}`)
+	for url, want := range map[string]string{
+		fleet: `
+CLUSTERS   CONNECTED   DISCONNECTED   NEVER SEEN   BEHIND   WITH PROBLEMS   REVISION   BUILT
+3          3           0              0            0        0               7          7
+
+NEEDS ATTENTION   STATE      BEHIND SINCE REVISION   MESSAGE
+edge/a            Rejected   -                       istiod does not use 3 of 40 objects
+edge/b            Pending    6                       -
+and 1 more
+`,
+		cluster: `
+CLUSTER   CONNECTIVITY   SINCE                  DELIVERY   REVISION   STATE      MESSAGE
+edge/a    Connected      2026-01-02T03:04:05Z   xds        7          Rejected   istiod does not use 3 of 40 objects
+
+RELAY   REVISION   REPORTED               OBJECTS   USED   HELD BACK
+1.4.0   7          2026-01-02T03:04:06Z   40        37     -
+
+ISTIOD           RELEASE   PROXIES   UP TO DATE
+10.0.0.7:15014   1.29.6    9         8
+
+UNUSED     KIND      NAMESPACE   NAME   REASON
+Shadowed   Gateway   shop        web    another one is there
+and 2 more
+`,
+	} {
+		args := []string{"status", "--server", url}
+		if url == cluster {
+			args = append(args, "edge/a")
+		}
+		got := meshwright("", nil, args...)
+		if diff := cmp.Diff(result{cli.ExitOK, want[1:], ""}, got); diff != "" {
+			t.Errorf("(-want +got):\n%s", diff)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package manifest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// decode reads YAML of one document, and writes the value as JSON.
+func decode(t testing.TB, text string) (string, error) {
+	t.Helper()
+	documents, err := SplitYAML([]byte(text))
+	if err != nil {
+		return "", err
+	}
+	if len(documents) != 1 {
+		return "", fmt.Errorf("the text has %d documents, want one", len(documents))
+	}
+	value, err := DecodeYAML(documents[0], 1<<20)
+	if err != nil {
+		return "", err
+	}
+	out, err := json.Marshal(value)
+	if err != nil {
+		t.Fatalf("%q became a value that is not JSON: %v", text, err)
+	}
+	return string(out), nil
+}
+
+func TestDecodeYAML(t *testing.T) {
+	for text, want := range map[string]string{
+		"{a: yes, b: 'no', c: 2024-01-02, d: 12, e: true, f: 1.5, g: ~, 8: x}": `{"8":"x","a":"yes","b":"no","c":"2024-01-02","d":12,"e":true,"f":1.5,"g":null}`,
+		"a: &m {x: 1}\nb: {<<: *m, y: 2}":                                      `{"a":{"x":1},"b":{"x":1,"y":2}}`,
+		"{\"a\":\n\t[1]}":                                                      `{"a":[1]}`,
+	} {
+		if got, err := decode(t, text); err != nil || got != want {
+			t.Errorf("%s: %s, %v, want %s", text, got, err, want)
+		}
+	}
+}
+
+func TestDecodeYAMLRefuses(t *testing.T) {
+	aliases := "a: &a [x,x,x,x,x,x,x,x,x,x]\n"
+	for c := 'b'; c < 'j'; c++ {
+		aliases += string(c) + ": &" + string(c) + " [" + strings.Repeat("*"+string(c-1)+",", 10) + "]\n"
+	}
+	for text, want := range map[string]string{
+		"a: [":        "is not YAML: line 1",
+		"a: 1\na: 2":  `is not YAML: line 2: "a" is already given at line 1`,
+		"a: {[b]: c}": "is not YAML: line 1: a key must be a string",
+		"a: .inf":     "is not YAML: line 1: .inf is not a number in JSON",
+		strings.Repeat("[", 70) + strings.Repeat("]", 70): "nests more than 64 levels",
+		aliases: ErrTooLarge.Error(),
+	} {
+		if _, err := decode(t, text); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40s: %v, want %q", text, err, want)
+		}
+	}
+}
+
+// FuzzDecodeYAML checks that YAML is refused with a reason, or becomes a value that JSON
+// can represent.
+func FuzzDecodeYAML(f *testing.F) {
+	f.Add("metadata:\n  name: a\n")
+	f.Add("---\na: &x [1]\nb: *x\n---\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		if _, err := decode(t, text); err != nil && !errors.Is(err, ErrTooLarge) && err.Error() == "" {
+			t.Fatalf("%q is refused without a reason", text)
+		}
+	})
+}

@@ -1,0 +1,50 @@
+package raftstore
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestConfigValidate(t *testing.T) {
+	for field, spoil := range map[string]func(*Config){
+		"Dir":              func(c *Config) { c.Dir = "" },
+		"Addr":             func(c *Config) { c.Addr = "" },
+		"DiskTimeout":      func(c *Config) { c.DiskTimeout = 0 },
+		"HeartbeatTimeout": func(c *Config) { c.ElectionTimeout = 0 }, // raft's name
+		"SnapshotInterval": func(c *Config) { c.SnapshotInterval = 0 },
+		"Settings":         func(c *Config) { c.Settings.HostSuffix = "-" },
+	} {
+		c := testConfig(t.TempDir())
+		if err := c.Validate(); err != nil {
+			t.Fatal(err)
+		}
+		spoil(&c)
+		if _, err := Open(c); err == nil || !strings.Contains(err.Error(), field) {
+			t.Errorf("%s: error %v, want one that names the field", field, err)
+		}
+	}
+}
+
+// TestBootstrapNeedsAllAddresses checks that a node does not start if it could get a
+// store that a later bootstrap would not look for.
+func TestBootstrapNeedsAllAddresses(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		join   []string
+		expect int
+		want   string
+	}{
+		{"one name for one node", []string{"all"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
+		{"one name for three nodes", []string{"all"}, 3, "field Join must have an address for each of the 3 nodes that BootstrapExpect counts, has 1"},
+		{"a node beyond the list", []string{"a"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
+		{"a part of the list", []string{"a", "b", "c"}, 1, "field Join must have an address for each of the 1 nodes that BootstrapExpect counts, has 3"},
+	} {
+		c := hostConfig(t, newMemoryNetwork(1, time.Millisecond), "b", test.join...)
+		c.BootstrapExpect = test.expect
+		if err := c.Validate(); fmt.Sprint(err) != test.want {
+			t.Errorf("%s: error %v, want %s", test.name, err, test.want)
+		}
+	}
+}

@@ -1,0 +1,299 @@
+package raftstore
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore/internal/transport"
+)
+
+// restartOn restarts a node, with its disk, on another host.
+func restartOn(t *testing.T, w *memoryNetwork, s *Store, host string, join ...string) *Store {
+	t.Helper()
+	mustClose(t, s)
+	c := hostConfig(t, w, host, join...)
+	c.Dir = s.config.Dir
+	return mustBeReady(t, c)
+}
+
+// TestChangeAddresses restarts one member, and then all of them, at new addresses. They
+// must find each other.
+func TestChangeAddresses(t *testing.T) {
+	if raceDetector {
+		t.Skip("raft reads a peer's address for its log lines while it changes")
+	}
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		mustPropose(t, all[0], cluster("a"))
+		moved := restartOn(t, w, all[1], "d")
+		wait.True(t, "the new address is known", func() bool { return voters(t, all[0]) == "a d c" })
+		mustPropose(t, moved, cluster("b"))
+
+		for _, s := range []*Store{all[0], moved, all[2]} {
+			mustClose(t, s)
+		}
+		var again []*Store
+		for i, s := range []*Store{all[0], moved, all[2]} {
+			c := hostConfig(t, w, []string{"x", "y", "z"}[i], "x", "y", "z")
+			c.Dir = s.config.Dir
+			again = append(again, mustOpen(t, c))
+		}
+		for _, s := range again {
+			waitReady(t, s)
+			checkClusters(t, s, "a", "b")
+		}
+		wait.True(t, "the new addresses are known", func() bool { return voters(t, again[0]) == "x y z" })
+	})
+}
+
+// TestDuplicateNode starts a node with a copy of a member's data directory. It would
+// vote a second time for that member, so it must fail.
+func TestDuplicateNode(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		mustClose(t, all[2])
+		c, twin := hostConfig(t, w, "c"), hostConfig(t, w, "d", "a")
+		if err := os.CopyFS(twin.Dir, os.DirFS(all[2].config.Dir)); err != nil {
+			t.Fatal(err)
+		}
+		c.Dir = all[2].config.Dir
+		mustBeReady(t, c)
+		if err := waitFailed(t, mustOpen(t, twin)); !errors.Is(err, transport.ErrDuplicateNode) {
+			t.Errorf("the node with the copy: %v", err)
+		}
+		if got := voters(t, all[0]); got != "a b c" {
+			t.Errorf("members are %s", got)
+		}
+	})
+}
+
+// TestSwapAddresses restarts two members at each other's addresses. Both must stay
+// members.
+func TestSwapAddresses(t *testing.T) {
+	if raceDetector {
+		t.Skip("see TestChangeAddresses")
+	}
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		mustClose(t, all[1])
+		mustClose(t, all[2])
+		for i, host := range map[int]string{1: "c", 2: "b"} {
+			c := hostConfig(t, w, host)
+			c.Dir = all[i].config.Dir
+			all[i] = mustOpen(t, c)
+		}
+		for i, s := range all {
+			waitReady(t, s)
+			mustPropose(t, s, cluster(fmt.Sprint("c", i)))
+		}
+		wait.True(t, "the new addresses are known", func() bool { return voters(t, all[0]) == "a c b" })
+	})
+}
+
+// TestReuseAddress starts a new node at the former address of a member that has moved.
+// Any leader must still find that member.
+func TestReuseAddress(t *testing.T) {
+	if raceDetector {
+		t.Skip("see TestChangeAddresses")
+	}
+	for _, leads := range []int{1, 2} {
+		bubble(t, func(t *testing.T, w *memoryNetwork) {
+			all := threeMembers(t, w)
+			all[1] = restartOn(t, w, all[1], "d")
+			wait.True(t, "the new address is known", func() bool { return voters(t, all[2]) == "a d c" })
+			c := hostConfig(t, w, "b", "a")
+			c.ReadReplica = true
+			mustBeReady(t, c)
+			mustHandOver(t, all[0], all[leads])
+			for i, s := range all {
+				mustPropose(t, s, cluster(fmt.Sprint("c", i)))
+			}
+		})
+	}
+}
+
+// TestJoinAtMemberAddress starts a new node at the address of a member that is away. It
+// must be refused, and the member must come back.
+func TestJoinAtMemberAddress(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		away := all[2]
+		mustClose(t, away)
+		newcomer := mustOpen(t, hostConfig(t, w, "c", "a"))
+		wait.True(t, "the new node says which member has its address", func() bool {
+			err := newcomer.Ready()
+			return err != nil && strings.Contains(err.Error(), "member "+string(away.transport.NodeID)+" has the address c"+port) && strings.Contains(err.Error(), "--replace")
+		})
+		_, err := all[0].InviteMember(t.Context(), "c"+port)
+		var refusal *intent.Error
+		if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict || !strings.Contains(refusal.Detail, string(away.transport.NodeID)) {
+			t.Errorf("inviting the new node: %v, want a conflict with member %s", err, away.transport.NodeID)
+		}
+		if m := memberOn(t, all[0], "c"); m.ID != string(away.transport.NodeID) {
+			t.Errorf("the member at c is %s, want %s", m.ID, away.transport.NodeID)
+		}
+		mustClose(t, newcomer)
+		config := hostConfig(t, w, "c")
+		config.Dir = away.config.Dir
+		mustPropose(t, mustBeReady(t, config), cluster("a"))
+	})
+}
+
+// TestJoinAfterRemoval removes the member whose address a new node has. The new node
+// must join by itself.
+func TestJoinAfterRemoval(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		mustClose(t, all[2])
+		newcomer := mustOpen(t, hostConfig(t, w, "c", "a"))
+		time.Sleep(5 * time.Second) // the bubble's time
+		if err := all[0].RemoveMember(t.Context(), string(all[2].transport.NodeID)); err != nil {
+			t.Fatal(err)
+		}
+		waitReady(t, newcomer)
+	})
+}
+
+// TestReplaceMember starts a node that lost its disk, with Replace. It must take the
+// place of the old member.
+func TestReplaceMember(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		all := threeMembers(t, w)
+		was := all[2].transport.NodeID
+		mustClose(t, all[2])
+		mustPropose(t, all[0], cluster("a"))
+		config := hostConfig(t, w, "c", "a")
+		config.Replace = true
+		back := mustBeReady(t, config)
+		if back.Set().Get(clusterPath("a")) == nil {
+			t.Error("the new node is ready and lacks what was written before")
+		}
+		wait.True(t, "it votes", func() bool { return voters(t, all[0]) == "a b c" })
+		if back.transport.NodeID == was {
+			t.Error("the new node has the old one's id")
+		}
+	})
+}
+
+// TestJoinWhileLookupHangs lets a node join although the name of another one, which is
+// away, gets no answer from DNS.
+func TestJoinWhileLookupHangs(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		mustBeReady(t, hostConfig(t, w, "b"))
+		c := replicaConfig(t, w, "c", "a", "b", "c")
+		c.network.Lookup = func(ctx context.Context, host string) ([]string, error) {
+			if host == "a" {
+				<-ctx.Done()
+			}
+			return []string{host}, ctx.Err()
+		}
+		mustBeReady(t, c)
+	})
+}
+
+// TestExpiredCertificate expects the reason in the logs of both nodes.
+func TestExpiredCertificate(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	c := tlsConfig(t, authority, serverCertificate(t, authority))
+	log := captureLog(&c)
+	a := mustBeReady(t, c)
+	past := time.Now().Add(-time.Hour)
+	c = tlsConfig(t, authority, authority.ClientCertificate(&x509.Certificate{NotBefore: past.Add(-time.Hour), NotAfter: past}), a)
+	its := captureLog(&c)
+	mustOpen(t, c)
+	wait.True(t, "both name the mismatch", func() bool {
+		return log.Contains("certificate has expired") && its.Contains("certificate has expired")
+	})
+}
+
+// TestLogUnreachableNodes starts a node while all others are away. It must not fill the
+// log.
+func TestLogUnreachableNodes(t *testing.T) {
+	bubble(t, func(t *testing.T, w *memoryNetwork) {
+		c := hostConfig(t, w, "a", "x", "y", "z")
+		log := captureLog(&c)
+		mustOpen(t, c)
+		time.Sleep(50 * time.Second) // the bubble's
+		if n := strings.Count(log.String(), "not joined a store yet"); n != 1 {
+			t.Errorf("%d log lines in 50 seconds:\n%.2000s", n, log)
+		}
+	})
+}
+
+// TestLogBrokenConnections is TestLogUnreachableNodes for errors that differ in their
+// port.
+func TestLogBrokenConnections(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	c := peerConfig(t)
+	c.Join = []string{l.Addr().String()}
+	log := captureLog(&c)
+	mustOpen(t, c)
+	for range 20 {
+		conn, err := l.Accept()
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _ = conn.Read(make([]byte, 1)) // unread bytes make the end a reset
+		conn.Close()
+	}
+	if n := strings.Count(log.String(), "not joined a store yet"); n == 0 || n > 5 {
+		t.Errorf("%d log lines about 20 dials:\n%s", n, log)
+	}
+}
+
+func serverCertificate(t *testing.T, authority *accesstest.Authority) tls.Certificate {
+	t.Helper()
+	pair, err := tls.LoadX509KeyPair(authority.ServerFiles())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pair
+}
+
+// tlsConfig is a node that shows a certificate to other nodes.
+func tlsConfig(t *testing.T, authority *accesstest.Authority, pair tls.Certificate, join ...*Store) Config {
+	t.Helper()
+	c := peerConfig(t, join...)
+	c.TLS = func() *tls.Config {
+		return &tls.Config{ClientCAs: authority.Pool, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2", "http/1.1"}}
+	}
+	return c
+}
+
+// TestMemberCertificates connects nodes by mutual TLS. Only a server's certificate
+// of their authority is accepted.
+func TestMemberCertificates(t *testing.T) {
+	authority, stranger := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
+
+	a := mustBeReady(t, tlsConfig(t, authority, serverCertificate(t, authority)))
+	b := mustBeReady(t, tlsConfig(t, authority, serverCertificate(t, authority), a))
+	mustPropose(t, b, cluster("a"))
+
+	for what, c := range map[string]Config{
+		"no certificate":                peerConfig(t, a),
+		"a client's certificate":        tlsConfig(t, authority, authority.ClientCertificate(&x509.Certificate{}), a),
+		"another authority's":           tlsConfig(t, stranger, serverCertificate(t, stranger), a),
+		"another authority's, trusting": tlsConfig(t, authority, serverCertificate(t, stranger), a),
+	} {
+		s := mustOpen(t, c)
+		if nodes, unreachable := s.findNodes(t.Context()); len(nodes) > 0 || len(unreachable) != 1 {
+			t.Errorf("with %s: %v, %v", what, nodes, unreachable)
+		}
+	}
+	checkClusters(t, a, "a")
+}

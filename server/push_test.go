@@ -1,0 +1,136 @@
+package server
+
+import (
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/codes"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestOnlyWhatChangedIsSent checks that a change is sent only to the clusters and
+// for the types that it concerns.
+func TestOnlyWhatChangedIsSent(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "a"), entry(t, "e", "a", "b"))
+	h := startServer(t, m)
+	a, b := h.connect(t, "a.example:15010"), h.connect(t, "b.example:15010")
+	for _, c := range []*xdstest.Istiod{a, b} {
+		c.Ask(serviceEntries, virtualServices)
+		c.Ack(c.Next())
+		c.Ack(c.Next())
+	}
+	m.apply(t, route(t, "r", "two", "a"))
+	got := a.Next()
+	diff(t, "a's response", wholeResponse(t, h.desired("a", resource.VirtualService), virtualServices, "r", "two"), got)
+	a.Ack(got)
+
+	// Both types change in one transaction. They are sent in order.
+	m.apply(t, route(t, "r2", "two", "a", "b"), entry(t, "e2", "a", "b"))
+	want := map[*xdstest.Istiod][]string{a: {"shop/r", "shop/r2"}, b: {"shop/r2"}}
+	for _, c := range []*xdstest.Istiod{a, b} {
+		first, second := c.Next(), c.Next()
+		diff(t, "types", []string{serviceEntries, virtualServices}, []string{first.TypeUrl, second.TypeUrl})
+		diff(t, "entries", []string{"shop/e", "shop/e2"}, names(t, first))
+		diff(t, "routes", want[c], names(t, second))
+		c.Ack(first)
+		c.Ack(second)
+	}
+	// A push is counted once it is sent, which may be after it is received.
+	pushed := func(n float64) {
+		t.Helper()
+		wait.True(t, "pushes are counted", func() bool { return h.metric(t, "pushes_total") == n })
+	}
+	pushed(9)
+	m.apply(t, fleettest.RemoveOp(resourcePath("r2")), fleettest.RemoveOp(resourcePath("e2")))
+	for _, c := range []*xdstest.Istiod{a, b} {
+		first := c.Next()
+		c.Ack(first)
+		diff(t, "types that lose objects", []string{virtualServices, serviceEntries}, []string{first.TypeUrl, c.Next().TypeUrl})
+	}
+	pushed(13)
+}
+
+// TestDeletedClusterKeepsItsConfiguration checks that deleting a cluster ends its
+// streams, without a last response.
+func TestDeletedClusterKeepsItsConfiguration(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "a"))
+	h := startServer(t, m)
+	c, d := h.connect(t, "a.example:15010"), h.open(t, "a.example:15010")
+	c.Ask(virtualServices)
+	c.Ack(c.Next())
+	d.Ask(virtualServices, nil)
+	d.Ack(d.Next())
+	m.apply(t, fleettest.RemoveOp(resourcePath("r")), fleettest.RemoveOp(clusterPath("a")))
+	select {
+	case r, ok := <-c.Responses:
+		if ok {
+			t.Errorf("a response was sent: %v", r)
+		}
+	case <-time.After(wait.Limit):
+		t.Fatal("the stream does not end")
+	}
+	if got := c.End(); got != codes.NotFound {
+		t.Errorf("the stream ended with %v, want NotFound", got)
+	}
+	if got := d.End(); got != codes.NotFound {
+		t.Errorf("the delta stream ended with %v, want NotFound", got)
+	}
+}
+
+// fixedCache is a snapshot cache that may go back to an older snapshot.
+type fixedCache struct {
+	SnapshotCache
+	current *snapshot.Snapshot
+}
+
+func (c *fixedCache) Snapshot(intent.Path) *snapshot.Snapshot { return c.current }
+
+// TestNoOlderRevisionIsSent checks that a stream sends nothing from a snapshot that
+// is older than the last one that it sent.
+func TestNoOlderRevisionIsSent(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "a"))
+	h := startServer(t, m)
+	older := h.clusterSnapshot("a")
+	m.apply(t, route(t, "r", "two", "a"))
+	h.waitUntilBuilt(t)
+	cache := &fixedCache{h.snapshots, h.clusterSnapshot("a")}
+	config := h.server.config
+	config.Snapshots, config.Registerer = cache, nil
+	server, err := New(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	sent := []string{}
+	s := newBareStream(t, server, stateOfTheWorld, func(message any) error {
+		b := message.(encoded)
+		sent = append(sent, unmarshalled(t, b).VersionInfo)
+		return nil
+	})
+	newer := cache.current
+	for _, step := range []struct {
+		snap *snapshot.Snapshot
+		asks string
+	}{{newer, virtualServices}, {older, virtualServices}, {older, gateways}, {newer, ""}} {
+		cache.current = step.snap
+		if step.asks != "" {
+			if err := s.handleRequest(request{typeURL: step.asks}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := s.push(true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := []string{newer.Resources(resource.VirtualService).Version(), newer.Resources(resource.Gateway).Version(), newer.Resources(resource.VirtualService).Version()}
+	diff(t, "versions sent", want, sent)
+}

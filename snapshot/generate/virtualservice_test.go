@@ -1,0 +1,104 @@
+package generate_test
+
+import (
+	"slices"
+	"testing"
+
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// checkDestinations checks that proxies know each host and subset to which a
+// VirtualService routes their calls, that some endpoint is in the subset, and that weights
+// sum to 100.
+func (f *generatedFleet) checkDestinations(t testing.TB, cluster intent.Path, r *resource.Config, spec *networking.VirtualService) {
+	t.Helper()
+	check := func(namespaces []string, d *networking.Destination) {
+		for _, ns := range namespaces {
+			rule, entry := f.findRule(cluster, ns, d.Host), f.findEntry(cluster, ns, d.Host)
+			subset := -1
+			if rule != nil {
+				subset = slices.IndexFunc(rule.Subsets, func(s *networking.Subset) bool { return s.Name == d.Subset })
+			}
+			switch {
+			case entry == nil && slices.Contains(f.services[cluster], d.Host) && d.Subset == "": // a Kubernetes service, in the mesh or not
+			case entry == nil && (rule == nil || len(rule.ExportTo) > 0): // a rule that all namespaces see is for a Kubernetes service
+				t.Errorf("%s on %s routes calls from namespace %s to %s, which is unknown there", r.Name, cluster, ns, d.Host)
+			case d.Subset == "":
+			case subset < 0:
+				t.Errorf("%s on %s routes calls from namespace %s to the unknown subset %q of %s", r.Name, cluster, ns, d.Subset, d.Host)
+			case entry != nil && entry.WorkloadSelector == nil &&
+				!slices.ContainsFunc(entry.Endpoints, func(ep *networking.WorkloadEntry) bool { return hasLabels(ep.Labels, rule.Subsets[subset].Labels) }):
+				t.Errorf("%s on %s: subset %s of %s has no endpoint", r.Name, cluster, d.Subset, d.Host)
+			}
+		}
+	}
+	checkWeights := func(weights []int32) {
+		sum := int32(0)
+		for _, weight := range weights {
+			sum += weight
+		}
+		if len(weights) > 1 && sum != 100 {
+			t.Errorf("%s on %s: weights %v don't sum to 100", r.Name, cluster, weights)
+		}
+	}
+	all := resource.VisibleNamespaces(r.Namespace, spec.ExportTo)
+	for _, route := range spec.Http {
+		namespaces := []string{}
+		for _, m := range route.Match {
+			namespaces = append(namespaces, m.SourceNamespace)
+		}
+		namespaces = matchedNamespaces(namespaces, all)
+		weights := []int32{}
+		for _, to := range route.Route {
+			check(namespaces, to.Destination)
+			weights = append(weights, to.Weight)
+		}
+		if checkWeights(weights); route.Mirror != nil {
+			check(namespaces, route.Mirror)
+		}
+	}
+	checkConnections := func(source string, to []*networking.RouteDestination) {
+		weights := []int32{}
+		for _, d := range to {
+			check(matchedNamespaces([]string{source}, all), d.Destination)
+			weights = append(weights, d.Weight)
+		}
+		checkWeights(weights)
+	}
+	for _, route := range spec.Tls {
+		checkConnections(route.Match[0].SourceNamespace, route.Route)
+	}
+	for _, route := range spec.Tcp {
+		source := ""
+		if len(route.Match) > 0 {
+			source = route.Match[0].SourceNamespace
+		}
+		checkConnections(source, route.Route)
+	}
+}
+
+// matchedNamespaces returns the namespaces whose calls a route matches.
+func matchedNamespaces(sources, all []string) []string {
+	if slices.Contains(sources, "") || len(sources) == 0 {
+		return all
+	}
+	return sources
+}
+
+// isOnlyEntry reports whether the ServiceEntry that selects pods is the only one for its
+// host in its namespace. istiod would join the endpoints of several.
+func isOnlyEntry(resources []resource.Config, host string) bool {
+	namespaces := map[string]int{}
+	selecting := ""
+	for _, r := range resources {
+		if entry, ok := r.Spec.(*networking.ServiceEntry); ok && entry.Hosts[0] == host {
+			if namespaces[r.Namespace]++; entry.WorkloadSelector != nil {
+				selecting = r.Namespace
+			}
+		}
+	}
+	return namespaces[selecting] == 1
+}

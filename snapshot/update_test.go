@@ -1,0 +1,333 @@
+package snapshot
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestWriteRebuildsOnlyAffectedClusters checks that a write gives a new snapshot only to
+// the clusters for which something changes. In its fleet, each cluster serves one group,
+// and calls the services of the cluster before it.
+func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
+	const clusters = 30
+	m := largeFleet(t, 10*3*clusters, clusters)
+	cache := newBuiltCache(m)
+	in := fleettest.InboundPath(7, 3)
+	policy := fleettest.InboundSpec(3)
+	policy.TrafficPolicy = &routing.TrafficPolicy{CircuitBreaking: &routing.CircuitBreaking{MaxConnections: 9}}
+	moved := fleettest.ClusterSpec(7)
+	moved.Gateways[0].Addresses = []string{"10.99.99.99"}
+	removed := fleettest.ClusterSpec(7)
+	removed.Gateways = nil
+	for _, test := range []struct {
+		write   string
+		op      intent.Op
+		changed []string // clusters with a new snapshot
+		units   float64  // that were generated, once per cluster: two groups of ten services are 44
+	}{
+		{"an access point", fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")), []string{"edge/c7"}, 2},
+		{"a traffic policy", fleettest.PutOp(t, in, policy), []string{"edge/c7", "edge/c8"}, 2},
+		{"a deleted service", fleettest.RemoveOp(fleettest.InboundPath(7, 4)), []string{"edge/c7", "edge/c8"}, 0},
+		{"a changed gateway address", fleettest.PutOp(t, fleettest.ClusterPath(7), moved), []string{"edge/c8"}, 42},
+		{"a removed gateway", fleettest.PutOp(t, fleettest.ClusterPath(7), removed), []string{"edge/c7", "edge/c8"}, 42},
+		{"cluster labels", fleettest.PutOp(t, fleettest.ClusterPath(9), fleettest.ClusterSpec(9), "tier", "shop"), nil, 0},
+		{"a new cluster", fleettest.PutOp(t, fleettest.ClusterPath(clusters), fleettest.ClusterSpec(clusters)), []string{fmt.Sprint("edge/c", clusters)}, 0},
+	} {
+		before := snapshotsOf(m.Set(), cache)
+		counted := counters(t, cache.metrics)
+		m.MustApply(t, test.op)
+		cache.buildAll(m.Set())
+		var got []string
+		for cluster, snap := range snapshotsOf(m.Set(), cache) {
+			if before[cluster] != snap {
+				got = append(got, cluster.ClusterName())
+			}
+		}
+		slices.Sort(got)
+		if diff := cmp.Diff(test.changed, got); diff != "" {
+			t.Errorf("%s: clusters with a new snapshot (-want +got):\n%s", test.write, diff)
+		}
+		now := counters(t, cache.metrics)
+		if rebuilt := now["meshwright_snapshot_clusters_changed_total"] - counted["meshwright_snapshot_clusters_changed_total"]; int(rebuilt) != len(test.changed) {
+			t.Errorf("%s: %v snapshots were rebuilt, want %d", test.write, rebuilt, len(test.changed))
+		}
+		if units := now["meshwright_snapshot_intents_built_total"] - counted["meshwright_snapshot_intents_built_total"]; units != test.units {
+			t.Errorf("%s: %v intents were generated, want %v", test.write, units, test.units)
+		}
+	}
+}
+
+// snapshotsOf returns the snapshots of all clusters.
+func snapshotsOf(set *state.Set, cache *Cache) map[intent.Path]*Snapshot {
+	out := map[intent.Path]*Snapshot{}
+	for cluster := range set.List(intent.KindCluster, "") {
+		out[cluster.Path] = cache.Snapshot(cluster.Path)
+	}
+	return out
+}
+
+// counters returns the metrics that count builds, by name.
+func counters(t testing.TB, m *metrics) map[string]float64 {
+	t.Helper()
+	return metricstest.Values(t, m.units, m.rebuilt)
+}
+
+// TestWriteChangesOnlyAffectedTypes checks, for writes of all kinds of intents, which
+// types of which clusters get a new version. Only those are pushed.
+func TestWriteChangesOnlyAffectedTypes(t *testing.T) {
+	m := largeFleet(t, 10*3*10, 10)
+	for cluster, more := range map[int]intent.Gateway{
+		7: {Name: "ingress", Role: intent.Ingress, Addresses: []string{"203.0.113.7"}}, 8: {Name: "egress", Role: intent.Egress},
+	} {
+		spec := fleettest.ClusterSpec(cluster)
+		spec.Gateways = append(spec.Gateways, more)
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(cluster), spec))
+	}
+	cache := newBuiltCache(m)
+	before := versionsOf(m.Set(), cache)
+	for _, test := range typeChangeTests(t) {
+		m.MustApply(t, test.op)
+		cache.buildAll(m.Set())
+		after := versionsOf(m.Set(), cache)
+		var got []string
+		for is, version := range after {
+			if before[is] != version {
+				got = append(got, is)
+			}
+		}
+		slices.Sort(got)
+		if diff := cmp.Diff(test.changed, got); diff != "" {
+			t.Errorf("%s: new versions (-want +got):\n%s", test.write, diff)
+		}
+		before = after
+	}
+}
+
+// typeChangeTest is a write, and the types that it changes.
+type typeChangeTest struct {
+	write   string
+	op      intent.Op
+	changed []string // "cluster Kind" with a new version
+}
+
+// typeChangeTests returns writes in group 7, which runs on cluster 7 and is called from
+// cluster 8. Each write builds on the ones before it.
+func typeChangeTests(t *testing.T) []typeChangeTest {
+	in, tg := fleettest.InboundPath(7, 3), fleettest.InboundPath(7, 3).Parent()
+	rule := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 100, Version: &routing.Version{Labels: map[string]string{"version": "v1"}}}}}
+	denied := fleettest.AccessPointSpec("GET")
+	denied.Action = intent.Deny
+	tokens := fleettest.InboundSpec(3)
+	tokens.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+	exposed := *tokens
+	exposed.ExternalSupport, exposed.ExternalName = true, "svc3.example.com"
+	withoutMesh, headless := fleettest.InboundSpec(5), fleettest.InboundSpec(6)
+	withoutMesh.ServiceMesh = "none"
+	headless.Headless, headless.TargetPort = true, 80
+	api := &intent.OutboundSpec{App: "client", ExternalServiceName: "api.example.com", Port: 443, Protocol: "TLS"}
+	through := *api
+	through.EgressGateway = true
+	scoped, spread := fleettest.GroupSpec("ns7", 7, 8), fleettest.GroupSpec("ns7", 7, 8)
+	scoped.SidecarScope, spread.SidecarScope = true, true
+	spread.Placements[1].Clusters = append(spread.Placements[1].Clusters, intent.ClusterRef{ClusterProvider: "edge", Cluster: "c2"})
+	on := func(cluster string, kinds ...string) (out []string) {
+		for _, kind := range kinds {
+			out = append(out, cluster+" "+kind)
+		}
+		return out
+	}
+	return []typeChangeTest{
+		{"a routing rule", fleettest.PutOp(t, in+"/routing-rules/r", rule), slices.Concat(
+			on("c7", "DestinationRule", "ServiceEntry", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
+		{"a deleted routing rule", fleettest.RemoveOp(in + "/routing-rules/r"), slices.Concat(
+			on("c7", "DestinationRule", "ServiceEntry", "VirtualService"), on("c8", "DestinationRule", "VirtualService"))},
+		{"a DENY access point", fleettest.PutOp(t, in+"/clients/c/access-points/never", denied), on("c7", "AuthorizationPolicy")},
+		{"accepted tokens", fleettest.PutOp(t, in, tokens), on("c7", "RequestAuthentication")},
+		{"external clients", fleettest.PutOp(t, in, &exposed), on("c7", "AuthorizationPolicy", "Gateway", "VirtualService")},
+		{"no mesh", fleettest.PutOp(t, fleettest.InboundPath(7, 5), withoutMesh), slices.Concat(
+			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "NetworkPolicy", "PeerAuthentication", "Service", "ServiceEntry"),
+			on("c8", "DestinationRule", "EndpointSlice", "Service", "ServiceEntry", "VirtualService"))},
+		{"headless", fleettest.PutOp(t, fleettest.InboundPath(7, 6), headless), on("c7", "ServiceEntry")},
+		{"an outbound", fleettest.PutOp(t, tg+"/outbound-intents/o", api), on("c8", "ServiceEntry")},
+		{"an outbound through the egress gateway", fleettest.PutOp(t, tg+"/outbound-intents/o", &through), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
+		{"a deleted outbound", fleettest.RemoveOp(tg + "/outbound-intents/o"), on("c8", "AuthorizationPolicy", "DestinationRule", "Gateway", "ServiceEntry", "VirtualService")},
+		{"an Istio resource", fleettest.PutOp(t, tg+"/istio-resources/r", fleettest.IstioResourceSpec("r", 2)), on("c2", "VirtualService")},
+		{"a deleted Istio resource", fleettest.RemoveOp(tg + "/istio-resources/r"), on("c2", "VirtualService")},
+		{"a Sidecar", fleettest.PutOp(t, fleettest.GroupPath(7), scoped), slices.Concat(on("c7", "Sidecar"), on("c8", "Sidecar"))},
+		{"another cluster for clients", fleettest.PutOp(t, fleettest.GroupPath(7), spread), on("c2", "DestinationRule", "EndpointSlice", "Namespace", "Service", "ServiceEntry", "Sidecar", "VirtualService")},
+		{"a deleted service", fleettest.RemoveOp(fleettest.InboundPath(7, 4)), slices.Concat(
+			on("c2", "DestinationRule", "ServiceEntry", "Sidecar", "VirtualService"),
+			on("c7", "AuthorizationPolicy", "DestinationRule", "Gateway", "PeerAuthentication", "ServiceEntry"),
+			on("c8", "DestinationRule", "ServiceEntry", "Sidecar", "VirtualService"))},
+	}
+}
+
+// versionsOf returns the versions of all types of all clusters, by "cluster Kind".
+func versionsOf(set *state.Set, cache *Cache) map[string]string {
+	out := map[string]string{}
+	for cluster := range set.List(intent.KindCluster, "") {
+		snap := cache.Snapshot(cluster.Path)
+		for id := range resource.TypeCount {
+			if id != resource.KubernetesGateway { // its kind is also that of an Istio type
+				out[cluster.Path.Segment(4)+" "+resource.Types[id].Kind] = snap.Resources(id).Version()
+			}
+		}
+	}
+	return out
+}
+
+// TestMirrorFollowsReachability checks that calls are mirrored to another inbound only
+// while their callers are its clients and can reach it, whichever change decides that.
+func TestMirrorFollowsReachability(t *testing.T) {
+	m := fleettest.Fleet(t, 3) // in0 is served on c0 and called on c1
+	mirrored, other := fleettest.InboundPath(0, 0), fleettest.InboundPath(0, 2)
+	spec := fleettest.GroupSpec("shop", 0, 1)
+	spec.Placements = append(spec.Placements, intent.Placement{App: "other", Clusters: []intent.ClusterRef{{ClusterProvider: "edge", Cluster: "c2"}}})
+	in := fleettest.InboundSpec(2)
+	in.App = "other"
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), spec))
+	m.MustApply(t, fleettest.PutOp(t, other, in))
+	m.MustApply(t, fleettest.PutOp(t, mirrored+"/routing-rules/copy", &intent.RoutingRuleSpec{Mirror: &routing.Mirror{Inbound: other.Name()}}))
+	cache := newBuiltCache(m)
+	isMirrored := func() bool {
+		for o := range cache.Snapshot(fleettest.ClusterPath(1)).Objects() {
+			if o.Type.ID != resource.VirtualService || !slices.Contains(o.Origins, mirrored) {
+				continue
+			}
+			spec, err := o.Spec()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if spec.(*networking.VirtualService).Http[0].Mirror != nil {
+				return true
+			}
+		}
+		return false
+	}
+	if isMirrored() {
+		t.Error("calls are mirrored to a service that the callers don't know")
+	}
+	lost := fleettest.ClusterSpec(2)
+	lost.Gateways = nil
+	for _, step := range []struct {
+		ops  []intent.Op
+		want bool
+	}{
+		{[]intent.Op{fleettest.PutOp(t, other+"/clients/c", fleettest.ClientSpec())}, true},
+		{[]intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(2)), fleettest.PutOp(t, fleettest.ClusterPath(2), lost)}, false}, // a new cluster has no last known gateways
+		{[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(2), fleettest.ClusterSpec(2))}, true},
+		{[]intent.Op{fleettest.RemoveOp(other + "/clients/c")}, false},
+	} {
+		old, next, changes := m.MustChange(t, step.ops...)
+		cache.buildAll(m.Set())
+		if isMirrored() != step.want {
+			t.Errorf("after %s, calls are mirrored: %v", step.ops[0].Path, !step.want)
+		}
+		diff, err := Preview(old, next, changes, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(diff.Clusters, func(c response.ClusterDiff) bool { return c.Cluster == "edge/c1" }) {
+			t.Errorf("the preview of %s says nothing of the caller's cluster", step.ops[0].Path)
+		}
+	}
+}
+
+// TestSharedNamespaceHasOneOwner checks that one of the groups that share a namespace has
+// its Namespace, and one its Sidecar, and that each passes to the next group when its
+// group is deleted or no longer asks for it.
+func TestSharedNamespaceHasOneOwner(t *testing.T) {
+	m := fleettest.Fleet(t, 2)
+	scoped := func(namespace string, scope bool) *intent.GroupSpec {
+		spec := fleettest.GroupSpec(namespace, 0, 0)
+		spec.SidecarScope = scope
+		return spec
+	}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), scoped("shop", true)))
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(1), scoped("shop", true)), fleettest.PutOp(t, fleettest.GroupPath(2), scoped("shop", true)))
+	cache := newWatchedCache(m)
+	step := func(what string, namespaceOwner, sidecarOwner int, ops ...intent.Op) {
+		t.Helper()
+		if len(ops) > 0 {
+			m.MustApply(t, ops...)
+		}
+		cache.buildAll(m.Set())
+		fresh := newBuiltCache(m)
+		if diff := cmp.Diff(describeSnapshot(fresh.Snapshot(fleettest.ClusterPath(0))), describeSnapshot(cache.Snapshot(fleettest.ClusterPath(0)))); diff != "" {
+			t.Errorf("%s (-built at once +kept current):\n%s", what, diff)
+		}
+		for id, owner := range map[resource.TypeID]int{resource.Namespace: namespaceOwner, resource.Sidecar: sidecarOwner} {
+			var got, want []intent.Path
+			for o := range cache.Snapshot(fleettest.ClusterPath(0)).Resources(id).All() {
+				got = append(got, o.Origins[0])
+			}
+			if owner >= 0 {
+				want = append(want, fleettest.GroupPath(owner))
+			}
+			if diff := cmp.Diff(want, got); diff != "" {
+				t.Errorf("%s: groups with a %s (-want +got):\n%s", what, resource.Types[id].Kind, diff)
+			}
+		}
+	}
+	step("three groups ask for a Sidecar", 0, 0)
+	step("the first no longer asks", 0, 1, fleettest.PutOp(t, fleettest.GroupPath(0), scoped("shop", false)))
+	step("the second is deleted", 0, 2, fleettest.RemoveOp(fleettest.GroupPath(1)))
+	step("the first is deleted", 2, 2, fleettest.RemoveOp(fleettest.GroupPath(0)))
+	step("the first is created again", 0, 2, fleettest.PutOp(t, fleettest.GroupPath(0), scoped("shop", false)))
+	step("the last is deleted", 0, -1, fleettest.PutOp(t, fleettest.GroupPath(0), scoped("shop", false)), fleettest.RemoveOp(fleettest.GroupPath(2)))
+}
+
+// TestSidecarFollowsOtherGroups checks that a Sidecar changes with the services of other
+// groups that its clients call, and with the other groups in its namespace.
+func TestSidecarFollowsOtherGroups(t *testing.T) {
+	m := fleettest.Fleet(t, 2)
+	scoped := fleettest.GroupSpec("shop", 0, 0)
+	scoped.SidecarScope = true
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), scoped), fleettest.PutOp(t, fleettest.GroupPath(1), scoped), fleettest.PutOp(t, fleettest.GroupPath(2), fleettest.GroupSpec("bank", 1, 1)))
+	m.MustApply(t, append([]intent.Op{fleettest.PutOp(t, fleettest.GroupPath(2)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{})}, fleettest.ServiceOps(t, 2, 2)...)...)
+	cache := newWatchedCache(m)
+	hosts := func() []any {
+		cache.buildAll(m.Set())
+		for o := range cache.Snapshot(fleettest.ClusterPath(0)).Resources(resource.Sidecar).All() {
+			manifest, err := o.Manifest()
+			if err != nil {
+				t.Fatal(err)
+			}
+			return manifest["spec"].(map[string]any)["egress"].([]any)[0].(map[string]any)["hosts"].([]any)
+		}
+		return nil
+	}
+	want := []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "istio-system/*"}
+	if diff := cmp.Diff(want, hosts()); diff != "" {
+		t.Errorf("at first (-want +got):\n%s", diff)
+	}
+	client := fleettest.ClientSpec()
+	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g1"}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(2, 2)+"/clients/c", client))
+	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "./svc2.bank.mesh.internal", "./svc2.bank.svc.cluster.local", "istio-system/*"}
+	if diff := cmp.Diff(want, hosts()); diff != "" {
+		t.Errorf("with a client of another group (-want +got):\n%s", diff)
+	}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(2), fleettest.GroupSpec("bank", 0, 1)))
+	want = []any{"*/svc0.shop.mesh.internal", "*/svc2.bank.mesh.internal", "./svc0.shop.svc.cluster.local", "bank/svc2.bank.svc.cluster.local", "istio-system/*"}
+	if diff := cmp.Diff(want, hosts()); diff != "" {
+		t.Errorf("with the service on this cluster (-want +got):\n%s", diff)
+	}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(1), fleettest.GroupSpec("shop", 1, 1)))
+	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "istio-system/*"}
+	if diff := cmp.Diff(want, hosts()); diff != "" {
+		t.Errorf("with the client's group on another cluster (-want +got):\n%s", diff)
+	}
+}
