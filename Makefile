@@ -126,6 +126,7 @@ build-istiod: ## Build the istiod that the tests use (10 CPU minutes the first t
 install-kubernetes:
 	@./test/install.sh conda $(BIN)/conda etcd=etcd=3.4.16 coredns=coredns=1.8.4 helm=kubernetes-helm=4.2.0 kubectl=kubernetes-client=1.34.3 \
 	  kube-apiserver=kubernetes-server=1.34.3 kubelet=kubernetes-node=1.34.3 kustomize=kustomize=5.8.1
+	@./test/install.sh apt openssl
 
 .PHONY: install-cosign
 install-cosign:

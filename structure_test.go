@@ -24,7 +24,7 @@ const module = "github.com/meshwright/meshwright"
 // folders are the top-level folders, with the folders that their packages may import. Imports
 // lead downward, from the command to the API.
 var folders = map[string][]string{
-	"cmd":       {"intentapi", "server", "raftstore", "clusters", "snapshot", "internal", "api"},
+	"cmd":       {"intentapi", "server", "raftstore", "clusters", "snapshot", "internal", "api", "deploy"},
 	"intentapi": {"clusters", "snapshot", "internal", "api"},
 	"server":    {"clusters", "snapshot", "internal", "api"},
 	"clusters":  {"snapshot", "internal", "api"},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"os/exec"
 	"path/filepath"
@@ -10,7 +11,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 	meshconfig "istio.io/api/mesh/v1alpha1"
-	networking "istio.io/api/networking/v1alpha3"
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -77,30 +77,14 @@ func readUnit(t *testing.T, name, command string) (args []string, directory stri
 	return args, directory
 }
 
-// TestConfigSources checks that the examples for istiod are what Istio's API describes.
-func TestConfigSources(t *testing.T) {
-	for name, wantTLS := range map[string]bool{"plaintext": false, "relay": false, "tls": true} {
-		var values struct{ MeshConfig map[string]any }
-		if err := yaml.UnmarshalStrict([]byte(deployFile(t, "istiod/"+name+".yaml")), &values); err != nil {
-			t.Fatal(err)
-		}
-		text, err := yaml.Marshal(values.MeshConfig)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if text, err = yaml.YAMLToJSON(text); err != nil {
-			t.Fatal(err)
-		}
-		var mesh meshconfig.MeshConfig
-		if err := protojson.Unmarshal(text, &mesh); err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		if len(mesh.ConfigSources) != 2 || mesh.ConfigSources[1].Address != "k8s://" {
-			t.Fatalf("%s: the sources are %v, want Meshwright and Kubernetes", name, mesh.ConfigSources)
-		}
-		tls := mesh.ConfigSources[0].TlsSettings
-		if wantTLS != (tls != nil) || tls != nil && tls.Mode != networking.ClientTLSSettings_SIMPLE {
-			t.Errorf("%s: the TLS settings are %v", name, tls)
-		}
+// TestMeshValues checks that Istio's API has each setting that we ship, because istiod ignores
+// unknown ones.
+func TestMeshValues(t *testing.T) {
+	var values struct{ MeshConfig json.RawMessage }
+	if err := yaml.Unmarshal([]byte(deployFile(t, "istiod/mesh.yaml")), &values); err != nil {
+		t.Fatal(err)
+	}
+	if err := protojson.Unmarshal(values.MeshConfig, &meshconfig.MeshConfig{}); err != nil {
+		t.Error(err)
 	}
 }

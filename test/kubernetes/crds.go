@@ -76,12 +76,7 @@ func (c *Cluster) InstallCRDs(t testing.TB, sources ...CRDs) {
 // read returns the documents of the files.
 func (s CRDs) read(t testing.TB) (documents []string) {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "mod", "download", "-json", s.Module).Output()
-	var module struct{ Dir, Error string }
-	if parseErr := json.Unmarshal(out, &module); err != nil || parseErr != nil {
-		t.Fatalf("download %s: %v %s", s.Module, err, module.Error)
-	}
-	files, err := filepath.Glob(filepath.Join(module.Dir, s.Files))
+	files, err := filepath.Glob(filepath.Join(moduleDir(t, s.Module), s.Files))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%s has no files %s", s.Module, s.Files)
 	}
@@ -89,4 +84,15 @@ func (s CRDs) read(t testing.TB) (documents []string) {
 		documents = append(documents, strings.Split(testfile.Read(t, file), "\n---\n")...)
 	}
 	return documents
+}
+
+// moduleDir downloads a Go module, and returns its directory.
+func moduleDir(t testing.TB, name string) string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "go", "mod", "download", "-json", name).Output()
+	var module struct{ Dir, Error string }
+	if parseErr := json.Unmarshal(out, &module); err != nil || parseErr != nil {
+		t.Fatalf("download %s: %v %s", name, err, module.Error)
+	}
+	return module.Dir
 }

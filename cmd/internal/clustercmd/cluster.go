@@ -13,8 +13,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const clusterLong = `Decide about the relays of a cluster: which may join, whose certificates stay valid, and whether they may delete most
-of the cluster's objects.`
+const clusterLong = `Print the values for a cluster's Istio, and manage its relays: which may join, whose certificates stay valid, and
+whether they may delete most of the cluster's objects.`
 
 const tokenLong = `Print a join token for a relay. The relay exchanges it for a certificate, which it renews by itself. A token is good for
 one relay. The server can't show it again.
@@ -30,13 +30,13 @@ a mistake and holds it back. The permit is for all updates up to now.`
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "cluster",
-		Short:   "Let relays join a cluster, and revoke them",
+		Short:   "Print a cluster's values for Istio, and manage its relays",
 		Long:    clusterLong,
-		Example: "  meshwright cluster token edge/shop-1",
+		Example: "  meshwright cluster values edge/shop-1\n  meshwright cluster token edge/shop-1",
 		Args:    cobra.NoArgs,
 		RunE:    cli.ShowHelp,
 	}
-	cmd.AddCommand(newJoinToken(conn),
+	cmd.AddCommand(newValues(conn), newJoinToken(conn),
 		newRelayChange(conn, "revoke", (*client.Client).RevokeRelays, "Revoke the certificates of a cluster's relays", revokeLong, func(relay intent.RelaySpec) string {
 			return "revoked the certificates that were issued before " + cli.FormatTime(relay.CertificatesValidFrom)
 		}),
