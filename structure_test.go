@@ -125,14 +125,14 @@ func TestImports(t *testing.T) {
 	}
 }
 
-// TestPackageComments checks that every package says what it is for.
+// TestPackageComments checks that every package states its purpose.
 func TestPackageComments(t *testing.T) {
 	for name, p := range listPackages(t) {
 		if p.Error != nil {
 			t.Errorf("%s: %s", name, p.Error.Err)
 		}
 		if len(p.Doc) < 20 {
-			t.Errorf("package %s has no comment: say what it is for, above a package clause", name)
+			t.Errorf("package %s has no comment: state its purpose above a package clause", name)
 		}
 	}
 }

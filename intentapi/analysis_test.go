@@ -2,8 +2,8 @@ package intentapi_test
 
 import "testing"
 
-// TestAnalysis checks that a write tells what Istio's analyzers newly find, and that the analysis
-// of a cluster and of the fleet has it until the cause is gone.
+// TestAnalysis checks that a write returns the new findings of Istio's analyzers, and that the analysis
+// of a cluster and of the fleet has them until the cause is gone.
 func TestAnalysis(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -47,7 +47,7 @@ func istioResource(kind, namespace, spec string) string {
 }
 
 // TestRolesAreConfined checks that an editor of one project can't gain power over
-// other projects with what it writes.
+// other projects through its writes.
 func TestRolesAreConfined(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, editor, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere")), s.withToken(issuer.Token("installer"))
@@ -325,7 +325,7 @@ var callers = []string{
 }
 
 // TestRoles sends every request of the OpenAPI document as every caller. A caller gets
-// the same status as an admin, or a 403. testdata/roles.txt has who may do what.
+// the same status as an admin, or a 403. testdata/roles.txt has the permissions of each caller.
 func TestRoles(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	tokens := map[string]string{}

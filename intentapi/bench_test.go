@@ -93,7 +93,7 @@ type (
 
 // memory is a store that applies commands, but keeps nothing.
 type memory struct {
-	rest.Store // what the benchmark doesn't use
+	rest.Store // for the methods that the benchmark doesn't use
 	set        *state.Set
 }
 

@@ -84,7 +84,7 @@ func TestWarnings(t *testing.T) {
 	diff(t, "replaced", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
 	diff(t, "sent again", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", inboundPath, open).warnings(t))
-	diff(t, "dry run of what is there", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
+	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
 	diff(t, "transaction", any(said), s.must(200, "POST", "/v2/transactions", tx(op("PUT", inboundPath, `,"body":`+open))).warnings(t))
 	want := []any{map[string]any{"intent": accessPath, "message": text}}
 	for _, path := range []string{inboundPath, accessPath, groupPath, tgPath, edge1} {
@@ -93,11 +93,11 @@ func TestWarnings(t *testing.T) {
 
 	mended := s.must(200, "PUT", inboundPath, inboundBody)
 	diff(t, "mended", nil, mended.warnings(t))
-	diff(t, "status of what is mended", parse(t, `[]`), s.must(200, "GET", inboundPath+"/status", "").warnings(t))
+	diff(t, "status of the fixed intent", parse(t, `[]`), s.must(200, "GET", inboundPath+"/status", "").warnings(t))
 	diff(t, "GET", nil, s.must(200, "GET", inboundPath, "").warnings(t))
 }
 
-// TestWarningsAboutMissingObjects checks that a write names what some clusters can't
+// TestWarningsAboutMissingObjects checks that a write names the objects that some clusters can't
 // get, and that the number of warnings is bounded.
 func TestWarningsAboutMissingObjects(t *testing.T) {
 	s := start(t)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestExportAccess checks that callers export only what they may read, that only admins get
+// TestExportAccess checks that callers export only objects that they may read, that only admins get
 // sealed keys, and that only they may give an object a state.
 func TestExportAccess(t *testing.T) {
 	s, issuer := startWithAccess(t)

@@ -94,7 +94,7 @@ func FuzzDecodeObject(f *testing.F) {
 		}
 		o2, err := a.decoder.DecodeObject(k, path, isCollection, again)
 		if err != nil {
-			t.Fatalf("refuses what it shows: %s: %v", text, err)
+			t.Fatalf("refuses its own output: %s: %v", text, err)
 		}
 		text2, err := manifest.EncodeJSON(codec.RedactKeys(o2))
 		if err != nil || string(text) != string(text2) {

@@ -138,7 +138,7 @@ func escape(s string) string {
 	return strings.NewReplacer("{", "%7B", "}", "%7D", "+", "%2B").Replace(s)
 }
 
-// TestOpenAPIRoutes compares the OpenAPI document with the routes, and says what is
+// TestOpenAPIRoutes compares the OpenAPI document with the routes, and names the parts that are
 // missing for a new route.
 func TestOpenAPIRoutes(t *testing.T) {
 	s := start(t)

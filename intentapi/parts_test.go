@@ -61,7 +61,7 @@ func (s *server) emcoGroup() {
 	post(inboundsPath, inboundBody)
 }
 
-// TestEMCOForms checks that what EMCO's clients write becomes the group, that both forms
+// TestEMCOForms checks that the writes of EMCO's clients become the group, that both forms
 // can be read, and that a write of either shows in the other.
 func TestEMCOForms(t *testing.T) {
 	s := start(t)
@@ -115,7 +115,7 @@ func TestEMCODelete(t *testing.T) {
 	}
 }
 
-// TestEMCORefusals checks what EMCO's clients hear of what Meshwright does not do.
+// TestEMCORefusals checks the responses to EMCO's clients for unsupported resources.
 func TestEMCORefusals(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()
@@ -170,7 +170,7 @@ func TestEMCOTransaction(t *testing.T) {
 }
 
 // TestEMCOTransactionConditions checks that operations on parts of objects keep to the
-// conditions of the client, and never overwrite what somebody else writes meanwhile.
+// conditions of the client, and never overwrite a concurrent write.
 func TestEMCOTransactionConditions(t *testing.T) {
 	s := start(t)
 	s.emcoGroup()

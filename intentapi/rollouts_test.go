@@ -15,7 +15,7 @@ func withStrategy(strategy string) string { return "?rollout=" + url.QueryEscape
 
 var serverFirst = withStrategy(`{"waves":[{"clusters":["acme/edge-1"]}]}`)
 
-// bundles returns the hashes of what the two clusters get.
+// bundles returns the hashes of the bundles of the two clusters.
 func (s *server) bundles(query string) (out [2]string) {
 	for i, cluster := range []string{edge1, clustersPath + "/edge-2"} {
 		out[i] = s.must(200, "GET", cluster+"/bundle"+query, "").header.Get("ETag")

@@ -40,7 +40,7 @@ func TestServerSideApply(t *testing.T) {
 	s.apply(200, path, "fieldManager=ops&force=true", `spec: {network: n2}`)
 	diff(t, "after a take-over", parse(t, `{"network":"n2","zone":"z1","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"],`+gateway("ew")+`}],`+defaults+`}`), spec())
 
-	// A field goes with its last manager, and a PUT manages what it changes.
+	// A field goes with its last manager, and a PUT manages the fields that it changes.
 	s.apply(200, path, "fieldManager=net", `spec: {gateways: [{name: ew, role: eastwest, addresses: [192.0.2.1]}]}`)
 	diff(t, "without the zone", parse(t, `{"network":"n2","gateways":[{"name":"ew","role":"eastwest","addresses":["192.0.2.1"],`+gateway("ew")+`}],`+defaults+`}`), spec())
 	s.must(200, "PUT", path, `{"metadata":{"name":"shared"},"spec":{"network":"n3"}}`)
@@ -50,7 +50,7 @@ func TestServerSideApply(t *testing.T) {
 		t.Errorf("after the PUT, the managers are %s", managers)
 	}
 
-	// What was there before the first apply has a manager, too.
+	// Fields from before the first apply have a manager, too.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"old"},"spec":{"network":"n1"}}`)
 	diff(t, "an older object", problemJSON(409, conflict, "/spec/network", `spec.network is managed by "before-first-apply"`),
 		s.apply(409, clustersPath+"/old", "fieldManager=ops", `spec: {network: n2}`).problem(t))

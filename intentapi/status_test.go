@@ -152,8 +152,8 @@ func TestIntentStatus(t *testing.T) {
 	s.must(404, "GET", inboundsPath+"/none/status", "")
 }
 
-// TestInstallerReports checks that the status of clusters and intents shows what an
-// installer has reported, and that the store keeps little of it.
+// TestInstallerReports checks that the status of clusters and intents shows an
+// installer's report, and that the store keeps little of it.
 func TestInstallerReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -204,8 +204,8 @@ func TestInstallerReports(t *testing.T) {
 	s.must(404, "POST", clustersPath+"/none/reports", `{"revision":1,"hash":"x"}`)
 }
 
-// TestRelayReports checks that the status of clusters and intents shows what istiods really
-// use, as their relay has reported it.
+// TestRelayReports checks that the status of clusters and intents shows the objects that istiods
+// really use, as their relay has reported them.
 func TestRelayReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -276,7 +276,7 @@ func TestRelayReports(t *testing.T) {
 		diff(t, "warnings of a cluster whose record says "+version, want, warnings())
 	}
 
-	// The intent changes. What was reported of its old objects does not count any more.
+	// The intent changes. The report on its old objects does not count any more.
 	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
 	snap = s.snapshots.Build(s.store.Set(), path)
 	for _, typ := range resource.XDSTypes {
@@ -347,7 +347,7 @@ func TestWaitForDeliveryTimeout(t *testing.T) {
 }
 
 // TestAmbientStatus checks that nothing looks delivered to an ambient cluster before it is in the API server,
-// and that the status compares the data plane with what the relay sees.
+// and that the status compares the data plane with the one that the relay sees.
 func TestAmbientStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -424,7 +424,7 @@ func (s *server) relayReports(report intent.RelayReport) {
 }
 
 // TestClusterStates brings a cluster into each state, and checks that the status of the cluster,
-// the status of the fleet, its event stream and its metrics agree, and what an intent's status says.
+// the status of the fleet, its event stream and its metrics agree, and checks an intent's status.
 func TestClusterStates(t *testing.T) {
 	const (
 		awaited    = "the relay has not reported on istiod yet"
@@ -568,7 +568,7 @@ func TestTypeStateBehindRelay(t *testing.T) {
 }
 
 // TestStatusWithoutMesh checks that objects which are delivered only in bundles never
-// count as acknowledged, and that the status names what has to be set up by hand.
+// count as acknowledged, and that the status names the routes that have to be set up by hand.
 func TestStatusWithoutMesh(t *testing.T) {
 	s := start(t)
 	s.fleet()
@@ -580,7 +580,7 @@ func TestStatusWithoutMesh(t *testing.T) {
 		 "message":"Service, NetworkPolicy: delivered in the cluster's bundle, whose installer has not reported",
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"NetworkPolicy","namespace":"shop","name":"mw-shop-production-clock-NAME"}]},
 		{"cluster":"acme/edge-2","state":"Incomplete","message":"some of its objects could not be generated: see problems",
-		 "problems":[{"intent":"`+path+`","message":"without a mesh, the route into cluster acme/edge-1 is not generated: forward what arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
+		 "problems":[{"intent":"`+path+`","message":"without a mesh, the route into cluster acme/edge-1 is not generated: forward the traffic that arrives there at 192.0.2.11 on 123/UDP to service shop/clock"}],
 		 "objects":[{"kind":"Service","namespace":"shop","name":"clock"},{"kind":"EndpointSlice","namespace":"shop","name":"mw-shop-production-clock-ipv4-NAME"}]}]}`),
 		withoutHashes(report))
 	s.must(422, "POST", inboundsPath, `{"metadata":{"name":"clock2"},"spec":{"app":"basket","appLabel":"app=clock","serviceName":"clock2","port":123,"protocol":"UDP"}}`)

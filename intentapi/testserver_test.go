@@ -33,7 +33,7 @@ type faultyStore struct {
 	rest.Store
 	propose func() error
 	set     func()
-	paused  atomic.Pointer[state.Set] // what Set shows until a barrier makes it catch up
+	paused  atomic.Pointer[state.Set] // the result of Set until a barrier makes it catch up
 	cutOff  atomic.Bool               // barriers fail, and the store is not available
 }
 
@@ -299,7 +299,7 @@ const (
 )
 
 // fleet creates two clusters, an inbound service on the first one, a client on the
-// second one, and what the client may call.
+// second one, and the client's access point.
 func (s *server) fleet() {
 	s.t.Helper()
 	for _, w := range []struct{ path, body string }{

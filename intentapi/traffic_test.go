@@ -14,8 +14,8 @@ func texts(list any) string {
 	return strings.Join(out, "\n")
 }
 
-// TestTraffic checks the graph of calls, how a dry run says what changes in it, and what the loss of a
-// cluster means.
+// TestTraffic checks the graph of calls, its changes in a dry run, and the impact of the loss of a
+// cluster.
 func TestTraffic(t *testing.T) {
 	s := start(t)
 	s.fleet()

@@ -203,7 +203,7 @@ func TestMemoryOfInvalidBodies(t *testing.T) {
 		{"a long text, repeated by aliases", "application/yaml", "a: &a " + long + "\nb: [" + strings.Repeat("*a, ", 5000) + "]\n", 413},
 		{"aliases of aliases", "application/yaml", "a: &a [1, 1, 1, 1, 1, 1, 1, 1, 1, 1]\nb: &b [*a, *a, *a, *a, *a, *a, *a, *a, *a, *a]\nc: &c [*b, *b, *b, *b, *b, *b, *b, *b, *b, *b]\n" +
 			"d: &d [*c, *c, *c, *c, *c, *c, *c, *c, *c, *c]\ne: &e [*d, *d, *d, *d, *d, *d, *d, *d, *d, *d]\nf: [*e, *e, *e, *e, *e, *e, *e, *e, *e, *e]\n", 413},
-		{"an alias of what it is in", "application/yaml", "a: &a [*a, *a]\n", 400},
+		{"an alias of its own parent", "application/yaml", "a: &a [*a, *a]\n", 400},
 		{"one key again and again", "application/yaml", strings.Repeat("a: 1\n", 4000), 400},
 		{"very many keys", "application/yaml", strings.Repeat("? a\n", 6000), 400},
 		{"one member again and again", "application/json", `{"` + long + `":{"a":1` + strings.Repeat(`,"a":1`, 5000) + `}}`, 400},

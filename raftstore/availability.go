@@ -64,7 +64,7 @@ func (s *Store) Degraded() error {
 		return nil //nolint:nilerr // A node that is not ready serves nothing that could be old.
 	}
 	if since := s.raft.LastContact(); time.Since(since) > degradedAfter {
-		return fmt.Errorf("no leader since %s: this node takes no writes, and what it shows may be old", since.UTC().Format(time.RFC3339))
+		return fmt.Errorf("no leader since %s: this node takes no writes, and its data may be stale", since.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

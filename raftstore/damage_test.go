@@ -85,7 +85,7 @@ func TestFlippedBits(t *testing.T) {
 			}
 		})
 	}
-	t.Logf("%d starts with flipped bits: %d served what was stored, %d refused, 0 did otherwise", served+refused, served, refused)
+	t.Logf("%d starts with flipped bits: %d served the stored data, %d refused, 0 did otherwise", served+refused, served, refused)
 	if served == 0 || refused == 0 {
 		t.Error("the test saw one kind of start alone")
 	}
@@ -132,7 +132,7 @@ func startDamaged(t *testing.T, c Config, want []string, flips string) bool {
 	s, err := Open(c)
 	if err != nil {
 		if !strings.Contains(err.Error(), c.Dir) || !strings.Contains(err.Error(), "is damaged") {
-			t.Errorf("%s: refused with %v, which does not name the file and what to do", flips, err)
+			t.Errorf("%s: refused with %v, which does not name the file and the fix", flips, err)
 		}
 		return false
 	}
@@ -147,7 +147,7 @@ func startDamaged(t *testing.T, c Config, want []string, flips string) bool {
 		t.Fatalf("%s: opened, and %v:\n%s", flips, err, log.String())
 	}
 	if diff := cmp.Diff(want, records(t, s.Set())); diff != "" {
-		t.Errorf("%s: serves what was not stored (-want +got):\n%s", flips, diff)
+		t.Errorf("%s: serves data that was not stored (-want +got):\n%s", flips, diff)
 	}
 	mustPropose(t, s, cluster("later"))
 	return true

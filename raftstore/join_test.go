@@ -177,7 +177,7 @@ func TestReplaceMember(t *testing.T) {
 		config.Replace = true
 		back := mustBeReady(t, config)
 		if back.Set().Get(clusterPath("a")) == nil {
-			t.Error("the new node is ready and lacks what was written before")
+			t.Error("the new node is ready and lacks an earlier write")
 		}
 		wait.True(t, "it votes", func() bool { return voters(t, all[0]) == "a b c" })
 		if back.transport.NodeID == was {

@@ -70,7 +70,7 @@ func TestStartWithoutJoin(t *testing.T) {
 		log := captureLog(&c)
 		mustBeReady(t, c)
 		want := "to make it a member of store " + all[0].Set().StoreID() + ", start it with --join and an empty data directory"
-		wait.True(t, "it says what to do", func() bool { return log.Contains(want) })
+		wait.True(t, "it names the fix", func() bool { return log.Contains(want) })
 	})
 }
 

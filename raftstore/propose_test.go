@@ -162,7 +162,7 @@ func TestConcurrentProposals(t *testing.T) {
 		applied = append(applied, tx.Changes[0].Path.Name())
 	}
 	if diff := cmp.Diff(acknowledged, applied); diff != "" {
-		t.Errorf("what was acknowledged, and what the feed shows (-want +got):\n%s", diff)
+		t.Errorf("acknowledged writes, and those in the feed (-want +got):\n%s", diff)
 	}
 	slices.Sort(acknowledged)
 	if diff := cmp.Diff(acknowledged, names(s.Set())); diff != "" {

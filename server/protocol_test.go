@@ -90,8 +90,8 @@ func TestDelta(t *testing.T) {
 	c.expect("third response", resource.VirtualService, []string{"shop/r6"}, nil)
 }
 
-// TestDeltaAfterRefusal checks that the response after a NACK starts from what the
-// client acknowledged last.
+// TestDeltaAfterRefusal checks that the response after a NACK starts from the resources that
+// the client acknowledged last.
 func TestDeltaAfterRefusal(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"))
@@ -112,7 +112,7 @@ func TestDeltaAfterRefusal(t *testing.T) {
 }
 
 // TestDeltaResume checks that a client that reconnects gets only the difference to
-// what it has.
+// its resources.
 func TestDeltaResume(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r1", "one", "a"), route(t, "r2", "one", "a"), route(t, "r3", "one", "a"))

@@ -14,9 +14,9 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// TestOnlyWhatChangedIsSent checks that a change is sent only to the clusters and
+// TestOnlyChangesAreSent checks that a change is sent only to the clusters and
 // for the types that it concerns.
-func TestOnlyWhatChangedIsSent(t *testing.T) {
+func TestOnlyChangesAreSent(t *testing.T) {
 	m := newStore(t)
 	m.apply(t, route(t, "r", "one", "a"), entry(t, "e", "a", "b"))
 	h := startServer(t, m)

@@ -125,7 +125,7 @@ func TestDelta(t *testing.T) {
 		{"from an older set", third.EncodeDelta(first, url), response([]string{"shop/a"}, resource(b2, "b2.mesh.internal"), resource(c, "c.mesh.internal"))},
 		{"from nothing", third.EncodeDelta(nil, url), response(nil, resource(b2, "b2.mesh.internal"), resource(c, "c.mesh.internal"))},
 		{
-			"from what the client has",
+			"from the client's versions",
 			third.EncodeDeltaFrom(map[string]string{"shop/a": a.Version, "shop/b": b.Version, "shop/c": c.Version}, url, versionOf),
 			response([]string{"shop/a"}, resource(b2, "b2.mesh.internal")),
 		},

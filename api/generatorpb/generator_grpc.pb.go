@@ -37,7 +37,7 @@ type GeneratorClient interface {
 	// that is missing in the answer is removed from the cluster. After an error, the
 	// cluster keeps the objects of the last answer, and Meshwright asks again later.
 	//
-	// The answer must depend only on the request and on what changes rarely: the same
+	// The answer must depend only on the request and on data that rarely changes: the same
 	// question comes again after a while, and several at a time. An answer that differs is
 	// delivered to the cluster.
 	Generate(ctx context.Context, in *GenerateRequest, opts ...grpc.CallOption) (*GenerateResponse, error)
@@ -69,7 +69,7 @@ type GeneratorServer interface {
 	// that is missing in the answer is removed from the cluster. After an error, the
 	// cluster keeps the objects of the last answer, and Meshwright asks again later.
 	//
-	// The answer must depend only on the request and on what changes rarely: the same
+	// The answer must depend only on the request and on data that rarely changes: the same
 	// question comes again after a while, and several at a time. An answer that differs is
 	// delivered to the cluster.
 	Generate(context.Context, *GenerateRequest) (*GenerateResponse, error)

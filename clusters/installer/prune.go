@@ -42,7 +42,7 @@ func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured
 			case !mayDelete:
 				err = errors.New("stays, although the bundle lacks it: the bundle is from another store than the last one. Restore that store, or install once with --accept-new-source")
 			case incomplete[place{o.GetKind(), o.GetNamespace()}]:
-				err = errors.New("stays, although the bundle lacks it, until what may replace it has been applied")
+				err = errors.New("stays, although the bundle lacks it, until its possible replacements have been applied")
 			default:
 				effect, err = a.deleteObject(ctx, o)
 			}

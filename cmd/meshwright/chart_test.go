@@ -32,7 +32,7 @@ const (
 	installerChart = "../../deploy/helm/meshwright-installer"
 )
 
-// runHelm runs Helm with values for the chart, and returns what it prints.
+// runHelm runs Helm with values for the chart, and returns its output.
 func runHelm(t *testing.T, values string, args ...string) (string, error) {
 	t.Helper()
 	if _, err := exec.LookPath("helm"); err != nil {

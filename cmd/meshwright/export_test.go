@@ -79,7 +79,7 @@ func writeRandomFleet(t *testing.T, c *client.Client) {
 	}
 }
 
-// TestExport exports what one server has, and applies it to an empty one: each cluster must
+// TestExport exports the objects of one server, and applies them to an empty one: each cluster must
 // have the same bundle there.
 func TestExport(t *testing.T) {
 	identity, err := age.GenerateX25519Identity()

@@ -190,7 +190,7 @@ func startServer(t *testing.T, status int, contentType, body string) string {
 	return srv.URL
 }
 
-// TestExitCodes checks the codes that help promises, and what each failure says.
+// TestExitCodes checks the codes that help promises, and the message of each failure.
 func TestExitCodes(t *testing.T) {
 	const problemJSON = "application/problem+json"
 	refused := startServer(t, 404, problemJSON, `{"title":"Not Found","status":404,"detail":"there is none"}`)

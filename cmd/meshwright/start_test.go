@@ -89,7 +89,7 @@ func createStore(t *testing.T, dir string, change ...func(*node.Config)) {
 	}
 }
 
-// variableText matches what differs between two runs: times, and the ids of keys and stores.
+// variableText matches the text that differs between two runs: times, and the ids of keys and stores.
 var variableText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\b[0-9a-f]{8,}\b`)
 
 // TestFailedStart runs the program with each kind of cause that keeps a command from starting,

@@ -8,7 +8,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 )
 
-// TestRelayStatus prints what istiods do not use, for the fleet and for one cluster.
+// TestRelayStatus prints the objects that istiods do not use, for the fleet and for one cluster.
 func TestRelayStatus(t *testing.T) {
 	fleet := startServer(t, 200, "application/json", `{"revision":7,"builtRevision":7,"clusters":{"total":3,"connected":3,"needsAttention":3},"needsAttention":[
 		{"cluster":"edge/a","state":"Rejected","message":"istiod does not use 3 of 40 objects"},{"cluster":"edge/b","state":"Pending","lag":{"types":1,"oldestRevision":6}}]}`)

@@ -70,14 +70,14 @@ func followProcess(t *testing.T, socket notifySocket, p *program) {
 	}
 }
 
-// TestNotifySystemd checks what systemd hears from a server whose callers need certificates.
+// TestNotifySystemd checks the notifications of a server whose callers need certificates.
 func TestNotifySystemd(t *testing.T) {
 	socket, authority := listenForNotifications(t), accesstest.NewAuthority(t)
 	cert, key := authority.ServerFiles("hub-1.example")
 	followProcess(t, socket, startUnderSystemd(t, socket, "node started", serverArgs("--rest-cert", cert, "--rest-key", key, "--rest-client-ca", authority.CAFile)...))
 }
 
-// TestNotifySystemdRelay checks what systemd hears from a relay that joins.
+// TestNotifySystemdRelay checks the notifications of a relay that joins.
 func TestNotifySystemdRelay(t *testing.T) {
 	h, socket := startHub(t), listenForNotifications(t)
 	followProcess(t, socket, startUnderSystemd(t, socket, "the relay has joined", h.relayArgs("--join-token", h.newToken("edge/shop-1"))...))

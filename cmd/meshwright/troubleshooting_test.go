@@ -25,7 +25,7 @@ import (
 type symptom struct {
 	section, row string // the heading, and the first cell of the row
 
-	provoke    func(*testing.T) // causes it with the program, and checks what the page promises
+	provoke    func(*testing.T) // causes it with the program, and checks the page's promises
 	provokedBy string           // the folder and name of a test that needs more than the program
 	unprovoked string           // why no test can cause it
 }

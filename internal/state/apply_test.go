@@ -35,7 +35,7 @@ import (
 //	BACKUP [STORE]     makes a backup, as if of the store with this id
 //	PART N             restores one part of the last backup; PARTS restores all of them
 //	PERMIT CLUSTER     permits its relays deletions
-//	LIST, VIPS, RELAY CLUSTER, OWNERS CLUSTER (of what generators gave it), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
+//	LIST, VIPS, RELAY CLUSTER, OWNERS CLUSTER (of its objects from generators), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
 //
 // The indented lines below a command are its result.
 func TestApply(t *testing.T) {
@@ -208,7 +208,7 @@ func (s *scenario) op(method, rest string) (intent.Op, string) {
 		case strings.HasPrefix(word, "id="):
 			id = word[3:]
 		default:
-			s.t.Fatalf("%s %s: what is %q?", method, short, word)
+			s.t.Fatalf("%s %s: the word %q is unknown", method, short, word)
 		}
 	}
 	if rest == "" {
@@ -361,12 +361,12 @@ func (s *scenario) ask(word, rest string) string {
 		inbound := s.set.Get(lengthen(rest))
 		fmt.Fprintf(&b, "\tonly declared clients: %t\n", s.set.RestrictsCallers(inbound))
 		for client := range s.set.List(intent.KindClient, inbound.Path) {
-			fmt.Fprintf(&b, "\t%s: only what its ALLOW access points name: %t\n", client.Path.Name(), s.set.RestrictsClient(client))
+			fmt.Fprintf(&b, "\t%s: limited to its ALLOW access points: %t\n", client.Path.Name(), s.set.RestrictsClient(client))
 		}
 	case "CLUSTER-OF":
 		fmt.Fprintf(&b, "\t%s\n", s.set.ClusterByAuthority(rest))
 	default:
-		s.t.Fatalf("what is %q?", word)
+		s.t.Fatalf("the word %q is unknown", word)
 	}
 	return shorten(b.String())
 }

@@ -64,7 +64,7 @@ func checkLabelScope(c Change) string {
 	if maps.Equal(old, c.New.Metadata.Labels) {
 		return ""
 	}
-	return "decide what is placed on the cluster: only an admin may change them"
+	return "decide which apps are placed on the cluster: only an admin may change them"
 }
 
 // checkNamespaceScope returns why a group may not use a namespace, or "".

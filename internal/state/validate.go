@@ -176,18 +176,18 @@ func (tx *txn) checkUnreferenced(c Change) error {
 	if err := tx.checkRouteReferences(c.Path); err != nil {
 		return err
 	}
-	class, what := byCluster, "names this cluster: take it out there first"
+	class, reason := byCluster, "names this cluster: take it out there first"
 	switch c.Path.Kind() {
 	case intent.KindCluster:
 	case intent.KindGroup:
-		class, what = byClientGroup, "has an app of this group as its client: delete that first"
+		class, reason = byClientGroup, "has an app of this group as its client: delete that first"
 	case intent.KindLogicalCloud:
-		class, what = byLogicalCloud, "names this logical cloud: delete it first, or give it another one"
+		class, reason = byLogicalCloud, "names this logical cloud: delete it first, or give it another one"
 	default:
 		return nil
 	}
 	for p := range tx.next.lookup(class, string(c.Path)) {
-		return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), p, what)
+		return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), p, reason)
 	}
 	return nil
 }

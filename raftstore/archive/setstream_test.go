@@ -226,7 +226,7 @@ func FuzzReadSet(f *testing.F) {
 			return
 		}
 		if _, err := decode(encode(t, set)); err != nil {
-			t.Errorf("what was read can't be read again: %v", err)
+			t.Errorf("the decoded set can't be read again: %v", err)
 		}
 	})
 }
@@ -249,7 +249,7 @@ func FuzzReadRecords(f *testing.F) {
 			return
 		}
 		if _, err := decode(encode(t, set)); err != nil {
-			t.Errorf("what was read can't be read again: %v", err)
+			t.Errorf("the decoded set can't be read again: %v", err)
 		}
 	})
 }

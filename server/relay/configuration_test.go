@@ -171,8 +171,8 @@ func TestNewerHub(t *testing.T) {
 	}
 }
 
-// TestWrongCheckpoint checks that a relay asks once for everything when it does not have what a
-// checkpoint describes, and not again and again if that does not help.
+// TestWrongCheckpoint checks that a relay asks once for everything when its resources do not match a
+// checkpoint, and not again and again if that does not help.
 func TestWrongCheckpoint(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	h, r := f.startHubAndRelay()

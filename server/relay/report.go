@@ -38,7 +38,7 @@ func (r *Relay) report(ctx context.Context) error {
 		next, err := reader.Compare(ctx, current.snap)
 		if text := errorText(err); text != failure && ctx.Err() == nil { // each reason is logged once
 			if failure = text; err != nil {
-				r.log.Warn("the relay can't find out what an istiod uses", "error", text)
+				r.log.Warn("the relay can't read back an istiod's configuration", "error", text)
 			}
 		}
 		next.Revision, next.HeldBack = current.checkpoint.Revision, own.refusal()

@@ -87,7 +87,7 @@ func (w *accessPointWarner) warnOfMissingToken(ap *plan.AccessPoint, allow []pla
 	}
 	for _, a := range allow {
 		if len(a.Spec.Users) == 0 && w.overlapsAccess(a.Spec, ap.Spec) {
-			w.warn(ap.Path, "its users may call what %s allows if they send no token: give that access point users, too", a.Path)
+			w.warn(ap.Path, "its users can make the calls that %s allows if they send no token: give that access point users, too", a.Path)
 		}
 	}
 }
@@ -109,7 +109,7 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 	}
 	for _, path := range ap.Spec.URL {
 		if isOpenEnded(path) {
-			w.warn(ap.Path, "calls that add something to the end of %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only what may pass", path)
+			w.warn(ap.Path, "calls that add something to the end of %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths", path)
 		}
 	}
 	i := slices.IndexFunc(ap.Spec.URL, func(path string) bool { return strings.Trim(path, "/*") != "" && path[0] == '/' })

@@ -73,14 +73,14 @@ func TestAccessPointWarnings(t *testing.T) {
 		}},
 		{"users who escape", http, map[string]string{
 			"a": ap("ALLOW", `"/a/*"`, "", ""), "b": ap("ALLOW", `"/b"`, "", users), "c": ap("DENY", `"/a/x", "/b"`, "", users), "d": ap("DENY", `"/d"`, "", users),
-		}, []string{"c: its users may call what access point a allows if they send no token: give that access point users, too"}},
-		{"other spellings of what is denied", http, map[string]string{
+		}, []string{"c: its users can make the calls that access point a allows if they send no token: give that access point users, too"}},
+		{"other spellings of a denied path", http, map[string]string{
 			"a": ap("DENY", `"*.php"`, "", ""), "b": ap("DENY", `"/{*}/admin"`, "", ""), "c": ap("DENY", `"/{*}/admin/{**}", "/admin/*"`, "", ""),
 			"d": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-user]","values":["bob"]},{"key":"source.ip","values":["10.0.0.1"]}]`),
 			"e": ap("DENY", "", "", `,"when":[{"key":"request.headers[x-debug]","values":["*"]},{"key":"request.headers[x-user]","notValues":["eve"]}]`),
 		}, []string{
-			"a: calls that add something to the end of *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only what may pass",
-			"b: calls that add something to the end of /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only what may pass",
+			"a: calls that add something to the end of *.php, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths",
+			"b: calls that add something to the end of /{*}/admin, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths",
 			"d: calls that leave out request.headers[x-user], or write another value, are not denied: to deny all but some values, list those in notValues instead of values",
 		}},
 	} {

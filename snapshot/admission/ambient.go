@@ -40,7 +40,7 @@ func ambientWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem
 	}
 	if inbounds := set.InboundsOfService(inbound); len(ambientOnly) > 0 && len(plan.RoutingRules(set, inbounds)) > 0 {
 		if !generate.HasHTTPRoutes(plan.Build(set, inbounds[0], set.Get(intent.ParseClusterName(ambientOnly[0])))) {
-			out = append(out, plan.NewProblem(inbound.Path, "on %s, its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't say what the routing rules do: "+
+			out = append(out, plan.NewProblem(inbound.Path, "on %s, its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routing rules: "+
 				"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority", clusterList(ambientOnly)))
 		}
 	}

@@ -108,7 +108,7 @@ func TestNewFindingsAreBounded(t *testing.T) {
 	for i := range clusters {
 		different = append(different, putVirtualService(t, fmt.Sprint("only-", i), fmt.Sprint(i, ".example"), "cart", i))
 	}
-	want := []string{"so much changes that Istio's analyzers have left out 10 clusters: meshwright analyze tells what they find there"}
+	want := []string{"so much changes that Istio's analyzers have left out 10 clusters: meshwright analyze shows the findings for them"}
 	if diff := cmp.Diff(want, write(t, m, nil, different...)); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)
 	}

@@ -55,7 +55,7 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 	skipped := warnings.addFindings(old, next, units, clustersOf)
 	lines := warnings.lines()
 	if skipped > 0 {
-		lines = append(lines, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze tells what they find there", skipped))
+		lines = append(lines, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", skipped))
 	}
 	return lines, nil
 }

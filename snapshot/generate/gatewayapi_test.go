@@ -60,7 +60,7 @@ func TestGatewayAPIRoutes(t *testing.T) {
 		{"rewrite of an exact path", resource.HTTPRoute, []string{`{"match":[{"path":{"exact":"/a"}}],"rewrite":{"uri":"/b"}}`}},
 		{"rewrite of every path", resource.VirtualService, []string{`{"rewrite":{"uri":"/b"}}`}},
 		{"rewrite of an exact path and others", resource.VirtualService, []string{`{"match":[{"path":{"exact":"/a"}},{"methods":["PUT"]}],"rewrite":{"uri":"/b"}}`}},
-		{"rewrite to what an expression reads", resource.VirtualService, []string{`{"match":[{"path":{"exact":"/a"}}],"rewrite":{"uri":"/\\1"}}`}},
+		{"rewrite to a group of an expression", resource.VirtualService, []string{`{"match":[{"path":{"exact":"/a"}}],"rewrite":{"uri":"/\\1"}}`}},
 		{"rewrite of the host", resource.HTTPRoute, []string{`{"rewrite":{"authority":"a.example"}}`}},
 		{"rewrite of host and port", resource.VirtualService, []string{`{"rewrite":{"authority":"a.example:80"}}`}},
 		{"rewrite to an address", resource.VirtualService, []string{`{"rewrite":{"authority":"192.0.2.1"}}`}},
@@ -74,7 +74,7 @@ func TestGatewayAPIRoutes(t *testing.T) {
 		{"no header changed", resource.HTTPRoute, []string{`{"headers":{"request":{}}}`}},
 		{"a header changed twice", resource.VirtualService, []string{`{"headers":{"request":{"set":{"a":"1"},"remove":["A"]}}}`}},
 		{"the host as a header", resource.VirtualService, []string{`{"headers":{"request":{"set":{"Host":"a.example"}}}}`}},
-		{"a header with what Envoy fills in", resource.VirtualService, []string{`{"headers":{"response":{"set":{"a":"%START_TIME%"}}}}`}},
+		{"a header with a variable of Envoy", resource.VirtualService, []string{`{"headers":{"response":{"set":{"a":"%START_TIME%"}}}}`}},
 		{"an empty header", resource.VirtualService, []string{`{"headers":{"response":{"set":{"a":""}}}}`}},
 
 		{"the more specific first", resource.HTTPRoute, []string{`{"match":[{"path":{"exact":"/a"}}]}`, `{"match":[{"methods":["GET"]}]}`}},

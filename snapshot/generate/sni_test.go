@@ -46,7 +46,7 @@ func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 					t.Errorf("%s on %s: calls would leave the cluster and come back", nameOf(r), cluster.Path)
 				}
 				if reason := findOtherTLS(rule); reason != "" {
-					t.Errorf("%s on %s sends a gateway what it can't forward: %s", nameOf(r), cluster.Path, reason)
+					t.Errorf("%s on %s sends a gateway an SNI that it can't forward: %s", nameOf(r), cluster.Path, reason)
 				}
 				for _, sent := range f.sentSNIs(entry, host, rule, ep) {
 					if reason := f.refusalReason(to, sent, ep.Ports[portName(entry, sent.port)]); reason != "" {

@@ -201,7 +201,7 @@ func findIngressGateways(p *service, servers []intent.Path, out *report) {
 	}
 	keepOneAddressKind(p, out)
 	for _, s := range p.Endpoints {
-		out.problem(p.inbound.Path, "without a mesh, the route into cluster %s is not generated: forward what arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
+		out.problem(p.inbound.Path, "without a mesh, the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
 	}
 	if len(p.Endpoints) > 0 && p.spec.Headless {
 		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: the service's name leads to any of them")

@@ -96,7 +96,7 @@ func TestRollout(t *testing.T) {
 	p.see("Succeeded")
 
 	p.click("edge/shop-1")
-	p.click("What if this edge is lost?")
+	p.click("Show the impact of losing this edge")
 	p.see("catalog.shop.mesh.internal runs nowhere else, and is lost")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
 	p.see("http-8081")

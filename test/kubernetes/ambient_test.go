@@ -147,7 +147,7 @@ func (m *migration) setPlane(plane string) {
 		}
 		return nil
 	})
-	m.check(plane + " on the stream, without what it kept")
+	m.check(plane + " on the stream, without the retained objects")
 	for _, s := range []*site{m.a, m.b} {
 		s.install(m.T, m.node, func(what string) { m.check(plane + ", " + what + " on " + s.name) })
 	}

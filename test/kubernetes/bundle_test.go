@@ -74,8 +74,8 @@ func TestHelm(t *testing.T) {
 	installed.check(t, "after helm uninstall", nil)
 }
 
-// runDocumented runs the test's commands in docs/gitops.md with the example fleet. What
-// they install stays in the cluster, and the fleet is deleted.
+// runDocumented runs the test's commands in docs/gitops.md with the example fleet. The objects
+// that they install stay in the cluster, and the fleet is deleted.
 func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	t.Helper()
 	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))

@@ -27,8 +27,8 @@ import (
 	"github.com/meshwright/meshwright/test/proxy"
 )
 
-// A site is a cluster with a real API server, istiod and installer. No pod runs: the test writes what a
-// kubelet and Kubernetes' controllers would, and asks istiod what each proxy would do.
+// A site is a cluster with a real API server, istiod and installer. No pod runs: the test plays the
+// kubelet and Kubernetes' controllers, and asks istiod for the configuration of each proxy.
 type site struct {
 	*Cluster
 	name   string

@@ -215,7 +215,7 @@ func (s *BoltStore) GetLog(index uint64, l *raft.Log) error {
 	}
 	year := l.AppendedAt.Year() // the checksum does not notice a change by billions of years
 	if err != nil || l.Index != index || year < 1 || year > 9999 {
-		return s.damaged(fmt.Errorf("entry %d is not what was written: %w", index, err))
+		return s.damaged(fmt.Errorf("entry %d has changed since it was written: %w", index, err))
 	}
 	if s.Cipher != nil {
 		if l.Data, err = s.Cipher.Decrypt(l.Data, entryContext(l)); err != nil {

@@ -33,7 +33,7 @@ export async function render(view) {
 function renderSearch({ main, query, signal, go }) {
   const search = h('input', { type: 'search', value: query.get('q') ?? '', placeholder: 'Words of the path, such as: shop catalog', 'aria-label': 'Search objects' });
   const results = h('ul.results');
-  fill(main, h('h1', 'Change'), h('p.summary', 'Find what you want to change, or make something new.'),
+  fill(main, h('h1', 'Change'), h('p.summary', 'Find an object to change, or create a new one.'),
     h('div.columns', panel('Find', search, results), h('div', newObjectPanel(go))));
   let latest = 0;
   const update = async () => {
@@ -268,7 +268,7 @@ function restorePanel(preview) {
     preview(moment.value.trim());
   };
   return panel('Go back in time', h('form.fields', { onsubmit: submit },
-    h('div.field', h('label', { for: 'moment' }, 'Revision or time'), moment, h('p.hint', 'The group and everything below it become what they were then.')),
+    h('div.field', h('label', { for: 'moment' }, 'Revision or time'), moment, h('p.hint', 'The group and everything below it return to their state at that time.')),
     h('button', { type: 'submit' }, 'Plan the restore')));
 }
 

@@ -148,7 +148,7 @@ export async function render({ main, rest, signal }) {
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
   const changes = panel('History', h('div', 'Loading…'));
-  const outage = panel('Outage', onDemand('What if this edge is lost?', `${path}/outage`, signal, describeOutage));
+  const outage = panel('Outage', onDemand('Show the impact of losing this edge', `${path}/outage`, signal, describeOutage));
   fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, panel('Objects', search, objects)), h('div', relay, outage, changes))));
 
   let status;
@@ -192,7 +192,7 @@ export async function render({ main, rest, signal }) {
       await loadBundle();
       fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services'), h('a', { href: `/ui/change?path=${path}` }, 'Change')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);
-      fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'What is wrong' }, found));
+      fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
       fill(left, panel('Delivery', delivery(status, bundle.items)));
       fill(relay, status.relay && relayPanel(status.relay));
       showObjects();

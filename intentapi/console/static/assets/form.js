@@ -16,7 +16,7 @@ function hint(description) {
   const text = description?.replaceAll('`', '').trim();
   if (!text || text.length <= longHint) return text && h('p.hint', text);
   const end = text.indexOf('. ') + 1;
-  if (!end || end > longHint) return h('details.hint', h('summary', 'What this means'), h('p', text));
+  if (!end || end > longHint) return h('details.hint', h('summary', 'Explanation'), h('p', text));
   return h('details.hint', h('summary', text.slice(0, end)), h('p', text.slice(end).trim()));
 }
 const isText = (schema) => schema.type === 'string' || schema.type === 'integer' || schema.type === 'number';

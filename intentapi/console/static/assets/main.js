@@ -66,7 +66,7 @@ function showConnection() {
     fill(bar, h('p', icon('warning'), fleet.error.message));
   } else if (fleet.isLoaded && !lost) {
     lost = new Date();
-    fill(bar, h('p', icon('warning'), h('span', 'This server does not answer. The page shows what was known ', ago(lost), ', and tries again.')));
+    fill(bar, h('p', icon('warning'), h('span', 'This server does not answer. The page shows the state from ', ago(lost), ', and tries again.')));
   }
 }
 let lost = null; // since when the server does not answer

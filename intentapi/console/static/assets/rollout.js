@@ -79,7 +79,7 @@ export async function render({ main, rest, signal }) {
   const path = `/v2/rollouts/${encodeURIComponent(rest[0])}`;
   const [head, actions, refusal, steps, events, change] = [h('div', { 'aria-live': 'polite' }), h('div.actions'), h('div'), h('div'), h('ol.changes'), h('ul.objects')];
   fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity')), head, actions, refusal,
-    h('div.columns', h('div', panel('Waves', steps), panel('Events', events)), h('div', panel('What it changes', change))));
+    h('div.columns', h('div', panel('Waves', steps), panel('Events', events)), h('div', panel('Changes', change))));
 
   const shown = new Map(); // a part is drawn only when it changes, so that it keeps the focus
   const update = (element, value, draw) => {
