@@ -98,6 +98,9 @@ type Config struct {
 	// RemovalDelay is how long a client keeps resources that its older routes refer to,
 	// after it has acknowledged new routes. istiod needs the time to tell its proxies.
 	RemovalDelay time.Duration
+	// WarmUpDelay is how long routes to a new host or subset wait after the client has
+	// acknowledged it. Its proxies need the time to get the endpoints.
+	WarmUpDelay time.Duration
 	// SubscribeTimeout is how long the first response for a type may wait for the
 	// client to subscribe to the types that come before it.
 	SubscribeTimeout time.Duration
@@ -120,6 +123,7 @@ func DefaultConfig() Config {
 		MaxStartingStreams:   8 * runtime.GOMAXPROCS(0),
 		MaxRequestBytes:      4 << 20,
 		RemovalDelay:         time.Second,
+		WarmUpDelay:          time.Second,
 		SubscribeTimeout:     time.Second,
 		RecheckInterval:      10 * time.Second,
 		ShutdownTimeout:      2 * time.Second,
@@ -168,7 +172,7 @@ func (c Config) Validate() error {
 	for _, d := range []struct {
 		field string
 		value time.Duration
-	}{{"CatchUpTimeout", c.CatchUpTimeout}, {"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
+	}{{"CatchUpTimeout", c.CatchUpTimeout}, {"AdmissionTimeout", c.AdmissionTimeout}, {"RemovalDelay", c.RemovalDelay}, {"WarmUpDelay", c.WarmUpDelay}, {"SubscribeTimeout", c.SubscribeTimeout}, {"ShutdownTimeout", c.ShutdownTimeout}} {
 		if d.value < 0 {
 			return fmt.Errorf("xds config: %s must not be negative, is %s", d.field, d.value)
 		}

@@ -69,7 +69,7 @@ func (s *stream) canSend(sub *subscription, snap *snapshot.Snapshot) bool {
 	if sub.order() == unordered {
 		return true
 	}
-	if sub.nonce == "" && s.awaitsSubscriptions(sub.order()) {
+	if sub.nonce == "" && s.awaitsSubscriptions(sub.order()) || sub.order() == orderRoutes && s.warmUp.isActive() {
 		return false
 	}
 	for earlier := range s.ordered(orderPolicies, sub.order()-1) {

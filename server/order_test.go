@@ -93,6 +93,7 @@ func TestMakeBeforeBreak(t *testing.T) {
 			h := startServer(t, m, func(c *Config) {
 				c.SubscribeTimeout = time.Hour // nobody starves who asks for all types
 				c.RemovalDelay = time.Duration(random.IntN(2)) * time.Millisecond
+				c.WarmUpDelay = c.RemovalDelay
 			})
 			h.unwatch()
 			w := newRandomResources(random)
@@ -219,6 +220,7 @@ func TestMakeBeforeBreakWithIntents(t *testing.T) {
 			h := startServer(t, f.store, func(c *Config) {
 				c.SubscribeTimeout = time.Hour // clients subscribe to all types
 				c.RemovalDelay = time.Duration(random.IntN(2)) * time.Millisecond
+				c.WarmUpDelay = c.RemovalDelay
 			})
 			h.unwatch()
 			h.waitUntilBuilt(t)

@@ -23,6 +23,7 @@ func (s *stream) push(published bool) error {
 	}
 	publishedAt := s.server.publishedAt(snap.Revision, published)
 	span := pushSpan{build: snap.BuildSpan}
+	s.updateWarmUp(snap)
 	s.releaseForRoutes(snap)
 	s.releaseForHosts(snap)
 	for _, sub := range s.subscriptions {

@@ -177,13 +177,19 @@ func (s *stream) releaseForHosts(snap *snapshot.Snapshot) (due bool) {
 // scheduleWakeUp makes the stream push again when a wait is over, in case neither
 // a change nor a request comes earlier.
 func (s *stream) scheduleWakeUp() {
+	var at time.Time
 	switch {
 	case s.pushAgain:
-		s.pushAgain = false
-		s.wakeUpAt(time.Now())
+		s.pushAgain, at = false, time.Now()
 	case !s.subscribeDeadline.IsZero():
-		s.wakeUpAt(s.subscribeDeadline)
+		at = s.subscribeDeadline
 	case s.hasResourcesForOldRoutes() && s.isRemovalScheduled():
-		s.wakeUpAt(s.removal.closesAt)
+		at = s.removal.closesAt
+	}
+	if end := s.warmUp.endsAt; !end.IsZero() && (at.IsZero() || end.Before(at)) {
+		at = end
+	}
+	if !at.IsZero() {
+		s.wakeUpAt(at)
 	}
 }

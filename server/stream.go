@@ -21,6 +21,7 @@ type stream struct {
 
 	subscribeDeadline time.Time // first responses wait for more subscriptions until then; zero: they don't
 	removal           removalWindow
+	warmUp            warmUp
 	sentState         *sentState  // nil before the first request
 	pushAgain         bool        // something may be sent now that no event would trigger
 	wakeUpTimer       *time.Timer // nil before its first use

@@ -175,7 +175,7 @@ func newServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServe
 	config.Snapshots, config.Store, config.Tracker = h.snapshots, m, h.tracker
 	config.Logger, config.Registerer = log, h.registry
 	config.XDSAddrs = []string{"127.0.0.1:0"}
-	config.RemovalDelay, config.SubscribeTimeout = 0, 0 // most clients here ask for one type
+	config.RemovalDelay, config.WarmUpDelay, config.SubscribeTimeout = 0, 0, 0 // most clients here ask for one type
 	config.Resolver = resolver(t, m, "")
 	for _, f := range change {
 		f(&config)

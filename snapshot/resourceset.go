@@ -28,6 +28,9 @@ type ResourceSet struct {
 
 	retaining sync.Mutex                           // guards retained; held while a set is added
 	retained  map[string]weak.Pointer[ResourceSet] // results of RetainFrom, by the version of the older set
+
+	comparing         sync.Mutex         // guards hasNewDestination; held while a result is added
+	hasNewDestination map[[5]string]bool // results of RoutesToNewDestination, by the versions of the other sets
 }
 
 // setDelta is the change that a set was derived by. With it, the common step from one

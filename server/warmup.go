@@ -1,0 +1,51 @@
+package server
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// maxWarmUps limits how many times Config.WarmUpDelay routes wait while further destinations are added.
+const maxWarmUps = 5
+
+// warmUp is the time during which routes to a new host or subset wait. istiod pushes clusters and
+// routes together, and Envoy uses a route at once, but a cluster only after it has asked for its
+// endpoints. Calls between the two would get 503.
+type warmUp struct {
+	startedAt time.Time // zero while no routes wait
+	endsAt    time.Time // zero until the client has acknowledged the destinations
+}
+
+// updateWarmUp starts, extends or ends the warm-up. Each push calls it before it sends anything.
+func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
+	delay := s.server.config.WarmUpDelay
+	routes, hosts, rules := s.subscriptionTo(resource.VirtualService), s.subscriptionTo(resource.ServiceEntry), s.subscriptionTo(resource.DestinationRule)
+	for _, sub := range [...]*subscription{routes, hosts, rules} {
+		if delay == 0 || sub == nil || sub.sent == nil { // a starting istiod is not ready without its first routes
+			s.warmUp = warmUp{}
+			return
+		}
+	}
+	now, w := time.Now(), &s.warmUp
+	switch {
+	case routes.sent == snap.XDSResources(resource.VirtualService):
+		*w = warmUp{}
+	case w.startedAt.IsZero():
+		if snap.RoutesToNewDestination(routes.sent, hosts.sent, rules.sent) {
+			w.startedAt = now
+		}
+	case now.Sub(w.startedAt) < (maxWarmUps-1)*delay && snap.RoutesToNewDestination(routes.sent, hosts.sent, rules.sent):
+		w.endsAt = time.Time{}
+	case w.endsAt.IsZero():
+		if hosts.isAcked() && rules.isAcked() {
+			w.endsAt = now.Add(delay)
+		}
+	case !now.Before(w.endsAt):
+		*w = warmUp{}
+	}
+}
+
+// isActive reports whether routes wait.
+func (w warmUp) isActive() bool { return !w.startedAt.IsZero() }
