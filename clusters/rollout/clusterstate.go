@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -39,6 +40,8 @@ type watch struct {
 	seenAt   time.Time
 	phase    waves.Phase
 
+	confirmedAt time.Time // since when the current step only waits for proxies
+
 	queriedAt time.Time
 	failingAt time.Time // since when only the metric is missing
 }
@@ -65,4 +68,20 @@ func (w *watch) observe(phase waves.Phase, states map[string]response.RolloutClu
 		w.failingAt = time.Time{}
 	}
 	return out
+}
+
+// awaitProxies delays the decision to take the next step, if clusters depend on each other. A cluster
+// confirms a change before its proxies have it, so the proxies of the next step could get it first.
+func (w *watch) awaitProxies(p *waves.Progress, d Decision, now time.Time) Decision {
+	hasNextStep := p.Phase == waves.Progressing && p.Reached < len(p.Steps) || p.Phase == waves.RollingBack && p.Reached > 1
+	if d.Action == waves.Promote && hasNextStep && slices.ContainsFunc(p.Steps, func(s waves.Step) bool { return len(s.Required) > 0 }) {
+		if w.confirmedAt.IsZero() {
+			w.confirmedAt = now
+		}
+		if now.Sub(w.confirmedAt) < proxyDelay {
+			return Decision{}
+		}
+	}
+	w.confirmedAt = time.Time{}
+	return d
 }

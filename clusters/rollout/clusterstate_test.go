@@ -94,3 +94,28 @@ func TestSilentClusters(t *testing.T) {
 		t.Errorf("the rollback waits for a cluster that never had the change: %v", err)
 	}
 }
+
+func TestAwaitProxies(t *testing.T) {
+	server := waves.Step{Required: map[waves.Phase][]string{waves.Progressing: {"server"}}}
+	for name, tc := range map[string]struct {
+		progress waves.Progress
+		action   waves.Action
+		waits    bool
+	}{
+		"before the clients":      {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{server, {}}}, waves.Promote, true},
+		"in a rollback":           {waves.Progress{Phase: waves.RollingBack, Reached: 2, Steps: []waves.Step{server, {}}}, waves.Promote, true},
+		"after the last step":     {waves.Progress{Phase: waves.Progressing, Reached: 2, Steps: []waves.Step{server, {}}}, waves.Promote, false},
+		"without dependencies":    {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{{}, {}}}, waves.Promote, false},
+		"when a cluster rejected": {waves.Progress{Phase: waves.Progressing, Reached: 1, Steps: []waves.Step{server, {}}}, waves.Abort, false},
+	} {
+		w, now, d := new(watch), time.Unix(1, 0), Decision{Action: tc.action}
+		for range 2 { // each step waits anew
+			if waits := w.awaitProxies(&tc.progress, d, now) != d; waits != tc.waits {
+				t.Errorf("%s: the rollout waits: %v, want %v", name, waits, tc.waits)
+			}
+			if now = now.Add(proxyDelay); w.awaitProxies(&tc.progress, d, now) != d {
+				t.Errorf("%s: the rollout still waits after the delay", name)
+			}
+		}
+	}
+}

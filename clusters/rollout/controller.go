@@ -43,6 +43,7 @@ const (
 	checkInterval  = 250 * time.Millisecond
 	idleFactor     = 10 // in a large fleet, a pause is so many times as long as the check before it
 	metricInterval = 10 * time.Second
+	proxyDelay     = time.Second // for an istiod to tell its proxies
 )
 
 // Controller moves rollouts on while its node leads the store.
@@ -113,7 +114,7 @@ func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Objec
 	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
 		return c.applyMetric(ctx, r, w, d)
 	}
-	return d
+	return w.awaitProxies(&r.Progress, d, time.Now())
 }
 
 // isAffected reports whether the writes since an older Set may concern the intents of a rollout.
