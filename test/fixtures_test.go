@@ -43,7 +43,7 @@ const (
 const (
 	eastWestGateway = "{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}"
 	ingressGateway  = "{name: ingressgateway, role: ingress, addresses: [203.0.113.10]}"
-	egressGateway   = "{name: istio-egressgateway, role: egress, selector: {istio: egressgateway}}"
+	egressGateway   = "{name: istio-egressgateway, role: egress}"
 )
 
 func TestMain(m *testing.M) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -22,10 +23,10 @@ const (
 
 // Gateway is one of the gateway workloads of a cluster.
 type Gateway struct {
-	Name      string            `json:"name"`
+	Name      string            `json:"name"` // of its Kubernetes Service
 	Role      GatewayRole       `json:"role"`
 	Namespace string            `json:"namespace,omitempty"` // default istio-system
-	Selector  map[string]string `json:"selector,omitempty"`  // default istio: <name>
+	Selector  map[string]string `json:"selector,omitempty"`  // default: the label that Istio's charts give its pods
 	Addresses []string          `json:"addresses,omitempty"` // IPs, or one host name
 	Ports     *GatewayPorts     `json:"ports,omitempty"`
 }
@@ -41,7 +42,8 @@ type GatewayPorts struct {
 func (g *Gateway) normalize() {
 	g.Namespace = cmp.Or(g.Namespace, "istio-system")
 	if len(g.Selector) == 0 && g.Name != "" {
-		g.Selector = map[string]string{"istio": g.Name}
+		// Istio's charts give the pods of the Service istio-egressgateway the label istio=egressgateway.
+		g.Selector = map[string]string{"istio": strings.TrimPrefix(g.Name, "istio-")}
 	}
 	for i, a := range g.Addresses {
 		if addr, err := netip.ParseAddr(a); err == nil {

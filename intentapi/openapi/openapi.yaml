@@ -786,10 +786,16 @@ components:
       required: [name, role]
       additionalProperties: false
       properties:
-        name: { $ref: '#/components/schemas/Name' }
+        name:
+          $ref: '#/components/schemas/Name'
+          description: The name of the gateway's Kubernetes Service, such as istio-egressgateway.
         role: { type: string, enum: [eastwest, eastwest-ambient, ingress, egress], description: 'An eastwest-ambient gateway has the class istio-east-west, and takes HBONE at its TLS port, 15008 by default. Its name is that of its service account.' }
         namespace: { type: string, default: istio-system }
-        selector: { $ref: '#/components/schemas/Labels' }
+        selector:
+          $ref: '#/components/schemas/Labels'
+          description: |
+            The labels of the gateway's pods. The default is the label that Istio's charts give them: `istio`, with the
+            gateway's name less the prefix `istio-` as its value.
         addresses: { type: array, items: { type: string }, description: IP addresses, or one host name. }
         ports:
           type: object
@@ -1539,9 +1545,8 @@ components:
               description: |
                 Send the calls through the gateway of the cluster that has the role egress. They go to the Kubernetes
                 service with the gateway's name, in its namespace, at its https port, by mutual TLS. No call goes
-                around the gateway: on a cluster without one, calls fail, and the status of the intent says why. The
-                selector of the gateway must match its pods; those of a standard istio-egressgateway have the label
-                istio=egressgateway. Other namespaces can't use the gateway for this service.
+                around the gateway: on a cluster without one, calls fail, and the status of the intent says why.
+                Other namespaces can't use the gateway for this service.
     IstioResource:
       type: object
       required: [metadata, spec]

@@ -23,7 +23,7 @@ kind: Service
 metadata: {name: istio-ingressgateway, namespace: %[1]s}
 spec:
   clusterIP: 10.0.0.1
-  selector: {istio: istio-ingressgateway}
+  selector: {istio: ingressgateway}
   ports: [{name: http, port: 80, targetPort: 8080}, {name: https, port: 443, targetPort: 8443}, {name: tcp, port: 5432, targetPort: 5432}]
 ---
 apiVersion: discovery.k8s.io/v1
@@ -35,7 +35,7 @@ ports: [{name: http, port: 8080}, {name: https, port: 8443}, {name: tcp, port: 5
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: ingress-1, namespace: %[1]s, labels: {istio: istio-ingressgateway}}
+metadata: {name: ingress-1, namespace: %[1]s, labels: {istio: ingressgateway}}
 spec: {serviceAccountName: ingress}
 status: {phase: Running, podIP: 10.1.0.1, podIPs: [{ip: 10.1.0.1}], conditions: [{type: Ready, status: "True"}]}
 ---
@@ -105,8 +105,8 @@ func gatewayOf(t *testing.T, golden, name, namespace string) *proxy.Config {
 	})
 	gateway := s.SetupProxy(&model.Proxy{
 		Type: model.Router, IPAddresses: []string{"10.1.0.1"}, ConfigNamespace: namespace,
-		ID: "ingress-1." + namespace, Labels: map[string]string{"istio": "istio-ingressgateway"},
-		Metadata: &model.NodeMetadata{Namespace: namespace, Labels: map[string]string{"istio": "istio-ingressgateway"}},
+		ID: "ingress-1." + namespace, Labels: map[string]string{"istio": "ingressgateway"},
+		Metadata: &model.NodeMetadata{Namespace: namespace, Labels: map[string]string{"istio": "ingressgateway"}},
 	})
 	told := proxy.NewConfig()
 	for _, l := range s.Listeners(gateway) {

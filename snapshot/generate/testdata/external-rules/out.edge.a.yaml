@@ -44,7 +44,7 @@ metadata:
   namespace: istio-ingress
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./web.example.com

@@ -37,7 +37,7 @@ metadata:
   namespace: istio-ingress
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./web.example.com

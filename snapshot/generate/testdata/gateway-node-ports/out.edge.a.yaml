@@ -131,7 +131,7 @@ metadata:
   namespace: istio-system
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./web.example.com

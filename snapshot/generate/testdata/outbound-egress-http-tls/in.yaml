@@ -1,7 +1,7 @@
 anchor: /v2/cluster-providers/edge/clusters/a
 spec:
   gateways:
-    - {name: istio-egressgateway, role: egress, namespace: istio-egress, selector: {istio: egressgateway}}
+    - {name: istio-egressgateway, role: egress, namespace: istio-egress}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
 spec:

@@ -97,7 +97,7 @@ metadata:
   namespace: istio-ingress
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./cart.example.com
@@ -231,7 +231,7 @@ metadata:
   namespace: istio-ingress
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./cart.example.com

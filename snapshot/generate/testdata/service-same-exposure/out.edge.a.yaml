@@ -85,7 +85,7 @@ metadata:
   namespace: istio-ingress
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./cart.shop.mesh.internal
@@ -190,7 +190,7 @@ metadata:
   namespace: istio-ingress
 spec:
   selector:
-    istio: istio-ingressgateway
+    istio: ingressgateway
   servers:
   - hosts:
     - ./cart.shop.mesh.internal
