@@ -1,0 +1,164 @@
+package mesh
+
+import (
+	"cmp"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
+)
+
+// nodeIP is the address of each cluster's node in its pod network. All servers of the cluster listen there.
+const nodeIP = "10.244.0.1"
+
+// ClusterConfig describes a cluster. Its record is edge/NAME, and its network has its name.
+type ClusterConfig struct {
+	Name         string
+	Region, Zone string
+	TrustDomain  string // default cluster.local
+	EastWestIP   string // default: a free address
+	IngressIP    string // default: a free address
+	ConfigSource string // of istiod; default: the hub, at NAME.edge.example
+}
+
+// standardClusters are those that [Mesh.Cluster] knows by name.
+var standardClusters = map[string]ClusterConfig{
+	"a": {Name: "a", Region: "north", Zone: "north-1"},
+	"b": {Name: "b", Region: "north", Zone: "north-2"},
+	"c": {Name: "c", Region: "south", Zone: "south-1", TrustDomain: "c.example"},
+}
+
+// Cluster is a running cluster. Its [Host] is its node.
+type Cluster struct {
+	ClusterConfig // with its defaults
+	*Host
+
+	mesh      *Mesh
+	wanIP     string
+	istiod    *process.Process
+	proxy     map[string]any // meshConfig.defaultConfig
+	podCount  atomic.Int64
+	startOnce sync.Once
+	isStarted bool
+
+	mu       sync.Mutex // guards gateways
+	gateways map[string]*Pod
+}
+
+// Cluster returns the cluster a, b or c, and starts it at its first use. The first two are in the
+// region north, and c is in the region south and has the trust domain c.example.
+func (m *Mesh) Cluster(t testing.TB, name string) *Cluster {
+	t.Helper()
+	config, ok := standardClusters[name]
+	if !ok {
+		t.Fatalf("there is no standard cluster %q", name)
+	}
+	return m.AddCluster(t, config)
+}
+
+// AddCluster registers a cluster with its three gateways and starts it, unless the mesh has one of that name.
+func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
+	t.Helper()
+	m.mu.Lock()
+	c := m.clusters[config.Name]
+	if c == nil {
+		n := len(m.clusters) + 1
+		config.TrustDomain = cmp.Or(config.TrustDomain, "cluster.local")
+		config.EastWestIP = cmp.Or(config.EastWestIP, fmt.Sprintf("198.18.%d.%d1", m.number, n))
+		config.IngressIP = cmp.Or(config.IngressIP, fmt.Sprintf("198.18.%d.%d2", m.number, n))
+		config.ConfigSource = cmp.Or(config.ConfigSource, "xds://"+config.Name+".edge.example:15010")
+		c = &Cluster{ClusterConfig: config, mesh: m, wanIP: fmt.Sprintf("172.31.%d.%d", m.number, n), gateways: map[string]*Pod{}}
+		m.clusters[config.Name] = c
+	}
+	m.mu.Unlock()
+	c.startOnce.Do(func() { c.start(m.asOwner(t)) })
+	if !c.isStarted {
+		t.Fatalf("another test has failed to start the cluster %s", c.Name)
+	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			c.logIstiodWarnings(t)
+		}
+	})
+	return c
+}
+
+func (c *Cluster) start(t testing.TB) {
+	t.Helper()
+	c.mesh.AddName(t, c.Name+".edge.example", c.mesh.HubIP)
+	c.mesh.Apply(t, c.Record())
+	c.Host = newHost(t, nodeIP)
+	runInRoot(t, fmt.Sprintf(`ip link add %s master %s up type veth peer wan netns %[1]s
+		ip route replace %[4]s via %[3]s; ip route replace %[5]s via %[3]s`, c.netns, c.mesh.bridge(), c.wanIP, c.EastWestIP, c.IngressIP))
+	c.Run(t, fmt.Sprintf(`ip address add %s/24 dev wan; ip link set wan up; ip route add default via %s
+		ip link add pods address 02:00:00:00:00:01 up type bridge; ip address add %s/16 dev pods
+		echo 1 | tee /proc/sys/net/{ipv4/ip_forward,bridge/bridge-nf-call-iptables}
+		iptables -t nat -A POSTROUTING -o wan -j MASQUERADE`, c.wanIP, c.mesh.HubIP, nodeIP))
+	c.startKubernetes(t)
+	c.Apply(t, ownObjects)
+	c.installIstio(t)
+	c.Gateway(t, "eastwest")
+	c.isStarted = true
+}
+
+// Record returns the document of the cluster's record.
+func (c *Cluster) Record() string {
+	return fmt.Sprintf(`anchor: /v2/cluster-providers/edge/clusters
+metadata: { name: %s }
+spec:
+  network: %[1]s
+  region: %q
+  zone: %q
+  trustDomain: %s
+  authorities: [%[1]s.edge.example]
+  gateways:
+    - { name: istio-eastwestgateway, role: eastwest, selector: { istio: eastwestgateway }, addresses: [%[5]s] }
+    - { name: istio-ingressgateway, role: ingress, selector: { istio: ingressgateway }, addresses: [%s] }
+    - { name: istio-egressgateway, role: egress, selector: { istio: egressgateway } }
+`, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP)
+}
+
+// ownObjects are in each cluster's API server before Meshwright comes, as in a cluster that people use.
+const ownObjects = `
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata: { name: billing, namespace: istio-system }
+spec:
+  hosts: [billing.example.com]
+  ports: [{ number: 5432, name: tcp, protocol: TCP }]
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata: { name: default, namespace: istio-system }
+spec:
+  host: "*.local"
+  trafficPolicy: { connectionPool: { tcp: { maxConnections: 4096 } } }
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata: { name: quarantine, namespace: istio-system }
+spec:
+  action: DENY
+  rules: [{ from: [{ source: { namespaces: [quarantine] } }] }]
+---
+apiVersion: telemetry.istio.io/v1
+kind: Telemetry
+metadata: { name: access-log, namespace: istio-system }
+spec:
+  accessLogging: [{ providers: [{ name: envoy }] }]
+`
+
+// CutLink makes the cluster's link to the wide-area network drop all packets, without a reset.
+func (c *Cluster) CutLink(t testing.TB) {
+	t.Helper()
+	c.Run(t, "iptables -t raw -A PREROUTING -i wan -j DROP; iptables -t mangle -A POSTROUTING -o wan -j DROP")
+}
+
+// RestoreLink undoes [Cluster.CutLink].
+func (c *Cluster) RestoreLink(t testing.TB) {
+	t.Helper()
+	c.Run(t, "iptables -t raw -D PREROUTING -i wan -j DROP; iptables -t mangle -D POSTROUTING -o wan -j DROP")
+}

@@ -1,0 +1,69 @@
+package mesh
+
+import (
+	"encoding/json"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+)
+
+// Echo is a request as an echo server has received it, and the body of its response.
+type Echo struct {
+	Server string // the pod's Name, or the address of a host outside
+	Port   int
+	From   string // the peer's IP address
+	Proto  string
+	Method string
+	Host   string
+	Path   string // as it was sent, without decoding
+	Header http.Header
+}
+
+// EchoServer answers HTTP/1.1 and HTTP/2 with an [Echo]. The query ?status=500 sets the status, and
+// ?sleep=2s delays the response.
+type EchoServer struct {
+	name string
+
+	mu       sync.Mutex // guards requests
+	requests []Echo
+}
+
+// Serve serves a listener, such as one for TLS, until the test ends.
+func (s *EchoServer) Serve(t testing.TB, l net.Listener) {
+	server := &http.Server{Handler: http.HandlerFunc(s.answer), Protocols: new(http.Protocols)}
+	server.Protocols.SetHTTP1(true)
+	server.Protocols.SetHTTP2(true)
+	server.Protocols.SetUnencryptedHTTP2(true)
+	go func() { _ = server.Serve(l) }() // It ends with Close.
+	t.Cleanup(func() { server.Close() })
+}
+
+func (s *EchoServer) answer(w http.ResponseWriter, r *http.Request) {
+	from, _, _ := net.SplitHostPort(r.RemoteAddr)
+	port := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr).Port
+	echo := Echo{s.name, port, from, r.Proto, r.Method, r.Host, r.URL.EscapedPath(), r.Header}
+	s.mu.Lock()
+	s.requests = append(s.requests, echo)
+	s.mu.Unlock()
+	if delay, err := time.ParseDuration(r.FormValue("sleep")); err == nil {
+		select {
+		case <-time.After(delay):
+		case <-r.Context().Done():
+		}
+	}
+	if status, err := strconv.Atoi(r.FormValue("status")); err == nil {
+		w.WriteHeader(status)
+	}
+	_ = json.NewEncoder(w).Encode(echo) // It fails only if the caller has gone.
+}
+
+// Received returns the requests so far that had a path.
+func (s *EchoServer) Received(path string) []Echo {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(s.requests), func(e Echo) bool { return e.Path != path })
+}

@@ -1,0 +1,159 @@
+package mesh
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
+)
+
+// Host is a network namespace with a folder: a cluster's node, a pod, or a machine outside the mesh.
+type Host struct {
+	IP  string // in its own network
+	Dir string // the working directory of its programs
+
+	netns  string // its name, which also names its link in the network above it
+	lookup func(ctx context.Context, name string) ([]string, error)
+}
+
+var hostCount atomic.Int64
+
+// newHost makes a host that has only its loopback interface, and asks the cluster's DNS for names.
+func newHost(t testing.TB, ip string) *Host {
+	t.Helper()
+	name := fmt.Sprint("host", hostCount.Add(1))
+	h := &Host{IP: ip, Dir: filepath.Join(runDir, name), netns: name}
+	h.lookup = (&net.Resolver{PreferGo: true, Dial: h.dialAddr}).LookupHost
+	runInRoot(t, fmt.Sprintf("mkdir %s; ip netns add %s; ip -n %[2]s link set lo up", h.Dir, name))
+	t.Cleanup(func() { runInRoot(t, "ip netns delete "+name) })
+	return h
+}
+
+// runInRoot runs a script in the namespace of the hubs and the wide-area networks.
+func runInRoot(t testing.TB, script string) {
+	t.Helper()
+	if out, err := exec.Command("bash", "-euc", script).CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+}
+
+// Command returns a command that runs a program on the host.
+func (h *Host) Command(args ...string) *exec.Cmd {
+	cmd := exec.Command("nsenter", append([]string{"--net=/run/netns/" + h.netns}, args...)...)
+	cmd.Dir = h.Dir
+	return cmd
+}
+
+// Run runs a script with bash on the host, and returns its output. It fails the test if the script fails.
+func (h *Host) Run(t testing.TB, script string) string {
+	t.Helper()
+	out, err := h.Command("bash", "-o", "pipefail", "-euc", script).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+// start starts a server with only these variables. The command's words are separated by white space.
+func (h *Host) start(t testing.TB, command string, env ...string) *process.Process {
+	t.Helper()
+	cmd := h.Command(strings.Fields(command)...)
+	cmd.Env = append([]string{"PATH=" + runDir + "/bin:" + os.Getenv("PATH"), "HOME=" + h.Dir, "GOGC=400"}, env...)
+	return process.Start(t, cmd)
+}
+
+// writeFile writes a file below the host's folder, with the folders above it.
+func (h *Host) writeFile(t testing.TB, name, content string) {
+	t.Helper()
+	path := filepath.Join(h.Dir, name)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(content), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// enter calls f on a thread in the host's namespace. The sockets that f opens stay in it.
+func (h *Host) enter(f func() error) error {
+	target, err := os.Open("/run/netns/" + h.netns)
+	if err != nil {
+		return err
+	}
+	defer target.Close()
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	origin, err := os.Open("/proc/thread-self/ns/net")
+	if err != nil {
+		return err
+	}
+	defer origin.Close()
+	if err := unix.Setns(int(target.Fd()), unix.CLONE_NEWNET); err != nil {
+		return err
+	}
+	defer func() {
+		if err := unix.Setns(int(origin.Fd()), unix.CLONE_NEWNET); err != nil {
+			panic(err) // Other goroutines would run in the wrong namespace.
+		}
+	}()
+	return f()
+}
+
+// Lookup returns the addresses of a name, as a program on the host would get them.
+func (h *Host) Lookup(ctx context.Context, name string) ([]string, error) {
+	if net.ParseIP(name) != nil {
+		return []string{name}, nil
+	}
+	return h.lookup(ctx, name)
+}
+
+// Dial connects from the host, like [net.Dialer.DialContext]. A pod's sidecar captures the connection.
+func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	name, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	ips, err := h.Lookup(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	for _, ip := range ips {
+		if net.ParseIP(ip).To4() != nil { // The hosts have no IPv6 route.
+			return h.dialAddr(ctx, network, net.JoinHostPort(ip, port))
+		}
+	}
+	return nil, fmt.Errorf("%s has no IPv4 address among %v", name, ips)
+}
+
+// dialAddr connects to an IP address. For a name, the dialer would open sockets on other threads.
+func (h *Host) dialAddr(ctx context.Context, network, address string) (conn net.Conn, err error) {
+	err = h.enter(func() error {
+		conn, err = new(net.Dialer).DialContext(ctx, network, address)
+		return err
+	})
+	return conn, err
+}
+
+// Listen listens at a TCP port of the host until the test ends.
+func (h *Host) Listen(t testing.TB, port int) (l net.Listener) {
+	t.Helper()
+	if err := h.enter(func() (err error) {
+		l, err = net.Listen("tcp4", ":"+strconv.Itoa(port))
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	return l
+}

@@ -1,0 +1,174 @@
+package mesh
+
+import (
+	"crypto/tls"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
+
+const apiServerURL = "https://" + nodeIP + ":6443"
+
+// kubeconfig is the administrator's. The API server can be reached only inside the cluster.
+const kubeconfig = `{"apiVersion": "v1", "kind": "Config", "current-context": "cluster",
+  "clusters": [{"name": "cluster", "cluster": {"server": "` + apiServerURL + `", "insecure-skip-tls-verify": true}}],
+  "users": [{"name": "admin", "user": {"token": "admin"}}],
+  "contexts": [{"name": "cluster", "context": {"cluster": "cluster", "user": "admin"}}]}`
+
+// startKubernetes starts the parts of Kubernetes that calls need, and installs Istio's CRDs.
+func (c *Cluster) startKubernetes(t testing.TB) {
+	t.Helper()
+	c.writeFile(t, "kubeconfig", kubeconfig)
+	c.writeFile(t, "tokens.csv", "admin,admin,admin,system:masters\n")
+	c.Run(t, "openssl ecparam -genkey -noout -name prime256v1 -out service-accounts.key")
+	c.Host.start(t, "etcd --data-dir etcd --unsafe-no-fsync --log-level warn")
+	apiServer := c.Host.start(t, `kube-apiserver --etcd-servers http://127.0.0.1:2379 --advertise-address `+nodeIP+` --cert-dir certificates
+		--service-cluster-ip-range 10.96.0.0/16 --token-auth-file tokens.csv --enable-priority-and-fairness=false
+		--service-account-key-file service-accounts.key --service-account-signing-key-file service-accounts.key
+		--service-account-issuer https://kubernetes.default.svc.cluster.local`)
+	poll(t, "the API server", func() error {
+		if apiServer.HasExited() {
+			t.Fatalf("the API server has exited:\n%s", apiServer.Logs())
+		}
+		_, err := c.request(http.MethodGet, "/readyz", "")
+		return err
+	})
+	c.Apply(t, testfile.Read(t, IstioFile(t, "manifests/charts/base/files/crd-all.gen.yaml")))
+	c.Apply(t, fmt.Sprintf(`
+apiVersion: v1
+kind: Namespace
+metadata: { name: istio-system, labels: { topology.istio.io/network: %s } }
+---
+apiVersion: v1
+kind: Node
+metadata: { name: node, labels: { topology.kubernetes.io/region: %q, topology.kubernetes.io/zone: %q } }
+status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c.Zone, c.wanIP))
+
+	c.Host.start(t, "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers endpointslice")
+	c.Host.start(t, `kube-proxy --kubeconfig kubeconfig --hostname-override node --proxy-mode iptables --cluster-cidr 10.244.0.0/16 --oom-score-adj 0
+		--conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0`)
+	c.writeFile(t, "Corefile", fmt.Sprintf(`cluster.local {
+  bind %s
+  kubernetes {
+    kubeconfig kubeconfig cluster
+  }
+}
+. {
+  bind %[1]s
+  hosts %s/hosts {
+    reload 500ms
+    ttl 5
+  }
+}
+`, nodeIP, c.mesh.dir))
+	c.Host.start(t, "coredns -conf Corefile")
+}
+
+// request sends a request to the API server, and returns the body of the response. A PATCH is a server-side apply.
+func (c *Cluster) request(method, path, body string) ([]byte, error) {
+	req, err := http.NewRequest(method, apiServerURL+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Authorization", "Bearer admin")
+	req.Header.Set("Content-Type", "application/yaml")
+	if method == http.MethodPatch {
+		req.Header.Set("Content-Type", "application/apply-patch+yaml")
+		req.URL.RawQuery = "fieldManager=test&force=true"
+	}
+	client := c.Client()
+	client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	answer, err := io.ReadAll(resp.Body)
+	if err == nil && resp.StatusCode >= 300 {
+		err = fmt.Errorf("%s %s: %s: %s", method, path, resp.Status, answer)
+	}
+	return answer, err
+}
+
+// mustRequest is like request, and fails the test on an error.
+func (c *Cluster) mustRequest(t testing.TB, method, path, body string) []byte {
+	t.Helper()
+	answer, err := c.request(method, path, body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer
+}
+
+// Apply creates or updates the objects of YAML documents in the API server, and their namespaces.
+// It [Expand]s the test's namespace.
+func (c *Cluster) Apply(t testing.TB, documents string) {
+	t.Helper()
+	for document := range strings.SplitSeq(Expand(t, documents), "\n---\n") {
+		var o struct {
+			APIVersion, Kind string
+			Metadata         struct{ Name, Namespace string }
+		}
+		if err := yaml.Unmarshal([]byte(document), &o); err != nil {
+			t.Fatalf("%v in\n%s", err, document)
+		}
+		if o.Kind == "" {
+			continue
+		}
+		path := "/apis/" + o.APIVersion
+		if o.APIVersion == "v1" {
+			path = "/api/v1"
+		}
+		if ns := o.Metadata.Namespace; ns != "" {
+			if _, err := c.request(http.MethodGet, "/api/v1/namespaces/"+ns, ""); err != nil {
+				c.Apply(t, "{apiVersion: v1, kind: Namespace, metadata: {name: "+ns+"}}")
+			}
+			path += "/namespaces/" + ns
+		}
+		path += "/" + plural(o.Kind)
+		poll(t, "the API server to serve "+path, func() error { // The kind's CRD may be new.
+			_, err := c.request(http.MethodGet, path+"?fieldSelector=metadata.name=none", "")
+			return err
+		})
+		c.mustRequest(t, http.MethodPatch, path+"/"+o.Metadata.Name, document)
+	}
+}
+
+// plural returns the name of a kind's collection.
+func plural(kind string) string {
+	kind = strings.ToLower(kind)
+	if stem, ok := strings.CutSuffix(kind, "y"); ok && !strings.HasSuffix(stem, "a") {
+		return stem + "ies"
+	}
+	return kind + "s"
+}
+
+// Kubectl runs kubectl as the administrator, and returns its output. The arguments are words of the shell.
+// Other programs on the node find the same credentials in the file kubeconfig.
+func (c *Cluster) Kubectl(t testing.TB, args string) string {
+	t.Helper()
+	return c.Run(t, "kubectl --kubeconfig kubeconfig --cache-dir cache "+Expand(t, args))
+}
+
+// Port is a port of a Service.
+type Port struct {
+	Name       string `json:"name"` // begins with the protocol, such as http or tcp-db
+	Port       int    `json:"port"`
+	TargetPort int    `json:"targetPort"`
+}
+
+// Service creates a Service in the test's namespace for the pods of the app of the same name.
+// Without ports it has the HTTP port 8080.
+func (c *Cluster) Service(t testing.TB, app string, ports ...Port) {
+	t.Helper()
+	if len(ports) == 0 {
+		ports = []Port{{"http", 8080, 8080}}
+	}
+	c.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"}, spec: {selector: {app: %[1]s}, ports: %s}}`, app, toJSON(t, ports)))
+}

@@ -1,0 +1,220 @@
+package mesh
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
+
+// PodConfig describes a pod.
+type PodConfig struct {
+	App                 string            // the value of the label app
+	Namespace           string            // default: the test's
+	ServiceAccount      string            // default: the app's name
+	Labels              map[string]string // further ones
+	Ports               []int             // of the echo server; default 8080 and 9090
+	Hostname, Subdomain string            // for a pod of a headless Service
+	NoSidecar           bool
+}
+
+// Pod is a running pod.
+type Pod struct {
+	Name      string // APP-CLUSTER-NUMBER
+	PodConfig        // with its defaults
+	Cluster   *Cluster
+	*Host
+	*EchoServer
+
+	agent     *process.Process // pilot-agent, which runs Envoy; nil without a proxy
+	isDeleted bool
+}
+
+// Pod starts a pod with an echo server, and waits until it is ready. It is deleted when the test ends.
+func (c *Cluster) Pod(t testing.TB, config PodConfig) *Pod {
+	t.Helper()
+	if config.Ports == nil {
+		config.Ports = []int{8080, 9090}
+	}
+	if !config.NoSidecar {
+		config.Labels = merged(config.Labels, map[string]string{"security.istio.io/tlsMode": "istio", "topology.istio.io/network": c.Name})
+	}
+	p := c.createPod(t, config)
+	for _, port := range p.Ports {
+		p.Serve(t, p.Listen(t, port))
+	}
+	if !p.NoSidecar {
+		capture := p.Command(strings.Fields("pilot-agent istio-iptables -p 15001 -z 15006 -u 1337 -m REDIRECT -i * -b * -d 15090,15021,15020")...)
+		capture.Env = append(capture.Environ(), c.proxyEnv()...)
+		if out, err := capture.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", capture, err, out)
+		}
+		p.startProxy(t, "sidecar")
+	}
+	t.Cleanup(func() {
+		p.checkLog(t)
+		p.Delete(t)
+	})
+	p.SetReady(t, true)
+	return p
+}
+
+func merged[V any](a, b map[string]V) map[string]V {
+	out := map[string]V{}
+	maps.Copy(out, a)
+	maps.Copy(out, b)
+	return out
+}
+
+// createPod makes the network and the objects of a pod that is not ready.
+func (c *Cluster) createPod(t testing.TB, config PodConfig) *Pod {
+	t.Helper()
+	config.Namespace, config.ServiceAccount = cmp.Or(config.Namespace, Namespace(t)), cmp.Or(config.ServiceAccount, config.App)
+	config.Labels = merged(config.Labels, map[string]string{"app": config.App})
+	n := c.podCount.Add(1)
+	p := &Pod{Name: fmt.Sprintf("%s-%s-%d", config.App, c.Name, n), PodConfig: config, Cluster: c, Host: newHost(t, fmt.Sprintf("10.244.%d.%d", 1+n/250, 1+n%250))}
+	p.EchoServer = &EchoServer{name: p.Name}
+	// With hairpin mode a pod reaches itself through a Service.
+	c.Run(t, fmt.Sprintf("ip link add %s master pods up type veth peer eth0 netns %[1]s; ip link set %[1]s type bridge_slave hairpin on", p.netns))
+	p.Run(t, fmt.Sprintf(`ip address add %s/16 dev eth0; ip link set eth0 up; ip route add default via %s
+		echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start`, p.IP, nodeIP))
+
+	ports := []map[string]int{}
+	for _, port := range p.Ports {
+		ports = append(ports, map[string]int{"containerPort": port})
+	}
+	c.Apply(t, fmt.Sprintf(`
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: %s, namespace: %s }
+---
+apiVersion: v1
+kind: Pod
+metadata: { name: %s, namespace: %[2]s, labels: %[4]s }
+spec:
+  nodeName: node
+  serviceAccountName: %[1]s
+  hostname: %[5]q
+  subdomain: %q
+  containers: [{ name: app, image: none, ports: %s }]`, p.ServiceAccount, p.Namespace, p.Name, toJSON(t, p.Labels), p.Hostname, p.Subdomain, toJSON(t, ports)))
+	p.SetReady(t, false)
+	return p
+}
+
+// proxyEnv returns the variables that injection copies from the mesh configuration.
+func (c *Cluster) proxyEnv() (env []string) {
+	metadata, _ := c.proxy["proxyMetadata"].(map[string]any)
+	for name, value := range metadata {
+		env = append(env, fmt.Sprint(name, "=", value))
+	}
+	return env
+}
+
+// startProxy starts pilot-agent as a sidecar or a router, as Istio's injection would, and waits until Envoy is ready.
+func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
+	t.Helper()
+	c := p.Cluster
+	var request struct{ Status struct{ Token string } }
+	if err := json.Unmarshal(c.mustRequest(t, http.MethodPost, "/api/v1/namespaces/"+p.Namespace+"/serviceaccounts/"+p.ServiceAccount+"/token",
+		"{spec: {audiences: [istio-ca], expirationSeconds: 604800, boundObjectRef: {apiVersion: v1, kind: Pod, name: "+p.Name+"}}}"), &request); err != nil {
+		t.Fatal(err)
+	}
+	var labels strings.Builder
+	for name, value := range p.Labels {
+		fmt.Fprintf(&labels, "%s=%q\n", name, value)
+	}
+	p.writeFile(t, "var/run/secrets/tokens/istio-token", request.Status.Token)
+	p.writeFile(t, "var/run/secrets/istio/root-cert.pem", testfile.Read(t, filepath.Join(c.mesh.dir, "root-cert.pem")))
+	p.writeFile(t, "var/lib/istio/envoy/envoy_bootstrap_tmpl.json", testfile.Read(t, filepath.Join(c.Dir, "bootstrap.json")))
+	p.writeFile(t, "etc/istio/pod/labels", labels.String())
+	p.Run(t, "mkdir etc/istio/proxy; chown -R 1337:1337 .")
+
+	env = append(append(env, c.proxyEnv()...),
+		"POD_NAME="+p.Name, "POD_NAMESPACE="+p.Namespace, "INSTANCE_IP="+p.IP, "SERVICE_ACCOUNT="+p.ServiceAccount, "TRUST_DOMAIN="+c.TrustDomain,
+		"ISTIO_META_CLUSTER_ID="+c.Name, "ISTIO_META_NETWORK="+c.Name, "ISTIO_META_NODE_NAME=node",
+		"PROXY_CONFIG="+toJSON(t, merged(c.proxy, map[string]any{"binaryPath": runDir + "/bin/envoy", "concurrency": 1})))
+	// Envoy opens /dev/stdout for its access log, which only the pipe's owner may do.
+	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc.cluster.local\n")
+	p.agent = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...)
+	poll(t, "the proxy of "+p.Name, func() error {
+		_, err := p.get(15021, "healthz/ready")
+		if err != nil && p.agent.HasExited() {
+			t.Fatalf("the proxy of %s has exited:\n%s", p.Name, p.agent.Logs())
+		}
+		if err != nil {
+			err = fmt.Errorf("%w\n%s", err, p.logTail())
+		}
+		return err
+	})
+}
+
+func (p *Pod) path() string { return "/api/v1/namespaces/" + p.Namespace + "/pods/" + p.Name }
+
+// SetReady writes the pod's readiness, as a kubelet does after a probe. The pod goes on running.
+func (p *Pod) SetReady(t testing.TB, isReady bool) {
+	t.Helper()
+	status := "False"
+	if isReady {
+		status = "True"
+	}
+	p.Cluster.mustRequest(t, http.MethodPatch, p.path()+"/status", fmt.Sprintf(
+		"{apiVersion: v1, kind: Pod, status: {phase: Running, podIP: %s, podIPs: [{ip: %[1]s}], conditions: [{type: Ready, status: %q}]}}", p.IP, status))
+}
+
+// Delete kills the pod's proxy, and deletes the pod at once.
+func (p *Pod) Delete(t testing.TB) {
+	t.Helper()
+	if p.isDeleted {
+		return
+	}
+	p.isDeleted = true
+	if p.agent != nil {
+		p.agent.Kill()
+	}
+	p.Cluster.mustRequest(t, http.MethodDelete, p.path()+"?gracePeriodSeconds=0", "")
+}
+
+// Admin returns a page of Envoy's admin interface, such as clusters or config_dump.
+func (p *Pod) Admin(t testing.TB, page string) string {
+	t.Helper()
+	body, err := p.get(15000, page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return body
+}
+
+// Logs returns the log of the pod's proxy, with the access log.
+func (p *Pod) Logs() string { return p.agent.Logs() }
+
+func (p *Pod) logTail() string {
+	var tail strings.Builder
+	lines := strings.Split(strings.TrimSpace(p.Logs()), "\n")
+	for _, line := range lines[max(0, len(lines)-6):] {
+		fmt.Fprintf(&tail, "%.400s\n", line)
+	}
+	return tail.String()
+}
+
+// checkLog fails the test if Envoy has rejected configuration. After any failure it shows the end of the log.
+func (p *Pod) checkLog(t testing.TB) {
+	if p.agent == nil {
+		return
+	}
+	for line := range strings.Lines(p.Logs()) {
+		if strings.Contains(line, "envoy config") && strings.Contains(line, " rejected: ") {
+			t.Errorf("the proxy of %s has rejected configuration: %s", p.Name, line)
+			break
+		}
+	}
+	if t.Failed() {
+		t.Logf("the end of the log of %s:\n%s", p.Name, p.logTail())
+	}
+}
