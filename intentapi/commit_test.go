@@ -169,7 +169,7 @@ func TestEachWarning(t *testing.T) {
 		},
 		{
 			name:       "ALLOW on a TCP port with HTTP fields",
-			before:     []string{inboundsPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"protocol":"TCP"}}`, tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
+			before:     []string{inboundsPath, `{"metadata":{"name":"db"},"spec":{"app":"basket","appLabel":"app=db","serviceName":"db","port":5432,"targetPort":5432,"protocol":"TCP"}}`, tcpPath + "/clients", `{"metadata":{"name":"web"},"spec":{"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]}}`},
 			collection: tcpPath + "/clients/web/access-points",
 			body:       `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/rows/*"],"access":["GET"],"ports":[5432]}}`,
 			intent:     tcpPath + "/clients/web/access-points/read",

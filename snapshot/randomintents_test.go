@@ -22,6 +22,8 @@ func randomTransaction(t *testing.T, rt *rapid.T, set *state.Set) (ops []intent.
 	return ops
 }
 
+const jwksURI = "https://i.example/keys"
+
 // drawOne draws one of some texts.
 func drawOne(rt *rapid.T, label string, of ...string) string {
 	return rapid.SampledFrom(of).Draw(rt, label)
@@ -39,7 +41,10 @@ func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 	i := rapid.IntRange(0, 4).Draw(rt, "cluster")
 	n := rapid.IntRange(0, 2).Draw(rt, "number")
 	group, in := fleettest.GroupPath(n), fleettest.InboundPath(n%2, n)
-	switch rapid.IntRange(0, 19).Draw(rt, "op") {
+	switch rapid.IntRange(0, 20).Draw(rt, "op") {
+	case 20:
+		keys := &intent.KeySetSpec{URI: jwksURI, JWKS: drawOne(rt, "keys", "", `{"keys":[{"kty":"OKP"}]}`), Failure: drawOne(rt, "failure", "", "it is away")}
+		return []intent.Op{fleettest.PutOp(t, intent.KeySetPath(jwksURI), keys)}
 	case 0, 1:
 		return []intent.Op{randomCluster(t, rt, i)}
 	case 2:
@@ -239,7 +244,7 @@ func randomInbound(rt *rapid.T, in intent.Path, n int) *intent.InboundSpec {
 	}
 	spec.Headless = rapid.Bool().Draw(rt, "headless")
 	if spec.HasSidecar() && rapid.Bool().Draw(rt, "tokens") {
-		spec.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+		spec.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: jwksURI}}
 	}
 	if spec.IsInMesh() {
 		setExposure(rt, spec)

@@ -52,7 +52,7 @@ type IstioInstall struct {
 	Revision      string `json:"revision,omitempty"`
 	RootNamespace string `json:"rootNamespace,omitempty"` // default istio-system
 	// PathNormalization is meshConfig.pathNormalization.normalization, "" for
-	// Istio's default.
+	// [DecodeAndMergeSlashes].
 	PathNormalization string `json:"pathNormalization,omitempty"`
 }
 
@@ -69,10 +69,12 @@ func (i *IstioInstall) MinorRelease() (minor int, isStated bool) {
 	return minor, true
 }
 
-// MergesSlashes reports whether proxies take //path for /path. They don't by
-// default.
-func (i *IstioInstall) MergesSlashes() bool {
-	return i != nil && (i.PathNormalization == "MERGE_SLASHES" || i.PathNormalization == "DECODE_AND_MERGE_SLASHES")
+// DecodeAndMergeSlashes is the path normalization that Meshwright's values for Istio set.
+const DecodeAndMergeSlashes = "DECODE_AND_MERGE_SLASHES"
+
+// DecodesSlashes reports whether proxies take /a%2Fb and /a//b for /a/b.
+func (i *IstioInstall) DecodesSlashes() bool {
+	return i == nil || i.PathNormalization == "" || i.PathNormalization == DecodeAndMergeSlashes
 }
 
 // Gateway returns the cluster's first gateway with a role, or nil.
@@ -153,7 +155,7 @@ func (i *IstioInstall) validate(v *field.Violations) {
 		v.In("rootNamespace").Check(field.CheckDNSLabel(i.RootNamespace))
 	}
 	if i.PathNormalization != "" {
-		v.In("pathNormalization").OneOf(i.PathNormalization, "DEFAULT", "NONE", "BASE", "MERGE_SLASHES", "DECODE_AND_MERGE_SLASHES")
+		v.In("pathNormalization").OneOf(i.PathNormalization, "DEFAULT", "NONE", "BASE", "MERGE_SLASHES", DecodeAndMergeSlashes)
 	}
 }
 

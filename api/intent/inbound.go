@@ -24,8 +24,9 @@ type InboundSpec struct {
 	ServiceName     string                 `json:"serviceName"`
 	Port            int                    `json:"port"`
 	Protocol        Protocol               `json:"protocol"`
-	TargetPort      int                    `json:"targetPort,omitempty"`     // of the serving pods; default Port
-	Ports           []ServicePort          `json:"ports,omitempty" max:"32"` // more ports of the same service
+	TargetPort      int                    `json:"targetPort,omitempty"`         // of the serving pods; if 0, it is unknown
+	Ports           []ServicePort          `json:"ports,omitempty" max:"32"`     // more ports of the same service
+	OpenPorts       []int                  `json:"openPorts,omitempty" max:"32"` // of the pods, which everybody may call, even without TLS
 	GlobalName      string                 `json:"globalName,omitempty"`
 	ExternalSupport bool                   `json:"externalSupport,omitempty"`
 	ExternalName    string                 `json:"externalName,omitempty"`
@@ -138,6 +139,7 @@ func (s *InboundSpec) validate(v *field.Violations) {
 		v.In("targetPort").Check(field.CheckPort(s.TargetPort))
 	}
 	s.validatePorts(v.In("ports"))
+	s.validateOpenPorts(v.In("openPorts"))
 	if s.GlobalName != "" {
 		v.In("globalName").Check(field.CheckFullHost(s.GlobalName))
 	}
@@ -192,6 +194,15 @@ func (s *InboundSpec) validatePorts(v *field.Violations) {
 			at.In("name").Add("%q names another port of this service already", name)
 		}
 		numbers[number], names[name] = true, true
+	}
+}
+
+func (s *InboundSpec) validateOpenPorts(v *field.Violations) {
+	for i, port := range s.OpenPorts {
+		v.At(i).Check(field.CheckPort(port))
+		if slices.ContainsFunc(s.AllPorts(), func(p ServicePort) bool { return p.PodPort() == port }) {
+			v.At(i).Add("the service leads to port %d of the pods: to open that, set authorization to open and management.tlsType to NONE", port)
+		}
 	}
 }
 

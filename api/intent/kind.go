@@ -29,6 +29,7 @@ const (
 	KindRelay          Kind = "Relay"          // written by Meshwright only
 
 	KindRollout Kind = "Rollout" // written by Meshwright only
+	KindKeySet  Kind = "KeySet"  // written by Meshwright only
 )
 
 // Kinds lists the kinds that users write, parents before children. The relay authority has
@@ -39,7 +40,7 @@ var Kinds = []Kind{
 }
 
 // AllKinds are all kinds, in the order of the records of a Set.
-var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindRelayAuthority, KindRelay, KindRollout)
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindRelayAuthority, KindRelay, KindRollout, KindKeySet)
 
 // kindDetails has how messages call an object of a kind, and an empty spec.
 var kindDetails = map[Kind]struct {
@@ -62,6 +63,7 @@ var kindDetails = map[Kind]struct {
 	KindRelayAuthority:  {"relay authority", func() Spec { return &RelayAuthoritySpec{} }},
 	KindRelay:           {"relay record", func() Spec { return &RelaySpec{} }},
 	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
+	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
 }
 
 // Noun returns how messages call an object of kind k, such as "inbound intent".

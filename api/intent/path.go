@@ -38,6 +38,7 @@ var pathTemplates = []pathTemplate{
 	{KindRelayAuthority, "", segments("v2/relay-authority")},
 	{KindRelay, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/relay")},
 	{KindRollout, "", segments("v2/rollouts/{rollout}")},
+	{KindKeySet, "", segments("v2/key-sets/{keySet}")},
 }
 
 func segments(path string) []string { return strings.Split(path, "/") }
@@ -102,6 +103,9 @@ func (p Path) Kind() Kind {
 		}
 		if strings.HasPrefix(string(p), "/v2/rollouts/") {
 			return KindRollout
+		}
+		if strings.HasPrefix(string(p), "/v2/key-sets/") {
+			return KindKeySet
 		}
 		return KindRoleBinding
 	case 5:

@@ -87,7 +87,8 @@ func (p ServicePort) leadsToSamePort(other ServicePort) bool {
 	return p.PodPort() == other.PodPort() && (p.Protocol == "UDP") == (other.Protocol == "UDP")
 }
 
-// PodPort returns the port of the pods to which the port leads.
+// PodPort returns the port of the pods to which the port leads. Without a TargetPort it
+// assumes the same number.
 func (p ServicePort) PodPort() int { return cmp.Or(p.TargetPort, p.Port) }
 
 // describe returns the properties of the port that the inbounds of one service must agree on.

@@ -115,6 +115,8 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 
 	text(&c.PrometheusURL, "prometheus-url", "The `URL` of the Prometheus that evaluates the metrics of rollouts. By default rollouts can have none.")
 	text(&c.DNSConfigFile, "dns-config", "YAML `file` of the name servers at which the leader publishes the external names of services. By default there are none.")
+	flags.DurationVar(&c.JWKSRefreshInterval, "jwks-refresh-interval", c.JWKSRefreshInterval, "The time after which the leader fetches the keys at the jwksUri of an intent again.")
+	text(&c.JWKSNetworks, "jwks-networks", "The private or loopback `CIDRs` from which the leader may fetch the jwksUri of an intent, separated by commas. By default it connects only to public addresses.")
 
 	text(&c.LogLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
 	text(&c.FluentdEndpoint, "fluentd-endpoint", "The `URL` of a Fluentd that gets the log, too: tls://HOST:PORT or tcp://HOST:PORT.")

@@ -51,6 +51,9 @@ metadata:
   name: prod
 spec:
   namespace: shop
+  # Callers on other clusters accept only pods with this service account as the catalog.
+  serviceAccounts:
+    catalog: catalog
   placements:
     - app: catalog
       clusters:

@@ -779,8 +779,9 @@ components:
           type: string
           enum: [DEFAULT, NONE, BASE, MERGE_SLASHES, DECODE_AND_MERGE_SLASHES]
           description: >-
-            The value of meshConfig.pathNormalization.normalization in the mesh. This field does not change the mesh.
-            It lets a DENY access point warn that it does not match `//path` if the mesh does not merge slashes.
+            The value of meshConfig.pathNormalization.normalization in the mesh, if it is not DECODE_AND_MERGE_SLASHES,
+            which Meshwright's values for Istio set. With any other value, a call can get around the paths of an access
+            point by writing `%2F` for a slash, and the access point has a warning.
     Gateway:
       type: object
       required: [name, role]
@@ -1017,7 +1018,9 @@ components:
         protocol: { $ref: '#/components/schemas/Protocol' }
         targetPort:
           $ref: '#/components/schemas/Port'
-          description: 'The port of the pods. The default is port.'
+          description: >-
+            The port of the pods to which the Service leads. Without it, rules that admit callers to this port alone
+            assume the same number, and rules that deny calls cover each port that it may be.
         ports:
           type: array
           x-list-map-keys: [port]
@@ -1030,6 +1033,12 @@ components:
               port: { $ref: '#/components/schemas/Port' }
               protocol: { $ref: '#/components/schemas/Protocol' }
               targetPort: { $ref: '#/components/schemas/Port' }
+        openPorts:
+          type: array
+          items: { $ref: '#/components/schemas/Port' }
+          description: >-
+            Other TCP ports of the pods that every caller may use, even without a sidecar, such as that of their metrics.
+            All other ports of the pods require mutual TLS if the service does, and admit only its clients once it has one.
         globalName:
           type: string
           description: >-
@@ -1122,8 +1131,9 @@ components:
           description: >-
             The issuers of end-user tokens that the service accepts. The service needs an HTTP port. A call with the
             token of another issuer is refused. A call without a token is not: only access points with `users` require
-            one. The keys come from `jwksUri`, which the istiod of each serving cluster must be able to reach, or from
-            `jwks`, which may have only public keys. No token is accepted until istiod has the keys.
+            one. The keys come from `jwks`, which may have only public keys, or from `jwksUri`. The server fetches those
+            regularly and delivers them with the configuration. If it can't, the status has a problem and the last good
+            keys stay. Each istiod itself fetches from the name of a Kubernetes Service, NAME.NAMESPACE.svc.
           items:
             type: object
             required: [issuer]

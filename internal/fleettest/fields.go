@@ -194,6 +194,7 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"ports", 30, func(b *FleetBuilder, s *intent.InboundSpec) {
 		s.Ports = []intent.ServicePort{{Port: 81, Protocol: b.protocol(), TargetPort: 8081}, {Name: "admin", Port: 82, Protocol: b.protocol()}}
 	}},
+	{"openPorts", 15, func(_ *FleetBuilder, s *intent.InboundSpec) { s.OpenPorts = []int{90, 9090} }},
 	{"globalName", 20, func(b *FleetBuilder, s *intent.InboundSpec) { s.GlobalName = s.ServiceName + ".example" }},
 	{"own name", 10, func(b *FleetBuilder, s *intent.InboundSpec) {
 		s.GlobalName = s.ServiceName + "." + b.in.Spec.(*intent.GroupSpec).Namespace + ".svc.cluster.local"

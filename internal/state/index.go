@@ -45,6 +45,7 @@ const (
 	byGenerated       indexClass = "generated"     // name or host of a generated object → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
 	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
+	byKeySet          indexClass = "keyset"        // jwksUri → inbound
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
 )
 
@@ -154,6 +155,11 @@ func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add fun
 	add(byPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)
 	if host := s.ExternalHost(o); host != "" {
 		add(byExternal, host)
+	}
+	for _, rule := range spec.JWT {
+		if rule.HasKeySet() {
+			add(byKeySet, rule.JWKSURI)
+		}
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {

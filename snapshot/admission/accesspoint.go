@@ -23,6 +23,7 @@ func accessPointWarnings(set *state.Set, inbound *intent.Object) []plan.Problem 
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)
+			w.warnOfEncodedPaths(&ap)
 			if ap.Spec.Action == intent.Deny {
 				w.warnOfMissingToken(&ap, allow)
 				w.warnOfOtherSpellings(&ap)
@@ -111,19 +112,6 @@ func (w *accessPointWarner) warnOfOtherSpellings(ap *plan.AccessPoint) {
 		if isOpenEnded(path) {
 			w.warn(ap.Path, "calls that add something to the end of %s, such as ;x=1, are not denied: deny a path that ends in * or {**}, or allow only the wanted paths", path)
 		}
-	}
-	i := slices.IndexFunc(ap.Spec.URL, func(path string) bool { return strings.Trim(path, "/*") != "" && path[0] == '/' })
-	if i < 0 || w.isGRPCOnly() {
-		return
-	}
-	var clusters []string
-	for _, c := range w.set.ServerClusters(w.inbound) {
-		if !w.set.Get(c).Spec.(*intent.ClusterSpec).Istio.MergesSlashes() {
-			clusters = append(clusters, c.ClusterName())
-		}
-	}
-	if len(clusters) > 0 {
-		w.warn(ap.Path, "calls to /%s are not denied unless Istio merges slashes: set meshConfig.pathNormalization to MERGE_SLASHES on %s, and say so in istio.pathNormalization of the cluster's record", strings.TrimSuffix(ap.Spec.URL[i], "*"), clusterList(clusters))
 	}
 }
 

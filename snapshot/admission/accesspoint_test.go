@@ -3,7 +3,6 @@ package admission
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -133,26 +132,6 @@ func TestDeniedPaths(t *testing.T) {
 			if isDenied(path) {
 				t.Errorf("DENY of %s denies %s, too: it has the patterns %q", test.path, path, patterns)
 			}
-		}
-	}
-}
-
-// TestUnmergedSlashes checks the warning about //admin for clusters whose Istio does not
-// merge slashes.
-func TestUnmergedSlashes(t *testing.T) {
-	const want = "calls to //admin are not denied unless Istio merges slashes"
-	for normalization, warned := range map[string]bool{"": true, "BASE": true, "MERGE_SLASHES": false, "DECODE_AND_MERGE_SLASHES": false} {
-		m := fleettest.Fleet(t, 2)
-		cluster := fleettest.ClusterSpec(0)
-		cluster.Istio = &intent.IstioInstall{PathNormalization: normalization}
-		deny := &intent.AccessPointSpec{Action: intent.Deny, URL: []string{"/admin"}, Access: []string{"*"}}
-		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), cluster), fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/clients/c/access-points/never", deny))
-		set := m.Set()
-		got := slices.ContainsFunc(accessPointWarnings(set, set.Get(fleettest.InboundPath(0, 0))), func(p plan.Problem) bool {
-			return strings.HasPrefix(p.Message, want)
-		})
-		if got != warned {
-			t.Errorf("pathNormalization %q: warned: %t, want %t", normalization, got, warned)
 		}
 	}
 }

@@ -44,12 +44,10 @@ func liftedRestrictionWarnings(old, next *state.Set, path intent.Path) []plan.Pr
 // select the same pods.
 func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	spec := inbound.Spec.(*intent.InboundSpec)
-	servers := set.ServerClusters(inbound)
 	var out []plan.Problem
 	for other := range set.InboundsWithSamePods(inbound) {
 		theirs := other.Spec.(*intent.InboundSpec)
-		together := slices.ContainsFunc(set.ServerClusters(other), func(c intent.Path) bool { return slices.Contains(servers, c) })
-		if !together || !spec.HasSidecar() || !theirs.HasSidecar() {
+		if !runTogether(set, inbound, other) || !spec.HasSidecar() || !theirs.HasSidecar() {
 			continue
 		}
 		limits, limited := set.RestrictsCallers(inbound), set.RestrictsCallers(other)
@@ -70,6 +68,12 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []plan.
 		}
 	}
 	return out
+}
+
+// runTogether reports whether the services of two inbounds have a cluster in common.
+func runTogether(set *state.Set, a, b *intent.Object) bool {
+	servers := set.ServerClusters(a)
+	return slices.ContainsFunc(set.ServerClusters(b), func(c intent.Path) bool { return slices.Contains(servers, c) })
 }
 
 // sidecarlessWarnings finds settings that have no effect without a sidecar, and clients

@@ -26,6 +26,7 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		missingClientWarnings,
 		accessPointWarnings,
 		overlappingSelectorWarnings,
+		targetPortWarnings,
 		ambientWarnings,
 		enforcementWarnings,
 		routeWarnings,

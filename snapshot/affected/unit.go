@@ -1,6 +1,7 @@
 package affected
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -60,6 +61,8 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 			f.units[c.Path] = true
 		case intent.KindGenerator:
 			f.addGenerator(next, c)
+		case intent.KindKeySet:
+			f.add(slices.Collect(next.InboundsWithKeySet(cmp.Or(c.New, c.Old).Spec.(*intent.KeySetSpec).URI))...)
 		default:
 			if in := c.Path.Inbound(); in != "" {
 				f.units[in] = true

@@ -36,6 +36,8 @@ func policyName(policy *plan.Policy) string {
 		role = roleExternal
 	case policy.Kind == plan.WaypointPolicy:
 		role = roleWaypoint
+	case policy.Kind == plan.OpenPortPolicy:
+		role = roleOpen
 	case policy.Action == intent.Deny:
 		role = roleDeny
 	}

@@ -16,6 +16,7 @@ const (
 	roleGateway         naming.Role = "gateway"   // for the east-west gateway
 	roleAllow           naming.Role = "allow"
 	roleDeny            naming.Role = "deny"
+	roleOpen            naming.Role = "open" // for the open ports of the pods
 	roleIPv4            naming.Role = "ipv4"
 	roleIPv6            naming.Role = "ipv6"
 	roleEgress          naming.Role = "egress"   // for the egress gateway

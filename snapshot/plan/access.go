@@ -36,6 +36,7 @@ const (
 	DefaultPolicy                    // everybody: it opens the ports of a service, or closes them
 	IngressPolicy                    // the ingress gateways
 	WaypointPolicy                   // callers that must pass a waypoint
+	OpenPortPolicy                   // everybody, at the open ports of the pods
 )
 
 // An AccessRule matches the calls of some callers that are within one of its scopes.
@@ -80,7 +81,7 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 	if p.inRootNamespace() {
 		return a
 	}
-	switch a.JWT = p.spec.JWT; {
+	switch a.JWT = planJWT(p, out); {
 	case !p.spec.HasSidecar():
 	case !p.restrictsCallers():
 		a.Policies = openPolicies(p)
@@ -236,7 +237,7 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		return nil
 	}
 	gateways := Callers{Identities: identities([]string{p.clusterSpec.TrustDomain}, GatewayNamespaces(x.Gateways), AnyAccount)}
-	scope := Scope{Users: users, Operations: operations(nil, nil, ports, nil)}
+	scope := Scope{Users: users, Operations: gatewayOperations(p, ports)}
 	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{gateways, []Scope{scope}}}}}
 }
 

@@ -18,4 +18,6 @@
 //	ingress.go     calls from outside the mesh; dns.go publishes their host name
 //	waypoint.go    the policies and routes of a waypoint; ambient.go has the rest of ambient mode
 //	access.go      who may call; scope.go says which calls, and pods.go at which ports
+//	targetport.go  ports of the pods that are unknown; openport.go has those that stay open
+//	jwt.go         the keys of end-user tokens
 package plan

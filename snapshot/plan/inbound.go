@@ -16,6 +16,7 @@ func planInbound(p *service, out *report) *Inbound {
 		return nil
 	}
 	in := &Inbound{Pods: p.Pods, NetworkPolicy: planNetworkPolicy(p, out)}
+	open := openPorts(p, p.inbound, out)
 	if !p.IsInMesh {
 		return in
 	}
@@ -29,5 +30,6 @@ func planInbound(p *service, out *report) *Inbound {
 	if p.Ambient.Waypoint.Name != "" && !p.inRootNamespace() {
 		in.Access = accessBehindWaypoint(p, in.Access, out)
 	}
+	in.Access.Policies = append(in.Access.Policies, openPortPolicies(p, open)...)
 	return in
 }

@@ -16,7 +16,7 @@ type MutualTLS struct {
 }
 
 // planMutualTLS requires mutual TLS at a port if one of its inbounds does, or if no inbound has
-// the port and some inbound requires it.
+// the port or leaves it open, and some inbound requires it.
 func planMutualTLS(p *service, out *report) *MutualTLS {
 	if !p.spec.HasSidecar() {
 		return nil
@@ -42,7 +42,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 	if m.IsRequired = len(closed) > 0; !m.IsRequired {
 		return m
 	}
-	for _, port := range open {
+	for _, port := range append(open, allOpenPorts(p)...) {
 		if !slices.Contains(closed, port) {
 			number, _ := strconv.Atoi(port) // written by TargetPorts
 			m.PlainPorts = append(m.PlainPorts, number)

@@ -75,7 +75,7 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 		rules = append(rules, NetworkRule{Peers: []Peer{{}}, Ports: ports})
 		origins = append(origins, others...)
 	}
-	return &NetworkPolicy{rules, origins}
+	return &NetworkPolicy{append(rules, openPortRules(p)...), origins}
 }
 
 // unprotectedPorts finds the inbounds that select the same pods and have no

@@ -131,27 +131,27 @@ func denyScopes(service *intent.InboundSpec, ap *AccessPoint, out *report) []Sco
 	limited, needsHTTP := len(methods)+len(paths) > 0, ap.Spec.NeedsHTTP()
 	everyPort := len(ap.Spec.Ports) == 0
 	if !limited && !needsHTTP {
-		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: operations(nil, nil, append(ports.HTTP, ports.TCP...), nil)}}
+		return []Scope{{Conditions: conditions(ap.Spec, true), Operations: denyOperations(service, nil, nil, append(ports.HTTP, ports.TCP...))}}
 	}
 	switch onTCP := len(ports.TCP) > 0 || !service.IsHTTP(); {
 	case onTCP && needsHTTP:
 		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: every call of the client is denied there")
 	case onTCP:
 		out.problem(ap.Path, "methods and paths have no effect on TCP and TLS ports: every call is denied there")
-	case needsHTTP && everyPort && len(tcpPorts(service)) > 0:
-		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: nothing is denied on ports %s. List them in ports to deny every call of the client there", strings.Join(tcpPorts(service), ", "))
+	case needsHTTP && everyPort && len(sparedTCPPorts(service)) > 0:
+		out.problem(ap.Path, "users and conditions on requests can't be checked on TCP and TLS ports: nothing is denied on ports %s. List them in ports to deny every call of the client there", strings.Join(sparedTCPPorts(service), ", "))
 	}
 	if everyPort && !service.IsHTTP() {
 		return []Scope{{Conditions: conditions(ap.Spec, false)}}
 	}
 	var scopes []Scope
 	if everyPort {
-		scopes = requestScopes(ap.Spec, operations(methods, paths, nil, tcpPorts(service)))
+		scopes = requestScopes(ap.Spec, operations(methods, paths, nil, sparedTCPPorts(service)))
 	} else if len(ports.HTTP) > 0 {
-		scopes = requestScopes(ap.Spec, operations(methods, paths, ports.HTTP, nil))
+		scopes = requestScopes(ap.Spec, denyOperations(service, methods, paths, ports.HTTP))
 	}
 	if len(ports.TCP) > 0 {
-		scopes = append(scopes, Scope{Conditions: conditions(ap.Spec, false), Operations: operations(nil, nil, ports.TCP, nil)})
+		scopes = append(scopes, Scope{Conditions: conditions(ap.Spec, false), Operations: denyOperations(service, nil, nil, ports.TCP)})
 	}
 	return scopes
 }

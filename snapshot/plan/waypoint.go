@@ -231,14 +231,14 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 			policy.Ztunnel = ZtunnelAllowsNobody
 		}
 	}
-	action, callers := intent.Allow, Callers{Identities: []Identity{waypointIdentity(p, p.inbound)}}
+	action, rule := intent.Allow, AccessRule{Callers{Identities: []Identity{waypointIdentity(p, p.inbound)}}, portScopes(p.Pods.Ports)}
 	if !hasRestrictedPods(p) {
 		if !checksTokens || !isAmbient {
 			return access // the waypoint only routes
 		}
-		action, callers = intent.Deny, Callers{IsEverybody: true, Except: waypoints} // other ports stay open
+		action, rule = intent.Deny, AccessRule{Callers{IsEverybody: true, Except: waypoints}, []Scope{{Operations: nonWaypointOperations(p)}}}
 	}
-	access.Policies = append(access.Policies, Policy{Kind: WaypointPolicy, Owner: p.inbound.Path, Action: action, Rules: []AccessRule{{callers, portScopes(p.Pods.Ports)}}})
+	access.Policies = append(access.Policies, Policy{Kind: WaypointPolicy, Owner: p.inbound.Path, Action: action, Rules: []AccessRule{rule}})
 	return access
 }
 

@@ -60,6 +60,7 @@ func (n *Node) runComponents(ctx context.Context) error {
 	n.run(ctx, "acknowledgments", n.recordAcknowledgments)
 	n.runWhileLeader(ctx, "dnsupdate", n.dns.Run)
 	n.runWhileLeader(ctx, "generators", n.generators.Run)
+	n.runWhileLeader(ctx, "jwks", n.newJWKSUpdater().Run)
 	if c := n.config; c.BackupDir != "" {
 		schedule := raftstore.BackupSchedule{Dir: c.BackupDir, Interval: c.BackupInterval, Keep: c.BackupKeep}
 		n.run(ctx, "backups", func(ctx context.Context) error { return n.store.RunBackups(ctx, schedule) })

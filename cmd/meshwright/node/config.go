@@ -132,6 +132,12 @@ type Config struct {
 	// it the server updates none.
 	DNSConfigFile string
 
+	// JWKSRefreshInterval is the time between two fetches of the jwksUri of an intent.
+	JWKSRefreshInterval time.Duration
+	// JWKSNetworks are the CIDRs, separated by commas, in which a jwksUri may be although they
+	// are not public.
+	JWKSNetworks string
+
 	// PrometheusURL is where the leader evaluates the metrics of rollouts. It may have a
 	// user and a password.
 	PrometheusURL string
@@ -175,6 +181,8 @@ func DefaultConfig() Config {
 
 		EMCOController: "dtc",
 		EMCOPriority:   1,
+
+		JWKSRefreshInterval: 5 * time.Minute,
 
 		BackupInterval: 24 * time.Hour,
 		BackupKeep:     14,

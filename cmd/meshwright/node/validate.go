@@ -34,6 +34,12 @@ func (c Config) Validate() error {
 	if c.BackupInterval < time.Second {
 		v.add("backup-interval", "must be at least a second, is %s", c.BackupInterval)
 	}
+	if c.JWKSRefreshInterval < time.Second {
+		v.add("jwks-refresh-interval", "must be at least a second, is %s", c.JWKSRefreshInterval)
+	}
+	if _, err := c.jwksNetworks(); err != nil {
+		v.add("jwks-networks", "%v", err)
+	}
 	if c.BackupKeep < 1 {
 		v.add("backup-keep", "must be at least 1, is %d", c.BackupKeep)
 	}

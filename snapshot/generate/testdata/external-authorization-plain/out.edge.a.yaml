@@ -114,10 +114,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/istio-ingress/sa/*
-    to:
-    - operation:
-        ports:
-        - "80"
   selector:
     matchLabels:
       app: web

@@ -259,11 +259,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/istio-system/sa/*
-    to:
-    - operation:
-        ports:
-        - "80"
-        - "8443"
   selector:
     matchLabels:
       app: web

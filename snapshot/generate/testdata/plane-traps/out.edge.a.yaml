@@ -667,10 +667,6 @@ spec:
     - source:
         notPrincipals:
         - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
-    to:
-    - operation:
-        ports:
-        - "80"
   selector:
     matchLabels:
       app: open

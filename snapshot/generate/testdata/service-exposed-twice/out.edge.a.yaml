@@ -185,10 +185,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/istio-ingress/sa/*
-    to:
-    - operation:
-        ports:
-        - "8000"
   selector:
     matchLabels:
       app: cart
@@ -308,10 +304,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/istio-ingress/sa/*
-    to:
-    - operation:
-        ports:
-        - "8000"
   selector:
     matchLabels:
       app: cart

@@ -291,8 +291,9 @@ spec:
         - cluster.local/ns/shop/sa/tcp-port
     to:
     - operation:
-        ports:
-        - "9443"
+        notPorts:
+        - "19000"
+        - "8080"
   selector:
     matchLabels:
       app: reviews

@@ -1,0 +1,44 @@
+package intent
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"net/url"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// KeySetSpec holds the public keys that were last fetched from the jwksUri of some inbounds.
+// Only Meshwright writes it.
+type KeySetSpec struct {
+	URI     string `json:"uri"`
+	JWKS    string `json:"jwks,omitempty" max:"65536"` // "" until a fetch has succeeded
+	Failure string `json:"failure,omitempty"`          // why the latest fetches have failed
+}
+
+func (*KeySetSpec) normalize() {}
+
+func (k *KeySetSpec) validate(v *field.Violations) {
+	v.In("uri").Check(field.CheckHTTPURL(k.URI))
+	if k.JWKS != "" {
+		v.In("jwks").Check(field.CheckJWKS(k.JWKS))
+	}
+}
+
+// KeySetPath returns the path of the key set for a jwksUri.
+func KeySetPath(uri string) Path {
+	sum := sha256.Sum256([]byte(uri))
+	return Path("/v2/key-sets/" + hex.EncodeToString(sum[:16]))
+}
+
+// HasKeySet reports whether Meshwright fetches the keys of a rule. It does not fetch them from
+// a Kubernetes Service, whose name has another meaning on each cluster.
+func (j *JWTRule) HasKeySet() bool {
+	u, err := url.Parse(j.JWKSURI)
+	if err != nil || u.Host == "" {
+		return false
+	}
+	labels := strings.Split(strings.ToLower(u.Hostname()), ".")
+	return len(labels) < 3 || labels[2] != "svc"
+}

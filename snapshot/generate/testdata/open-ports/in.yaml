@@ -1,0 +1,31 @@
+anchor: /v2/cluster-providers/edge/clusters/a
+spec: {network: net-a, gateways: [{name: istio-ingressgateway, role: ingress, addresses: [203.0.113.10]}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  serviceAccounts: {web: web}
+  placements:
+    - {app: orders, clusters: [{clusterProvider: edge, cluster: a}]}
+    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+spec: {}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed
+spec: {app: orders, appLabel: app=closed, serviceName: closed, port: 80, protocol: HTTP, targetPort: 8080, openPorts: [9090, 9091]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed/clients/web
+spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/admin
+spec: {app: orders, appLabel: app=closed, serviceName: admin, port: 80, protocol: HTTP, targetPort: 9091}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/unrestricted
+spec: {app: orders, appLabel: app=unrestricted, serviceName: unrestricted, port: 80, protocol: HTTP, openPorts: [9090]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
+spec: {app: orders, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, serviceMesh: none, openPorts: [9090]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/web
+spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}

@@ -1,0 +1,150 @@
+package jwks
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+const (
+	maxConcurrentFetches = 16
+	firstRetry           = time.Second
+	maxRetry             = time.Minute
+)
+
+// Store is the replicated store.
+type Store interface {
+	// Set is the current Set.
+	Set() *state.Set
+	// Changed is closed at the next change of Set.
+	Changed() <-chan struct{}
+	// Propose returns the result of a command once it is committed and applied.
+	Propose(context.Context, state.Command) (state.Result, error)
+}
+
+// Config configures an Updater.
+type Config struct {
+	Store           Store
+	Logger          *slog.Logger
+	RefreshInterval time.Duration  // between two fetches of a URI
+	Networks        []netip.Prefix // from which keys may come although they are not public
+}
+
+// Updater keeps the stored key sets current while this node leads the store.
+type Updater struct {
+	config  Config
+	client  *http.Client
+	fetches chan struct{} // has an element for each fetch in progress
+}
+
+// New returns an Updater. It fetches nothing until Run is called.
+func New(c Config) *Updater {
+	return &Updater{config: c, client: newClient(c.Networks), fetches: make(chan struct{}, maxConcurrentFetches)}
+}
+
+// Run fetches the keys that intents need and deletes the others, until ctx ends. Only the leader may run it.
+func (u *Updater) Run(ctx context.Context) error {
+	var running sync.WaitGroup
+	defer running.Wait()
+	stops := map[string]context.CancelFunc{} // by URI
+	for {
+		changed, set := u.config.Store.Changed(), u.config.Store.Set()
+		uris := set.KeySetURIs()
+		isUsed := func(uri string) bool { _, found := slices.BinarySearch(uris, uri); return found }
+		for uri, stop := range stops {
+			if !isUsed(uri) {
+				stop()
+				delete(stops, uri)
+			}
+		}
+		for _, uri := range uris {
+			if stops[uri] == nil {
+				ctx, stop := context.WithCancel(ctx)
+				stops[uri] = stop
+				running.Go(func() { u.refresh(ctx, uri) })
+			}
+		}
+		for o := range set.List(intent.KindKeySet, "") {
+			if !isUsed(o.Spec.(*intent.KeySetSpec).URI) { // after an error, the next change tries again
+				u.write(ctx, intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}})
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+		}
+	}
+}
+
+// refresh keeps the key set of one URI current until ctx ends. It stores a failure at the second
+// attempt, so that one lost packet changes no cluster's status.
+func (u *Updater) refresh(ctx context.Context, uri string) {
+	retries, hasFailed := backoff.New(firstRetry, min(maxRetry, u.config.RefreshInterval)), false
+	for {
+		old := u.config.Store.Set().Get(intent.KeySetPath(uri)) // before the fetch, so that older keys never replace newer ones
+		keys, err := u.fetch(ctx, uri)
+		if ctx.Err() != nil {
+			return
+		}
+		isStored := (err == nil || hasFailed) && u.store(ctx, uri, old, keys, err)
+		pause := u.config.RefreshInterval
+		if hasFailed = err != nil; hasFailed || !isStored {
+			pause = retries.Next()
+		} else {
+			retries.Reset()
+		}
+		if !backoff.Sleep(ctx, pause) {
+			return
+		}
+	}
+}
+
+// fetch returns the keys at a URI, once there is room for another request.
+func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
+	select {
+	case u.fetches <- struct{}{}:
+		defer func() { <-u.fetches }()
+		return fetch(ctx, u.client, uri)
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+}
+
+// store replaces a key set, which may be nil, with the outcome of a fetch. After an error it keeps
+// the keys. It reports whether the store has the outcome.
+func (u *Updater) store(ctx context.Context, uri string, old *intent.Object, keys string, err error) bool {
+	op, was := intent.Op{Method: intent.Put, Path: intent.KeySetPath(uri), IfNoneMatch: old == nil}, intent.KeySetSpec{}
+	if old != nil {
+		op.IfMatch, was = []string{old.Metadata.ResourceVersion}, *old.Spec.(*intent.KeySetSpec)
+	}
+	next := intent.KeySetSpec{URI: uri, JWKS: keys}
+	if err != nil {
+		next.JWKS, next.Failure = was.JWKS, string(failureOf(err))
+	}
+	if next == was {
+		return true
+	}
+	if err != nil {
+		u.config.Logger.Warn("the keys of an issuer can't be fetched", "key_set", op.Path.Name(), "error", err.Error())
+	}
+	op.Object = &intent.Object{Path: op.Path, Metadata: intent.Metadata{Name: op.Path.Name()}, Spec: &next}
+	return u.write(ctx, op)
+}
+
+// write commits an operation, and reports whether that has succeeded.
+func (u *Updater) write(ctx context.Context, op intent.Op) bool {
+	_, err := u.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}})
+	if err != nil && ctx.Err() == nil {
+		u.config.Logger.Warn("the keys of an issuer can't be stored yet", "key_set", op.Path.Name(), "error", err.Error())
+	}
+	return err == nil
+}

@@ -1,0 +1,95 @@
+package jwks
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot/affected"
+)
+
+type memoryStore struct{ *fleettest.MemoryStore }
+
+func (m memoryStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
+	return state.Result{}, m.Run(c)
+}
+
+// startUpdater runs an updater on a store with two services until the test ends.
+func startUpdater(t *testing.T) *fleettest.MemoryStore {
+	m := fleettest.Fleet(t, 2)
+	u := New(Config{Store: memoryStore{m}, Logger: slog.New(slog.DiscardHandler), RefreshInterval: 10 * time.Millisecond, Networks: loopback})
+	var running sync.WaitGroup
+	running.Go(func() {
+		if err := u.Run(t.Context()); err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(running.Wait)
+	return m
+}
+
+// acceptTokens returns the operation by which the first service takes keys from some URIs.
+func acceptTokens(t *testing.T, uris ...string) intent.Op {
+	spec := fleettest.InboundSpec(0)
+	for _, uri := range uris {
+		spec.JWT = append(spec.JWT, intent.JWTRule{Issuer: uri, JWKSURI: uri})
+	}
+	return fleettest.PutOp(t, fleettest.InboundPath(0, 0), spec)
+}
+
+func TestUpdater(t *testing.T) {
+	m, issuer := startUpdater(t), accesstest.NewIssuer(t)
+	uri, missing := issuer.URL+"/keys", issuer.URL+"/keys/missing"
+	hasCurrentKey := func() bool { return strings.Contains(m.Set().KeySet(uri).JWKS, issuer.Key().KeyID) }
+	m.MustApply(t, acceptTokens(t, uri, missing, "http://login.auth.svc.cluster.local/keys"))
+	if got := m.Set().KeySetURIs(); !slices.Equal(got, []string{uri, missing}) {
+		t.Errorf("the URIs are %q, want those that are not of a Kubernetes Service", got)
+	}
+	wait.True(t, "the keys are stored beside the failure of another URI", func() bool { return hasCurrentKey() && m.Set().KeySet(missing).Failure != "" })
+
+	before, fetches := m.Set(), issuer.FetchCount()
+	wait.True(t, "the keys are fetched again", func() bool { return issuer.FetchCount() > fetches+2 })
+	if m.Set() != before {
+		t.Error("the same keys have changed the store")
+	}
+
+	issuer.Rotate()
+	wait.True(t, "the rotated key is stored", hasCurrentKey)
+	transactions, _ := m.Since(before.Revision())
+	if units, _ := affected.Units(before, m.Set(), affected.ChangesOf(transactions)); !slices.Equal(units, []intent.Path{fleettest.InboundPath(0, 0)}) {
+		t.Errorf("the rotation affects %q, want only the inbound", units)
+	}
+
+	issuer.SetBroken(true)
+	wait.True(t, "the failure is stored", func() bool { return m.Set().KeySet(uri).Failure == "it answers with status 404" })
+	if !hasCurrentKey() {
+		t.Error("the failure has removed the keys")
+	}
+	issuer.SetBroken(false)
+	wait.True(t, "the failure is gone", func() bool { return m.Set().KeySet(uri).Failure == "" })
+
+	m.MustApply(t, acceptTokens(t))
+	wait.True(t, "unused key sets are deleted", func() bool { return m.Set().Len(intent.KindKeySet) == 0 })
+}
+
+func TestKeysOfRollout(t *testing.T) {
+	m, uri := startUpdater(t), accesstest.NewIssuer(t).URL+"/keys"
+	rollout := &state.RolloutPlan{Steps: []waves.Step{{Clusters: []string{fleettest.ClusterPath(0).ClusterName()}}}}
+	if err := m.Run(state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: []intent.Op{acceptTokens(t, uri)}, Rollout: rollout}); err != nil {
+		t.Fatal(err)
+	}
+	wait.True(t, "the first wave has the keys", func() bool { return m.Set().ForCluster(fleettest.ClusterPath(0)).KeySet(uri).JWKS != "" })
+	if n := len(m.Set().ActiveRollouts()); n != 1 {
+		t.Errorf("%d rollouts are active, want 1", n)
+	}
+}

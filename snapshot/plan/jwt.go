@@ -1,0 +1,28 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// planJWT returns the token rules of an inbound, with the stored keys in the place of each jwksUri.
+// istiod keeps the keys that it fetches in memory only, so after a restart without a link to the
+// issuer it would refuse every token. A rule keeps its jwksUri until the store has keys for it.
+func planJWT(p *service, out *report) []intent.JWTRule {
+	rules := slices.Clone(p.spec.JWT)
+	for i, rule := range rules {
+		if !rule.HasKeySet() {
+			continue
+		}
+		keys, consequence := p.set.KeySet(rule.JWKSURI), "istiod has to fetch them itself, and refuses all tokens if it can't"
+		if keys.JWKS != "" {
+			rules[i].JWKSURI, rules[i].JWKS, consequence = "", keys.JWKS, "The last good keys stay in use"
+		}
+		if keys.Failure != "" {
+			out.problem(p.inbound.Path, "the keys of issuer %q can't be fetched from its jwksUri: %s. %s", field.Clip(rule.Issuer), keys.Failure, consequence)
+		}
+	}
+	return rules
+}

@@ -1,0 +1,41 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+func TestStoredKeys(t *testing.T) {
+	const (
+		uri, keys = "https://login.example/keys", `{"keys":[{"kty":"OKP"}]}`
+		failed    = `the keys of issuer "login" can't be fetched from its jwksUri: it is away. `
+	)
+	byURI, inline := intent.JWTRule{Issuer: "login", JWKSURI: uri}, intent.JWTRule{Issuer: "login", JWKS: keys}
+	m, spec, inbound := fleettest.Fleet(t, 2), fleettest.InboundSpec(0), fleettest.InboundPath(0, 0)
+	spec.JWT = []intent.JWTRule{byURI}
+	m.MustApply(t, fleettest.PutOp(t, inbound, spec))
+	for _, c := range []struct {
+		stored  intent.KeySetSpec
+		rule    intent.JWTRule
+		problem string
+	}{
+		{intent.KeySetSpec{URI: uri, JWKS: keys}, inline, ""},
+		{intent.KeySetSpec{URI: uri, JWKS: keys, Failure: "it is away"}, inline, failed + "The last good keys stay in use"},
+		{intent.KeySetSpec{URI: uri, Failure: "it is away"}, byURI, failed + "istiod has to fetch them itself, and refuses all tokens if it can't"},
+	} {
+		m.MustApply(t, fleettest.PutOp(t, intent.KeySetPath(uri), &c.stored))
+		set, problem := m.Set(), ""
+		unit := plan.Build(set, set.Get(inbound), set.Get(fleettest.ClusterPath(0)))
+		for _, p := range unit.Problems {
+			problem += p.Message
+		}
+		if diff := cmp.Diff([]any{[]intent.JWTRule{c.rule}, c.problem}, []any{unit.Inbound.Access.JWT, problem}); diff != "" {
+			t.Errorf("with %+v, the rules and problems differ (-want +got):\n%s", c.stored, diff)
+		}
+	}
+}
