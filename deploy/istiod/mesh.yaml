@@ -10,8 +10,7 @@ meshConfig:
     # Proxies decode %2F and merge slashes before they match a path. Otherwise /items/..%2Fadmin
     # passes a policy that allows /items/*, and reaches an app that may decode it.
     normalization: DECODE_AND_MERGE_SLASHES
-pilot:
-  env:
-    # Sidecars accept TLS from other trust domains below the same root CA, and leave the decision
-    # to the policies, which name each client's trust domain. See "Trust domains" in docs/cluster.md.
-    PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
+env:
+  # Sidecars accept TLS from other trust domains below the same root CA, and leave the decision
+  # to the policies, which name each client's trust domain. See "Trust domains" in docs/cluster.md.
+  PILOT_SKIP_VALIDATE_TRUST_DOMAIN: "true"
