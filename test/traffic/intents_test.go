@@ -1,0 +1,51 @@
+package traffic
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The paths of a test's intents. [mesh.Mesh.Apply] and [mesh.Expand] replace ${NS}.
+const (
+	prodPath = "/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/prod"
+	webPath  = prodPath + "/traffic-group-intents/web"
+)
+
+// The functions below return documents for [mesh.Mesh.Apply], which can be joined with +. Their
+// fields are those of a YAML flow mapping, without its braces.
+
+// intentDoc returns the document of any intent.
+func intentDoc(path, fields string) string {
+	return fmt.Sprintf("\n---\nanchor: %s\nspec: {%s}\n", path, fields)
+}
+
+// groupDoc returns the test's group, with further fields, and its traffic group. Each placement is
+// an app and its clusters, such as "catalog a b".
+func groupDoc(fields string, placements ...string) string {
+	var list []string
+	for _, placement := range placements {
+		words := strings.Fields(placement)
+		list = append(list, fmt.Sprintf("{app: %s, clusters: [{clusterProvider: edge, cluster: %s}]}", words[0], strings.Join(words[1:], "}, {clusterProvider: edge, cluster: ")))
+	}
+	return intentDoc(prodPath, fmt.Sprintf(`namespace: "${NS}", placements: [%s], %s`, strings.Join(list, ", "), fields)) + intentDoc(webPath, "")
+}
+
+func inboundPath(service string) string { return webPath + "/inbound-intents/" + service }
+
+// inboundDoc returns a service of the pods with the label app. The fields must have its port and protocol.
+func inboundDoc(service, app, fields string) string {
+	return intentDoc(inboundPath(service), fmt.Sprintf("app: %[2]s, appLabel: app=%[2]s, serviceName: %[1]s, %[3]s", service, app, fields))
+}
+
+// clientDoc returns a client whose app and service account have the same name.
+func clientDoc(service, app string) string {
+	return intentDoc(inboundPath(service)+"/clients/"+app, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, serviceAccount: %[1]s, namespaces: [], cidrs: []", app))
+}
+
+func accessPointDoc(service, client, name, fields string) string {
+	return intentDoc(inboundPath(service)+"/clients/"+client+"/access-points/"+name, fields)
+}
+
+func routingRuleDoc(service, name, fields string) string {
+	return intentDoc(inboundPath(service)+"/routing-rules/"+name, fields)
+}
