@@ -34,8 +34,8 @@ type HandOver struct {
 // steps is the number of steps in which objects are deleted, if there are enough.
 const steps = 20
 
-// Run deletes the objects of items that are [Taken] in steps. If an istiod loses one of them, Run creates the objects of that step again and
-// stops. It can be stopped at any time and run again with the objects that are left.
+// Run deletes the objects of items that are [Taken] in steps. If an istiod loses one of them, or the configuration
+// of a proxy changes, Run creates the objects of that step again and stops. It can be stopped at any time and run again with the objects that are left.
 func (h *HandOver) Run(ctx context.Context, items []Item) error {
 	if len(items) == 0 {
 		return nil
@@ -44,18 +44,34 @@ func (h *HandOver) Run(ctx context.Context, items []Item) error {
 		return err
 	}
 	for step := range slices.Chunk(items, (len(items)+steps-1)/steps) {
-		err := h.deleteObjects(ctx, step)
-		if err == nil {
+		sample, err := sampleProxies(ctx, h.Istiods, step)
+		if err != nil {
+			return err
+		}
+		if err = h.deleteObjects(ctx, step); err == nil {
 			if !backoff.Sleep(ctx, h.SettleTime) {
 				return ctx.Err()
 			}
-			err = h.checkIstiods(ctx, step)
+			err = h.checkStep(ctx, step, sample)
 		}
 		if err != nil {
 			_, restoreErr := TakeBack(context.WithoutCancel(ctx), h.Kubernetes, Objects(step))
 			return errors.Join(err, restoreErr)
 		}
 		h.OnDeleted(step)
+	}
+	return nil
+}
+
+// checkStep returns an error if the deletion of some objects has had an effect.
+func (h *HandOver) checkStep(ctx context.Context, step []Item, sample proxySample) error {
+	if err := h.checkIstiods(ctx, step); err != nil {
+		return err
+	}
+	// Envoy's configuration names the objects that it comes from, and an intent gives its objects other names.
+	isRenamed := slices.ContainsFunc(step, func(i Item) bool { return i.delivered.GetName() != i.Object.GetName() })
+	if err := sample.compare(ctx, h.Istiods, isRenamed); err != nil {
+		return fmt.Errorf("after the deletion of %s and %d other objects, %w: if another change in the cluster caused that, run the command again", Name(step[0].Object), len(step)-1, err)
 	}
 	return nil
 }

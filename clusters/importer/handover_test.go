@@ -22,20 +22,22 @@ const (
 )
 
 // TestHandOver checks when an object is deleted from the API server, and that it is created again if
-// the istiod loses it. The tests with a real istiod are in test/kubernetes.
+// the istiod loses it or a proxy notices. The tests with a real istiod are in test/kubernetes.
 func TestHandOver(t *testing.T) {
 	for name, c := range map[string]struct {
 		release, version, spec string
-		losesIt                bool
+		effect                 string   // of the deletion
 		want                   []string // requests that change something
 		err                    string
 	}{
-		"Meshwright's copy":     {"1.31.0", ofMeshwright, sameSpec, false, []string{"DELETE"}, ""},
-		"a private build":       {"unknown", ofMeshwright, sameSpec, false, []string{"DELETE"}, ""},
-		"lost with the other":   {"1.31.0", ofMeshwright, sameSpec, true, []string{"DELETE", "POST"}, "does not have DestinationRule shop/reviews"},
-		"the API server's copy": {"1.31.0", ofKubernetes, sameSpec, false, nil, "uses the API server's copy of DestinationRule shop/reviews"},
-		"another version":       {"1.31.0", ofMeshwright, `{"host":"ratings"}`, false, nil, "has another version of DestinationRule shop/reviews than the API server"},
-		"an old release":        {"1.29.6", ofMeshwright, sameSpec, false, nil, "is 1.29.6: releases before 1.30 can lose a service"},
+		"Meshwright's copy":     {"1.31.0", ofMeshwright, sameSpec, "", []string{"DELETE"}, ""},
+		"a private build":       {"unknown", ofMeshwright, sameSpec, "", []string{"DELETE"}, ""},
+		"lost with the other":   {"1.31.0", ofMeshwright, sameSpec, "istiod", []string{"DELETE", "POST"}, "does not have DestinationRule shop/reviews"},
+		"a proxy's change":      {"1.31.0", ofMeshwright, sameSpec, "proxy", []string{"DELETE", "POST"}, "the Cluster reviews of proxy web-1.shop has changed"},
+		"a proxy that is gone":  {"1.31.0", ofMeshwright, sameSpec, "pod", []string{"DELETE"}, ""},
+		"the API server's copy": {"1.31.0", ofKubernetes, sameSpec, "", nil, "uses the API server's copy of DestinationRule shop/reviews"},
+		"another version":       {"1.31.0", ofMeshwright, `{"host":"ratings"}`, "", nil, "has another version of DestinationRule shop/reviews than the API server"},
+		"an old release":        {"1.29.6", ofMeshwright, sameSpec, "", nil, "is 1.29.6: releases before 1.30 can lose a service"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var changes []string
@@ -44,7 +46,13 @@ func TestHandOver(t *testing.T) {
 				switch {
 				case r.URL.Path == "/version":
 					fmt.Fprintf(w, "%s-abc-Clean", c.release)
-				case r.URL.Path == "/debug/configz" && c.losesIt && len(changes) > 0:
+				case r.URL.Path == "/debug/syncz":
+					fmt.Fprint(w, `[{"proxy":"web-1.shop","proxy_type":"sidecar"}]`)
+				case r.URL.Path == "/debug/config_dump" && c.effect == "pod" && len(changes) > 0:
+					http.NotFound(w, r)
+				case r.URL.Path == "/debug/config_dump":
+					fmt.Fprintf(w, `{"configs":[{"@type":"type.googleapis.com/envoy.config.cluster.v3.Cluster","name":"reviews","respectDnsTtl":%t}]}`, c.effect == "proxy" && len(changes) > 0)
+				case r.URL.Path == "/debug/configz" && c.effect == "istiod" && len(changes) > 0:
 					fmt.Fprint(w, "[]")
 				case r.URL.Path == "/debug/configz":
 					fmt.Fprintf(w, `[{"kind":"DestinationRule","apiVersion":"networking.istio.io/v1","metadata":{"namespace":"shop","name":"reviews","resourceVersion":%q},"spec":%s}]`, c.version, c.spec)

@@ -23,8 +23,9 @@ type Cluster struct {
 	Spec   *intent.ClusterSpec
 	Bundle []unstructured.Unstructured // its current bundle
 
+	HasZtunnel bool // the cluster itself shows signs of ambient mode, whatever its record says
+
 	// The following decide which objects have an effect in the cluster. Each is nil if it is unknown.
-	Ambient   map[string]bool // the namespaces in ambient mode
 	Workloads []Workload
 	Services  []unstructured.Unstructured
 }
@@ -47,7 +48,7 @@ type Item struct {
 	Decision Decision
 	Reason   string      // why it is left or refused, or a remark on one that is taken
 	Intent   intent.Path // the Istio resource that it becomes, or "" for none
-	IsXDS    bool        // istiod gets it over xDS, so that the API server's copy can go
+	IsXDS    bool        // istiod gets it over xDS, and nobody needs the API server's copy
 
 	delivered *unstructured.Unstructured // its replacement in the bundle, or nil; an intent may give it another name
 }
@@ -65,11 +66,15 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 		generated[keyOf(o).withoutName()] = append(generated[keyOf(o).withoutName()], o)
 	}
 	var plan Plan
-	missingHosts := cluster.findMissingHosts(objects)
+	missingHosts, parents := cluster.findMissingHosts(objects), routeParents(objects)
 	first := map[objectKey]*unstructured.Unstructured{}
 	for i := range objects {
 		key := keyOf(&objects[i])
 		item := cluster.plan(&objects[i], delivered[key])
+		if reader := cluster.findReader(item.Object, parents); item.IsXDS && reader != "" {
+			item.IsXDS = false
+			item.addRemark("it stays in the API server too, " + reader)
+		}
 		if item.Decision == Take && !isNamedByOthers[key.kind] {
 			cluster.findGenerated(&item, generated[key.withoutName()])
 		}
@@ -91,7 +96,7 @@ func NewPlan(objects []unstructured.Unstructured, cluster Cluster) Plan {
 	return plan
 }
 
-// addRemark adds a remark on an object that is taken.
+// addRemark adds a remark to the reason.
 func (i *Item) addRemark(text string) {
 	if i.Reason != "" && text != "" {
 		i.Reason += "; "
@@ -145,10 +150,14 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		item.Reason = reason
 		return item
 	}
-	item.IsXDS, item.Intent, item.Decision, item.Reason = t.IsXDS(), c.intentFor(t, o), Take, c.remark(t, o)
-	if c.Ambient[o.GetNamespace()] && slices.Contains(ztunnelTypes, t.ID) {
-		item.IsXDS, item.Reason = false, "it stays in the API server too, from which alone ztunnel gets it"
+	if item.Reason = c.findWriter(t, o); item.Reason != "" {
+		if delivered != nil {
+			item.Decision = Refuse
+			item.addRemark(fmt.Sprintf("delete %s, whose copy hides it", originOf(delivered)))
+		}
+		return item
 	}
+	item.IsXDS, item.Intent, item.Decision, item.Reason = t.IsXDS(), c.intentFor(t, o), Take, c.remark(t, o)
 	if delivered == nil {
 		return item
 	}
@@ -195,16 +204,6 @@ func (c *Cluster) findGenerated(item *Item, generated []*unstructured.Unstructur
 		}
 	}
 }
-
-// reasonsToLeave has the kinds that only the API server can give istiod.
-var reasonsToLeave = map[resource.TypeID]string{
-	resource.EnvoyFilter:   "istiod would apply it twice while there are two copies: to move it, delete it here and write it as an Istio resource",
-	resource.WasmPlugin:    "istiod takes it only from the API server: to move it, write it as a TrafficExtension",
-	resource.WorkloadGroup: "workloads register only with those of the API server",
-}
-
-// ztunnelTypes are those that istiod reads from the API server for namespaces in ambient mode.
-var ztunnelTypes = []resource.TypeID{resource.ServiceEntry, resource.WorkloadEntry, resource.PeerAuthentication, resource.AuthorizationPolicy}
 
 // managers are the marks of programs that recreate deleted objects.
 var managers = []struct{ mark, name string }{

@@ -34,7 +34,6 @@ func testCluster() Cluster {
 // TestPlan checks the decision for an object, given the cluster's bundle.
 func TestPlan(t *testing.T) {
 	cluster := testCluster()
-	cluster.Ambient = map[string]bool{"ambient": true}
 	cluster.Bundle = parseObjects(t, `
 {apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: same, namespace: shop, annotations: {meshwright.io/intents: `+group+`/traffic-group-intents/shop/istio-resources/destinationrule-same}}, spec: {host: reviews.shop.svc.cluster.local}}
 ---
@@ -56,8 +55,6 @@ func TestPlan(t *testing.T) {
 		"revision":  {`{apiVersion: networking.istio.io/v1, kind: Gateway, metadata: {name: a, namespace: shop, labels: {istio.io/rev: canary}}}`, "take", "only istiods of revision canary use it", "shop/gateway-a"},
 
 		"Gateway API": {`{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: a, namespace: shop}}`, "take", "it stays in the API server, where `meshwright install` keeps it up to date", "shop/kubernetesgateway-a"},
-
-		"ambient": {`{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: a, namespace: ambient}}`, "take", "it stays in the API server too, from which alone ztunnel gets it", "ambient/authorizationpolicy-a"},
 
 		"EnvoyFilter": {`{apiVersion: networking.istio.io/v1alpha3, kind: EnvoyFilter, metadata: {name: a, namespace: shop}}`, "leave", "istiod would apply it twice while there are two copies: to move it, delete it here and write it as an Istio resource", ""},
 		"owner":       {`{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: a, namespace: shop, ownerReferences: [{kind: WorkloadGroup, name: vms}]}}`, "leave", "it belongs to WorkloadGroup vms, which would create it again", ""},

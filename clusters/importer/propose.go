@@ -97,7 +97,7 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 	for _, d := range append([]Document{{Object: record}}, c.documents(namespace, g)...) {
 		object := *d.Object
 		object.Normalize()
-		if object.Validate() != nil {
+		if object.Validate() != nil || d.State != nil && d.State.Validate(d.Path) != nil {
 			return nil, false
 		}
 		ops = append(ops, intent.Op{Method: intent.Put, Path: object.Path, Object: &object, State: d.State})

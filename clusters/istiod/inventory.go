@@ -15,6 +15,26 @@ type Inventory struct {
 
 // List returns the objects of all istiods. It returns an error if one of them does not answer.
 func (r *Reader) List(ctx context.Context) ([]Inventory, error) {
+	all, err := r.allPages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var out []Inventory
+	for _, p := range all {
+		found := Inventory{Address: p.address}
+		if found.Release, err = p.readRelease(ctx); err == nil {
+			err = p.eachObject(ctx, func(o Object) { found.Objects = append(found.Objects, o) })
+		}
+		if err != nil {
+			return nil, fmt.Errorf("istiod at %s: %w", p.address, err)
+		}
+		out = append(out, found)
+	}
+	return out, nil
+}
+
+// allPages returns the pages of each istiod. There is at least one.
+func (r *Reader) allPages(ctx context.Context) (all []*pages, err error) {
 	addresses, err := r.findAddresses(ctx)
 	if err != nil {
 		return nil, err
@@ -23,19 +43,8 @@ func (r *Reader) List(ctx context.Context) ([]Inventory, error) {
 		return nil, errors.New("no istiod is named")
 	}
 	token, err := r.readToken()
-	if err != nil {
-		return nil, err
-	}
-	var out []Inventory
 	for _, address := range addresses {
-		p, found := &pages{r.client, address, token, r.config.Timeout}, Inventory{Address: address}
-		if found.Release, err = p.readRelease(ctx); err == nil {
-			err = p.eachObject(ctx, func(o Object) { found.Objects = append(found.Objects, o) })
-		}
-		if err != nil {
-			return nil, fmt.Errorf("istiod at %s: %w", address, err)
-		}
-		out = append(out, found)
+		all = append(all, &pages{r.client, address, token, r.config.Timeout})
 	}
-	return out, nil
+	return all, err
 }

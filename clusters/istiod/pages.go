@@ -62,6 +62,8 @@ type pages struct {
 	timeout time.Duration
 }
 
+var errNoPage = errors.New("it has no page")
+
 // maxPageBytes limits the size of a page. 10,000 objects are some 10 MB.
 const maxPageBytes = 1 << 30
 
@@ -86,7 +88,7 @@ func (p *pages) read(ctx context.Context, path string, decode func(io.Reader) er
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return fmt.Errorf("it refuses to show %s (%s): the relay needs the token of a service account in istiod's namespace, or in one of DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES", path, resp.Status)
 	case http.StatusNotFound:
-		return fmt.Errorf("it has no page %s: its variable ENABLE_DEBUG_ON_HTTP must not be false", path)
+		return fmt.Errorf("%w %s: its variable ENABLE_DEBUG_ON_HTTP must not be false", errNoPage, path)
 	default:
 		return fmt.Errorf("GET %s: %s", path, resp.Status)
 	}

@@ -2,6 +2,7 @@ package clustercmd
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,7 +14,8 @@ import (
 
 const handOverLong = `Delete the objects that were imported from the cluster's API server, once every istiod gets them from Meshwright. The
 objects go in small steps. After each step the command asks the istiods whether they still have the objects, and
-creates them again if not. You can stop it at any time and run it again.
+still give proxies the same configuration. It creates the objects again if not. You can stop it at any time and run
+it again. Objects that ztunnel or a controller reads from the API server stay there.
 
 It first writes the objects to the file --backup, from which ` + "`meshwright import take-back`" + ` creates them again.
 
@@ -48,6 +50,11 @@ func newHandOver(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			proxies, err := reader.ListProxies(cmd.Context())
+			if err != nil {
+				return err
+			}
+			i.cluster.HasZtunnel = i.cluster.HasZtunnel || slices.ContainsFunc(proxies, istiod.Proxy.IsZtunnel)
 			if err := i.open(cmd, conn, args[0]); err != nil {
 				return err
 			}

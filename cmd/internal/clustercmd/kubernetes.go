@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -41,10 +42,7 @@ func (i *importCommand) readCluster(ctx context.Context, server *installer.APISe
 	if err != nil {
 		return fmt.Errorf("list the namespaces: %w", err)
 	}
-	i.cluster.Ambient = map[string]bool{}
-	for _, n := range namespaces {
-		i.cluster.Ambient[n.GetName()] = n.GetLabels()["istio.io/dataplane-mode"] == "ambient"
-	}
+	i.cluster.HasZtunnel = slices.ContainsFunc(namespaces, isAmbient)
 	for _, t := range resource.Types {
 		if !t.IsXDS() && t.Group != resource.GatewayAPI {
 			continue
@@ -56,6 +54,11 @@ func (i *importCommand) readCluster(ctx context.Context, server *installer.APISe
 		i.objects = append(i.objects, list...)
 	}
 	return i.readWorkloads(ctx, server)
+}
+
+// isAmbient reports whether a namespace or a pod asks for ambient mode.
+func isAmbient(o unstructured.Unstructured) bool {
+	return o.GetLabels()["istio.io/dataplane-mode"] == "ambient"
 }
 
 // readWorkloads reads the Services, and the labels of the pods and of the machines outside the
@@ -75,6 +78,7 @@ func (i *importCommand) readWorkloads(ctx context.Context, server *installer.API
 	if apierrors.IsForbidden(podsErr) {
 		return nil
 	}
+	i.cluster.HasZtunnel = i.cluster.HasZtunnel || slices.ContainsFunc(pods, isAmbient)
 	i.cluster.Workloads = []importer.Workload{}
 	for _, pod := range pods {
 		i.cluster.Workloads = append(i.cluster.Workloads, importer.Workload{Namespace: pod.GetNamespace(), Labels: pod.GetLabels()})
