@@ -127,7 +127,7 @@ func TestOutbound(t *testing.T) {
 	certificate, key, _ := keyPair(t)
 	body := func(name string, port int, tls string) string {
 		return encode(t, map[string]any{"metadata": map[string]any{"name": name}, "spec": map[string]any{
-			"app": "basket", "externalServiceName": "pay.example.com", "port": port, "protocol": "HTTP", "egressGateway": true,
+			"app": "basket", "appLabel": "app=basket", "externalServiceName": "pay.example.com", "port": port, "protocol": "HTTP", "egressGateway": true,
 			"tls": json.RawMessage(tls),
 		}})
 	}
@@ -160,7 +160,7 @@ func TestOutbound(t *testing.T) {
 		"ServiceEntry", "DestinationRule", "Gateway", "VirtualService", "AuthorizationPolicy",
 		"ServiceEntry", "DestinationRule", "VirtualService",
 	}, kinds)
-	s.must(409, "POST", outboundsPath, body("pay-again", 80, `{}`))
+	s.must(409, "POST", outboundsPath, body("pay-again", 80, `{}`)) // the same pods with other credentials
 	s.must(422, "POST", outboundsPath, strings.Replace(body("bad", 81, `{}`), `"HTTP"`, `"HTTPS"`, 1))
 
 	// Without the gateway, the objects that lead to it stay, and the status says so.

@@ -38,6 +38,7 @@ type sharedKey struct {
 	unit      *intent.Object
 	variant   plan.Variant
 	namespace string
+	isAmbient bool
 	set       *state.Set // nil for an Istio resource, which depends on nothing else
 }
 
@@ -119,7 +120,7 @@ func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, last *g
 	}
 	cache, key := &b.sharedInSet, sharedKey{unit: unit, variant: variant, set: set}
 	if unit.Kind() == intent.KindIstioResource {
-		cache, key.set, key.namespace = b.shared, nil, set.ResourceNamespace(unit)
+		cache, key.set, key.namespace, key.isAmbient = b.shared, nil, set.ResourceNamespace(unit), plan.UsesAmbient(set, unit, cluster)
 	}
 	if made = cache.get(key); made == nil {
 		made = b.encode(set, unit, cluster, true)

@@ -173,6 +173,32 @@ func TestBundleClusterGetsNothingOverXDS(t *testing.T) {
 	}
 }
 
+// TestOwnPolicyNeedsBundleInAmbientMode checks that a policy among the Istio resources goes into the API server
+// if the cluster or the group is ambient, although no app is placed.
+func TestOwnPolicyNeedsBundleInAmbientMode(t *testing.T) {
+	m := fleettest.Clusters(t, 2)
+	policy := fleettest.IstioResourceSpec("deny", 0, 1)
+	policy.Resource.APIVersion, policy.Resource.Kind, policy.Resource.Spec = "security.istio.io/v1", "AuthorizationPolicy", []byte(`{}`)
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, &intent.GroupSpec{Namespace: "shop"}), fleettest.PutOp(t, fleettest.IstioResourcePath(0, 0), policy))...)
+	cache := startCache(t, m)
+	check := func(want ...bool) {
+		t.Helper()
+		waitUntilBuilt(t, m, cache)
+		for i := range want {
+			if got := cache.Snapshot(fleettest.ClusterPath(i)).Summary().NeedsBundle(resource.Types[resource.AuthorizationPolicy]); got != want[i] {
+				t.Errorf("at revision %d, cluster %d needs the bundle: got %t, want %t", m.Set().Revision(), i, got, want[i])
+			}
+		}
+	}
+	check(false, false)
+	record := fleettest.ClusterSpec(0)
+	record.DataPlane = intent.Ambient
+	m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(0), record))
+	check(true, false)
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop", DataPlane: intent.Mixed}))
+	check(true, true)
+}
+
 // TestObjectsOfIntent checks which objects and clusters belong to an intent.
 func TestObjectsOfIntent(t *testing.T) {
 	m := fleettest.Fleet(t, 3)

@@ -26,7 +26,7 @@ type viewSummary struct {
 
 	hash    setHash       // of all units; it identifies the view
 	unknown int           // units whose objects are missing, see generated.isUnknown
-	ambient int           // groups with ambient pods
+	ambient int           // units with ambient pods
 	types   []typeSummary // that have objects, in the order of their ids
 }
 

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"net/netip"
 	"strings"
 	"time"
 
@@ -16,9 +17,9 @@ type ObjectState struct {
 	// conflicting objects.
 	CreatedAt time.Time `json:"createdAt,omitzero"`
 
-	// VirtualAddresses are those of an inbound's global name. The store gives it others if
-	// they are in use. They may be outside the ranges of its settings, which hold for new
-	// addresses.
+	// VirtualAddresses are those of an inbound's global name or an outbound's host. The store gives
+	// it others if they are in use. They may be outside the ranges of its settings, which hold for
+	// new addresses.
 	VirtualAddresses *VIP `json:"virtualAddresses,omitempty"`
 
 	// Restrictions are those that deleted objects have left, by the collections below the
@@ -33,8 +34,13 @@ type ObjectState struct {
 // or nil.
 func (s *ObjectState) Validate(p Path) error {
 	var v field.Violations
-	if vip := s.VirtualAddresses; vip != nil && (p.Kind() != KindInbound || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast()) {
-		v.In("virtualAddresses").Add("must be the IPv4 and the IPv6 address of an inbound intent")
+	if vip, at := s.VirtualAddresses, v.In("virtualAddresses"); vip != nil {
+		if p.Kind() != KindInbound && p.Kind() != KindOutbound || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast() {
+			at.Add("must be the IPv4 and the IPv6 address of an inbound or outbound intent")
+		}
+		for _, address := range []netip.Addr{vip.V4, vip.V6} {
+			at.Check(checkIstiodRanges(netip.PrefixFrom(address, address.BitLen())))
+		}
 	}
 	for i, name := range s.Restrictions {
 		app, isPlacement := strings.CutPrefix(string(name), "placements/")

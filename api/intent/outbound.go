@@ -14,7 +14,7 @@ import (
 // Protocol on Port. If there is TLS, the mesh originates it.
 type OutboundSpec struct {
 	App                 string       `json:"app"`
-	AppLabel            string       `json:"appLabel,omitempty"`  // key=value on the calling pods; credentials without an egress gateway need it
+	AppLabel            string       `json:"appLabel,omitempty"`  // key=value on the calling pods; only they get the credentials, or pass the egress gateway
 	ExternalServiceName string       `json:"externalServiceName"` // host name, or *.domain with resolution NONE
 	Port                int          `json:"port"`
 	Protocol            Protocol     `json:"protocol"`
@@ -56,6 +56,27 @@ func (o *OutboundSpec) HasCredentials() bool {
 	return o.OriginatesTLS() && (o.TLS.CredentialName != "" || o.TLS.inline())
 }
 
+// HasClientCertificate reports whether the mesh shows a client certificate to the service.
+func (o *OutboundSpec) HasClientCertificate() bool { return o.TLS != nil && o.TLS.Mode == TLSMutual }
+
+// HasSameCredentials reports whether two outbounds show the same client certificate, and trust the same CA.
+func (o *OutboundSpec) HasSameCredentials(other *OutboundSpec) bool {
+	if !o.HasCredentials() || !other.HasCredentials() {
+		return o.HasCredentials() == other.HasCredentials()
+	}
+	ours, theirs := *o.TLS, *other.TLS
+	ours.SNI, theirs.SNI = "", ""
+	return ours == theirs
+}
+
+// ServerName returns the name that the service's certificate must have, or "" if the mesh originates no TLS.
+func (o *OutboundSpec) ServerName() string {
+	if !o.OriginatesTLS() {
+		return ""
+	}
+	return cmp.Or(o.TLS.SNI, o.ExternalServiceName)
+}
+
 // TargetPort returns the port at which the service listens. If the mesh
 // originates TLS, port 80 becomes 443.
 func (o *OutboundSpec) TargetPort() int {
@@ -69,13 +90,19 @@ func (o *OutboundSpec) TargetPort() int {
 // names it in the Host header, TLS in the server name.
 func (o *OutboundSpec) IsOpaque() bool { return !o.Protocol.IsHTTP() && !o.Protocol.IsTLS() }
 
-// Addresses returns the IP addresses by which calls of an opaque service are
-// recognized. Without any, the service gets all calls to its port.
+// Addresses returns the service's own IP addresses, if proxies recognize its calls by them.
 func (o *OutboundSpec) Addresses() []string {
 	if o.IsOpaque() && o.Resolution == "STATIC" {
 		return o.Endpoints
 	}
 	return nil
+}
+
+// NeedsVIP reports whether the host needs virtual addresses. Without them, an opaque service would get
+// all calls to its port, and a name that stands for endpoints might not resolve. istiod allocates no
+// addresses for the ServiceEntries of a config source.
+func (o *OutboundSpec) NeedsVIP() bool {
+	return len(o.Addresses()) == 0 && (o.IsOpaque() || len(o.Endpoints) > 0)
 }
 
 func (o *OutboundSpec) validate(v *field.Violations) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -44,24 +45,35 @@ func (s Settings) Validate() error {
 	if !s.VIPv4.IsValid() || !s.VIPv4.Addr().Is4() || s.VIPv4.Bits() > 30 {
 		v.In("vipv4").Add("must be an IPv4 range of at least four addresses, such as 240.241.0.0/16")
 	} else {
-		v.In("vipv4").Check(checkRangeStart(s.VIPv4))
+		v.In("vipv4").Check(checkRange(s.VIPv4))
 	}
 	if !s.VIPv6.IsValid() || !s.VIPv6.Addr().Is6() || s.VIPv6.Addr().Is4In6() || s.VIPv6.Bits() > 104 {
 		v.In("vipv6").Add("must be an IPv6 range of /104 or wider")
 	} else {
-		v.In("vipv6").Check(checkRangeStart(s.VIPv6))
+		v.In("vipv6").Check(checkRange(s.VIPv6))
 	}
 	return ErrorOf(Invalid, &v, "the settings are invalid")
 }
 
-// checkRangeStart refuses ranges of addresses at which no proxy can listen.
-func checkRangeStart(p netip.Prefix) string {
+// checkRange refuses ranges of addresses at which no proxy can listen, or which istiod uses.
+func checkRange(p netip.Prefix) string {
 	start := p.Masked().Addr()
 	switch {
 	case p.Addr() != start:
 		return fmt.Sprintf("%s has host bits set: write %s", p, p.Masked())
 	case start.IsUnspecified(), start.IsLoopback(), start.IsMulticast():
 		return fmt.Sprintf("%s is not a range that services can have addresses in", p)
+	}
+	return checkIstiodRanges(p)
+}
+
+// istiodRanges are the ranges from which istiod gives addresses to ServiceEntries that have none.
+var istiodRanges = []netip.Prefix{netip.MustParsePrefix("240.240.0.0/16"), netip.MustParsePrefix("2001:2::/48")}
+
+// checkIstiodRanges refuses addresses that istiod may give to another service.
+func checkIstiodRanges(p netip.Prefix) string {
+	if i := slices.IndexFunc(istiodRanges, p.Overlaps); i >= 0 {
+		return fmt.Sprintf("%s overlaps %s, from which istiod allocates addresses to a cluster's own ServiceEntries, so calls could reach the wrong service: choose addresses outside it", p, istiodRanges[i])
 	}
 	return ""
 }

@@ -1478,10 +1478,11 @@ components:
       additionalProperties: false
       description: |
         A service outside the mesh. Only the namespace of the group can call it, on each cluster where the app runs.
-        If outbound intents with different ports have the same host, in one namespace of a cluster, they share a
+        If outbound intents have the same host, in one namespace of a cluster, they share a
         ServiceEntry, and must have the same resolution, endpoints and egressGateway.
 
-        In one namespace of a cluster, only one outbound intent can have a host and port. The host must not be the
+        Those that also have the same port must have the same protocol, and originate TLS with the same sni or not at
+        all. Their credentials may differ if their appLabels do. The host must not be the
         global name or the Kubernetes name of an inbound intent's service, or in a ServiceEntry of an Istio resource
         on the same cluster (409).
       properties:
@@ -1499,7 +1500,8 @@ components:
               description: |
                 The key=value label of the calling pods. It is required with certificates or credentialName, unless
                 the calls go through an egress gateway: Istio gives a secret only to sidecars that a label selects.
-                Other pods in the namespace open TLS without the credentials.
+                Other pods in the namespace open TLS without the credentials. With an egress gateway, their calls are
+                refused.
             externalServiceName:
               type: string
               description: A full host name, or with resolution NONE all hosts of a domain, as *.example.com.
@@ -1514,10 +1516,10 @@ components:
                 The protocol of the app. With tls, it is the protocol inside TLS. TLS and HTTPS mean that the app
                 itself uses TLS, so they exclude tls SIMPLE and MUTUAL. UDP is refused.
 
-                HTTP calls name their host, and TLS connections their server. Calls of other protocols can only be
-                recognized by their port, or with resolution STATIC by the addresses of the endpoints. So such a
-                service gets all calls of the namespace to its port, or with STATIC to its addresses. Two services
-                that can't be distinguished are refused with 409.
+                HTTP calls name their host, and TLS connections their server. Calls of other protocols are recognized
+                by their address. With resolution STATIC these are the addresses of the endpoints, which two hosts
+                can't share on one port (409). With DNS the host gets virtual addresses, to which Istio's DNS capture
+                resolves its name. So does any other host with endpoints.
             resolution:
               type: string
               enum: [DNS, STATIC, NONE]
@@ -1556,7 +1558,8 @@ components:
                 Send the calls through the gateway of the cluster that has the role egress. They go to the Kubernetes
                 service with the gateway's name, in its namespace, at its https port, by mutual TLS. No call goes
                 around the gateway: on a cluster without one, calls fail, and the status of the intent says why.
-                Other namespaces can't use the gateway for this service.
+                Only the app gets through: the pods with appLabel, and with the service account that the group names for
+                the app. If neither is known, all pods of the namespace get through, or with a client certificate none.
     IstioResource:
       type: object
       required: [metadata, spec]
@@ -1713,7 +1716,7 @@ components:
           type: object
           additionalProperties: false
           required: [v4, v6]
-          description: 'The virtual addresses of the global name of an inbound intent. It gets others if these are in use.'
+          description: 'The virtual addresses of the global name of an inbound intent, or of the host of an outbound intent. It gets others if these are in use. Addresses in 240.240.0.0/16 and 2001:2::/48, which istiod allocates from, are refused.'
           properties:
             v4: { type: string }
             v6: { type: string }

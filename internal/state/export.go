@@ -9,8 +9,7 @@ import (
 // StateOf returns the state of an object.
 func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
 	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, LastGateways: o.LastGateways}
-	if o.Kind() == intent.KindInbound {
-		vip := s.VIP(s.Host(o))
+	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
 		state.VirtualAddresses = &vip
 	}
 	for _, by := range s.restrictionsOf(o.Path) {
@@ -47,7 +46,7 @@ func (tx *txn) restoreState(o *intent.Object, state *intent.ObjectState) {
 	for _, name := range state.Restrictions {
 		tx.addRestriction(o.Path + "/" + name)
 	}
-	if state.VirtualAddresses != nil && o.Kind() == intent.KindInbound {
+	if state.VirtualAddresses != nil {
 		tx.wantedVIPs[o.Path] = *state.VirtualAddresses
 	}
 }

@@ -18,12 +18,13 @@ const (
 	byHost            indexClass = "host"        // global host → inbound
 	byService         indexClass = "service"     // namespace/service → inbound
 	byPodLabel        indexClass = "pods"        // namespace/appLabel → inbound
-	byVIP             indexClass = "vip"         // address → global host, or the rollout that has reserved it
+	byVIP             indexClass = "vip"         // address → host, or the rollout that has reserved it
 	byIstioResource   indexClass = "resource"    // group/Kind/namespace/name → Istio resource
 	byOutbound        indexClass = "outbound"    // namespace/host → outbound
 	byOutboundHost    indexClass = "outhost"     // outside host → outbound
 	byOutboundService indexClass = "outname"     // namespace/service, if the outside host is a Kubernetes name → outbound
-	byOutboundPort    indexClass = "outport"     // namespace/port/(opaque or named) → outbound
+	byOutboundAddress indexClass = "outaddress"  // namespace/address/port, if calls are recognized by them → outbound
+	byOutboundVIP     indexClass = "outvip"      // outside host that needs virtual addresses → outbound
 	byEntryHost       indexClass = "entryhost"   // host of a ServiceEntry → Istio resource
 	byAuthority       indexClass = "authority"   // name at which an istiod connects → cluster
 	byLabel           indexClass = "label"       // key=value → cluster

@@ -86,6 +86,9 @@ func checkInvariants(t testingT, s *Set) {
 				}
 				hosts[s.Host(o)] = o.Path
 			}
+			if spec, ok := o.Spec.(*intent.OutboundSpec); ok && spec.NeedsVIP() {
+				hosts[spec.ExternalServiceName] = o.Path
+			}
 			if r, ok := o.Spec.(*intent.RoutingRuleSpec); ok {
 				checkRuleInvariants(t, s, o.Path, r)
 			}
@@ -101,7 +104,7 @@ func checkInvariants(t testingT, s *Set) {
 	owners := map[string]string{}
 	open(s.vips).Scan(func(host string, vip intent.VIP) bool {
 		if hosts[host] == "" {
-			t.Fatalf("%s has an address, but no inbound", host)
+			t.Fatalf("%s has an address, but no intent that needs it", host)
 		}
 		for _, a := range []string{vip.V4.String(), vip.V6.String()} {
 			if other, ok := owners[a]; ok {

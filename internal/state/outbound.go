@@ -17,25 +17,17 @@ func (s *Set) OutboundsWithSameHost(outbound *intent.Object) iter.Seq[*intent.Ob
 	return s.objectsAt(s.lookup(byOutbound, host))
 }
 
-// collidesWith reports whether proxies can't distinguish the calls of two
-// services on one port.
-func collidesWith(o *intent.OutboundSpec, other *intent.OutboundSpec) bool {
-	if o.Port != other.Port || !o.IsOpaque() && !other.IsOpaque() {
-		return false
-	}
-	a, b := o.Addresses(), other.Addresses()
-	if len(a) == 0 || len(b) == 0 {
-		return len(a) == len(b)
-	}
-	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })
-}
-
 // addOutboundKeys adds the keys of an outbound in its namespace.
 func addOutboundKeys(namespace string, o *intent.OutboundSpec, add func(indexClass, string)) {
 	host := o.ExternalServiceName
 	add(byOutbound, namespace+"/"+host)
 	add(byOutboundHost, host)
-	add(byOutboundPort, outboundPortKey(o, namespace, o.IsOpaque()))
+	for _, address := range o.Addresses() {
+		add(byOutboundAddress, outboundAddressKey(namespace, address, o.Port))
+	}
+	if o.NeedsVIP() {
+		add(byOutboundVIP, host)
+	}
 	if service := serviceOfHost(host); service != "" {
 		add(byOutboundService, service)
 	}
@@ -51,12 +43,8 @@ func serviceOfHost(host string) string {
 	return ""
 }
 
-func outboundPortKey(o *intent.OutboundSpec, namespace string, opaque bool) string {
-	key := namespace + "/" + strconv.Itoa(o.Port)
-	if opaque {
-		return key + "/opaque"
-	}
-	return key + "/named"
+func outboundAddressKey(namespace, address string, port int) string {
+	return namespace + "/" + address + "/" + strconv.Itoa(port)
 }
 
 // checkOutboundOrResource checks an outbound or Istio resource against the other
@@ -73,7 +61,7 @@ func (tx *txn) checkOutboundOrResource(o *intent.Object) error {
 //
 // Outbounds of the same host share one ServiceEntry. Istiod merges several only
 // if they are alike, and of several DestinationRules it uses the policy of one.
-// So outbounds of one host must have different ports and be the same otherwise.
+// So outbounds of one host may differ only in their apps, ports and credentials.
 func (tx *txn) checkOutbound(o *intent.Object) error {
 	spec := o.Spec.(*intent.OutboundSpec)
 	var v field.Violations
@@ -103,7 +91,7 @@ func (tx *txn) checkOutbound(o *intent.Object) error {
 			checkSharedEntry(spec, v.In("spec"), other, shared)
 		}
 	}
-	tx.checkOutboundPort(v.In("spec").In("port"), o, clusters)
+	tx.checkOutboundAddresses(v.In("spec").In("endpoints"), o, clusters)
 	return conflictError(&v, "it conflicts with another intent")
 }
 
@@ -113,7 +101,7 @@ func checkSharedEntry(o *intent.OutboundSpec, v *field.Violations, other *intent
 	theirs := other.Spec.(*intent.OutboundSpec)
 	const together = "outbound intents of one host in one namespace share its ServiceEntry"
 	if o.Port == theirs.Port {
-		v.In("port").Add("port %d of %s on cluster %s is claimed by %s", o.Port, o.ExternalServiceName, cluster.ClusterName(), other.Path)
+		checkSharedPort(o, v, other, cluster)
 	}
 	if o.Resolution != theirs.Resolution {
 		v.In("resolution").Add("%s has %s on cluster %s: %s", other.Path, theirs.Resolution, cluster.ClusterName(), together)
@@ -126,37 +114,35 @@ func checkSharedEntry(o *intent.OutboundSpec, v *field.Violations, other *intent
 	}
 }
 
-// checkOutboundPort refuses services on the same port of a namespace if proxies
-// can't distinguish their calls.
-func (tx *txn) checkOutboundPort(v *field.Violations, o *intent.Object, clusters []intent.Path) {
-	spec := o.Spec.(*intent.OutboundSpec)
-	namespace := tx.next.Namespace(o.Path)
-	kinds := []bool{true}
-	if spec.IsOpaque() {
-		kinds = []bool{true, false}
-	}
-	for _, opaque := range kinds {
-		for p := range tx.next.lookup(byOutboundPort, outboundPortKey(spec, namespace, opaque)) {
-			other := tx.next.Get(p)
-			theirs := other.Spec.(*intent.OutboundSpec)
-			if p == o.Path || theirs.ExternalServiceName == spec.ExternalServiceName || !collidesWith(spec, theirs) {
-				continue
-			}
-			if shared := firstCommon(clusters, tx.next.OutboundClusters(other)); shared != "" {
-				v.Add("calls to port %d in namespace %s on cluster %s can't be told from those of %s, as %s names no host: use another port, or resolution STATIC with endpoints of their own for both",
-					spec.Port, namespace, shared.ClusterName(), p, opaqueProtocol(spec, theirs))
-			}
-		}
+// checkSharedPort compares the spec with another outbound of the same host and port in the same
+// namespace and cluster. Proxies tell the apps apart only by their labels.
+func checkSharedPort(o *intent.OutboundSpec, v *field.Violations, other *intent.Object, cluster intent.Path) {
+	theirs := other.Spec.(*intent.OutboundSpec)
+	switch {
+	case o.Protocol != theirs.Protocol:
+		v.In("protocol").Add("%s has %s for port %d on cluster %s: a port has one protocol in a namespace", other.Path, theirs.Protocol, o.Port, cluster.ClusterName())
+	case o.ServerName() != theirs.ServerName():
+		v.In("tls").Add("%s has other TLS for port %d on cluster %s: in a namespace, all outbound intents of a port originate TLS with the same sni, or none does", other.Path, o.Port, cluster.ClusterName())
+	case o.AppLabel == theirs.AppLabel && !o.HasSameCredentials(theirs):
+		v.In("appLabel").Add("%s has other credentials for port %d on cluster %s: give each app a label of its own", other.Path, o.Port, cluster.ClusterName())
 	}
 }
 
-// opaqueProtocol returns the protocol of the two that does not name the called
-// host.
-func opaqueProtocol(a, b *intent.OutboundSpec) intent.Protocol {
-	if a.IsOpaque() {
-		return a.Protocol
+// checkOutboundAddresses refuses two hosts of a namespace whose calls proxies recognize by the same
+// address and port.
+func (tx *txn) checkOutboundAddresses(v *field.Violations, o *intent.Object, clusters []intent.Path) {
+	spec := o.Spec.(*intent.OutboundSpec)
+	for i, address := range spec.Addresses() {
+		for other := range tx.next.objectsAt(tx.next.lookup(byOutboundAddress, outboundAddressKey(tx.next.Namespace(o.Path), address, spec.Port))) {
+			if other.Spec.(*intent.OutboundSpec).ExternalServiceName == spec.ExternalServiceName {
+				continue
+			}
+			if shared := firstCommon(clusters, tx.next.OutboundClusters(other)); shared != "" {
+				v.At(i).Add("port %d of %s on cluster %s belongs to another host in %s, and %s names no host: use the same externalServiceName for both",
+					spec.Port, address, shared.ClusterName(), other.Path, spec.Protocol)
+			}
+		}
 	}
-	return b.Protocol
 }
 
 // OutboundClusters returns the clusters from which an outside service is

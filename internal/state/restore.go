@@ -248,9 +248,9 @@ func withoutJoinTokens(o *intent.Object) *intent.Object {
 	return &changed
 }
 
-// hasOtherVIP reports whether the backup has other addresses for an inbound.
+// hasOtherVIP reports whether the backup has other addresses for an intent.
 func (tx *txn) hasOtherVIP(o *intent.Object) bool {
-	return o.Kind() == intent.KindInbound && tx.base.VIP(tx.base.Host(o)) != tx.next.VIP(tx.next.Host(o))
+	return tx.base.VIP(tx.base.HostWithVIP(o)) != tx.next.VIP(tx.next.HostWithVIP(o))
 }
 
 // mergeAcknowledgments adds the backup's acknowledgments for clusters of which

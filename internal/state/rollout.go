@@ -123,7 +123,7 @@ func stage(s *Set, r *intent.RolloutSpec) (*txn, error) {
 
 func (tx *txn) applyRollout(r *intent.RolloutSpec) error {
 	for host := range r.ReservedVIPs {
-		if !tx.next.has(byHost, host) {
+		if !tx.next.needsVIP(host) {
 			tx.vips().Delete(host) // a result of AsOf also has the addresses that hosts got later
 		}
 	}

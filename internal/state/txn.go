@@ -17,7 +17,7 @@ type txn struct {
 	changedPaths []intent.Path // in the order of the first write
 	seen         map[intent.Path]bool
 
-	wantedVIPs          map[intent.Path]intent.VIP // of new inbounds, which had them in another store
+	wantedVIPs          map[intent.Path]intent.VIP // of new intents, which had them in another store
 	allocatedVIPs       map[string]intent.VIP      // by host
 	releasedVIPs        []StoredVIP
 	changedRestrictions []intent.Path // those that were added or removed, and maybe both

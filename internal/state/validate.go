@@ -37,8 +37,10 @@ func (tx *txn) validateChanges(ops []intent.Op) error {
 			return resources.attribute(err, ops, p)
 		}
 	}
-	if host, err := tx.allocateVIPs(inbounds); err != nil {
-		return inbounds.attribute(err, ops, host)
+	affected := inbounds
+	maps.Copy(affected, resources)
+	if p, err := tx.allocateVIPs(affected); err != nil {
+		return affected.attribute(err, ops, p)
 	}
 	return nil
 }

@@ -8,8 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// VIP returns the virtual addresses of a global host, or the zero VIP if it has
-// none.
+// VIP returns the virtual addresses of a host, or the zero VIP if it has none.
 //
 //go:noinline
 func (s *Set) VIP(host string) intent.VIP {
@@ -17,11 +16,27 @@ func (s *Set) VIP(host string) intent.VIP {
 	return vip
 }
 
-// allocateVIPs releases the addresses of hosts that no inbound has any more,
-// then allocates addresses for new hosts. With an error it returns the inbound
-// that got no address.
-func (tx *txn) allocateVIPs(inbounds affectedObjects) (intent.Path, error) {
-	for _, host := range tx.releasedHosts(inbounds) {
+// HostWithVIP returns the host for which an object needs virtual addresses, or "". It is the global
+// name of an inbound, or the host of an outbound. No host is both.
+func (s *Set) HostWithVIP(o *intent.Object) string {
+	switch spec := o.Spec.(type) {
+	case *intent.InboundSpec:
+		return s.Host(o)
+	case *intent.OutboundSpec:
+		if spec.NeedsVIP() {
+			return spec.ExternalServiceName
+		}
+	}
+	return ""
+}
+
+// needsVIP reports whether any object needs virtual addresses for a host.
+func (s *Set) needsVIP(host string) bool { return s.has(byHost, host) || s.has(byOutboundVIP, host) }
+
+// allocateVIPs releases the addresses of hosts that no longer need them, then allocates
+// addresses for new hosts. With an error it returns the object that got no address.
+func (tx *txn) allocateVIPs(affected affectedObjects) (intent.Path, error) {
+	for _, host := range tx.releasedHosts(affected) {
 		vip, ok := tx.vips().Delete(host)
 		if !ok {
 			continue
@@ -32,9 +47,9 @@ func (tx *txn) allocateVIPs(inbounds affectedObjects) (intent.Path, error) {
 		}
 	}
 	tx.allocateWantedVIPs()
-	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
-		host := tx.next.Host(tx.next.Get(p))
-		if _, ok := open(tx.next.vips).Get(host); ok {
+	for _, p := range slices.Sorted(maps.Keys(affected)) {
+		host := tx.next.HostWithVIP(tx.next.Get(p))
+		if _, ok := open(tx.next.vips).Get(host); ok || host == "" {
 			continue
 		}
 		vip, err := tx.chooseVIP(host)
@@ -46,22 +61,23 @@ func (tx *txn) allocateVIPs(inbounds affectedObjects) (intent.Path, error) {
 	return "", nil
 }
 
-// releasedHosts returns, in order, the hosts that changed inbounds had and that
-// no inbound has now.
-func (tx *txn) releasedHosts(inbounds affectedObjects) []string {
+// releasedHosts returns, in order, the hosts for which changed objects needed addresses, and
+// no object needs any now.
+func (tx *txn) releasedHosts(affected affectedObjects) []string {
 	lost := map[string]bool{}
 	check := func(p intent.Path) {
-		if old := tx.base.Get(p); old != nil && p.Kind() == intent.KindInbound {
-			lost[tx.base.Host(old)] = true
+		if old := tx.base.Get(p); old != nil {
+			lost[tx.base.HostWithVIP(old)] = true
 		}
 	}
-	for p := range inbounds {
+	for p := range affected {
 		check(p)
 	}
 	for _, p := range tx.changedPaths {
 		check(p)
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(lost)), func(host string) bool { return tx.next.has(byHost, host) })
+	delete(lost, "")
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(lost)), tx.next.needsVIP)
 }
 
 // nextFreeVIP returns the next pair of addresses of which neither is in use. It
@@ -85,7 +101,7 @@ func (tx *txn) nextFreeVIP() (intent.VIP, error) {
 			return vip, nil
 		}
 	}
-	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound intents, or give the store a larger range", settings.VIPv4)
+	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound or outbound intents, or give the store a larger range", settings.VIPv4)
 }
 
 // addrAt returns the address at an offset into a prefix.
@@ -105,15 +121,15 @@ func vipKeys(v intent.VIP, host string) []string {
 	return []string{indexKey(byVIP, v.V4.String(), intent.Path(host)), indexKey(byVIP, v.V6.String(), intent.Path(host))}
 }
 
-// allocateWantedVIPs gives new hosts the addresses that their inbounds had in another store,
+// allocateWantedVIPs gives new hosts the addresses that their intents had in another store,
 // as far as they are free.
 func (tx *txn) allocateWantedVIPs() {
 	for _, p := range slices.Sorted(maps.Keys(tx.wantedVIPs)) {
-		inbound, vip := tx.next.Get(p), tx.wantedVIPs[p]
-		if inbound == nil {
+		o, vip := tx.next.Get(p), tx.wantedVIPs[p]
+		if o == nil || tx.next.HostWithVIP(o) == "" {
 			continue
 		}
-		host := tx.next.Host(inbound)
+		host := tx.next.HostWithVIP(o)
 		_, hasSome := open(tx.next.vips).Get(host)
 		isFree := !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String())
 		if _, isReserved := tx.base.reservedVIP(host); !hasSome && !isReserved && isFree {

@@ -2,6 +2,9 @@ package admission
 
 import (
 	"fmt"
+	"strings"
+
+	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -85,4 +88,26 @@ func wasmPluginWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	return warnWhere(set, unit, "istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
 		return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
 	})
+}
+
+// addresslessEntryWarnings warns of a ServiceEntry that would get a port's calls for all hosts. In the API
+// server istiod would allocate an address for it, but it allocates none for the objects of a config source.
+func addresslessEntryWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+	r, violation := generate.Decode(plan.IstioResource(set, unit))
+	if violation != nil {
+		return nil
+	}
+	entry, isEntry := r.Spec.(*networking.ServiceEntry)
+	if !isEntry || len(entry.Addresses) > 0 || entry.Resolution == networking.ServiceEntry_NONE {
+		return nil
+	}
+	for _, port := range entry.Ports {
+		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
+			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an outbound intent", port.Number)
+			return warnWhere(set, unit, message, func(cluster *intent.Object) bool {
+				return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
+			})
+		}
+	}
+	return nil
 }

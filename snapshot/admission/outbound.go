@@ -14,6 +14,16 @@ func outboundPlacementWarnings(set *state.Set, outbound *intent.Object) []plan.P
 	return []plan.Problem{plan.NewProblem(outbound.Path, "its app %s is placed on no registered cluster, so nothing is generated: place it in its deployment intent group", app)}
 }
 
+// egressCallerWarnings warns of an outbound whose app the egress gateway can't tell from its neighbors. With a
+// client certificate the calls are refused instead, which each cluster reports.
+func egressCallerWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+	spec, group := unit.Spec.(*intent.OutboundSpec), set.Get(unit.Path.Group()).Spec.(*intent.GroupSpec)
+	if !spec.EgressGateway || spec.AppLabel != "" || group.ServiceAccounts[spec.App] != "" || spec.HasClientCertificate() {
+		return nil
+	}
+	return []plan.Problem{plan.NewProblem(unit.Path, "every pod of namespace %s may call %s through the egress gateway: add app %s to the serviceAccounts of its group, or set appLabel", group.Namespace, spec.ExternalServiceName, spec.App)}
+}
+
 // egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
 func egressWaypointWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
@@ -32,7 +42,7 @@ func ambientNeighborWarnings(set *state.Set, unit *intent.Object) []plan.Problem
 	}
 	return warnByCluster(set, unit, func(cluster *intent.Object) []string {
 		for group := range set.SelectingCluster(cluster.Path) {
-			if plan.UsesAmbient(set, group, cluster) && (group.Path != unit.Path.Group() || !set.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
+			if group.Kind() == intent.KindGroup && plan.UsesAmbient(set, group, cluster) && (group.Path != unit.Path.Group() || !set.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
 				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: give each app that calls this host an outbound intent"}
 			}
 		}

@@ -31,10 +31,11 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		enforcementWarnings,
 		routeWarnings,
 		sidecarlessWarnings,
+		publicNameWarnings,
 	},
-	intent.KindOutbound:      {outboundPlacementWarnings, egressWaypointWarnings, ambientNeighborWarnings},
+	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings, egressWaypointWarnings, ambientNeighborWarnings},
 	intent.KindGroup:         {sidecarScopeWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings, limitationWarnings, ownPolicyWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they

@@ -23,6 +23,9 @@ import (
 // host name, two namespaces that call the same service would share them, and one
 // would use the client certificate of the other.
 //
+// Only the outbound's app may use its alias. If the app has a label, only sidecars with that label
+// route calls to the alias. If its service account is known, the gateway refuses all other identities.
+//
 // The mutual TLS connection carries whatever the app sends. The gateway parses HTTP,
 // and changes the alias back to the service's host. It passes on TCP, and TLS that
 // the app opens itself, as bytes.
@@ -35,36 +38,70 @@ func egressPort(g *intent.Gateway) uint32 {
 	return uint32(g.Ports.HTTPS)
 }
 
-func egressAlias(o *plan.Outbound) string {
-	return naming.Object(o.Path, roleEgress) + ".egress.meshwright"
-}
+// egressDomain is the domain of all aliases.
+const egressDomain = ".egress.meshwright"
+
+func egressAlias(o *plan.Outbound) string { return naming.Object(o.Path, roleEgress) + egressDomain }
 
 // routeToGateway adds the rules by which the apps' sidecars open mutual TLS to the
 // gateway, which is the only endpoint of the ServiceEntry, and use the alias as the
-// host of HTTP calls.
+// host of HTTP calls. An outbound with a label has a subset for its alias.
 func routeToGateway(e *plan.ExternalService, out output) {
 	rule := &networking.DestinationRule{Host: e.Host, TrafficPolicy: &networking.TrafficPolicy{}, ExportTo: []string{"."}}
 	routes := &networking.VirtualService{Hosts: []string{e.Host}, ExportTo: []string{"."}}
-	for _, o := range e.Outbounds {
-		rule.TrafficPolicy.PortLevelSettings = append(rule.TrafficPolicy.PortLevelSettings, portTLS(o.Spec.Port, &networking.ClientTLSSettings{
-			Mode: networking.ClientTLSSettings_ISTIO_MUTUAL, Sni: egressAlias(&o),
-		}))
-		if o.Spec.Protocol.IsHTTP() {
-			route := egressRoute(&o, e.Host, egressAlias(&o))
-			route.Match = []*networking.HTTPMatchRequest{{Port: uint32(o.Spec.Port)}}
+	for i := range e.Outbounds {
+		if o := &e.Outbounds[i]; o.Spec.AppLabel != "" && e.OutboundFor(o.Spec.Port, o.Spec.AppLabel) == o {
+			subset := &networking.Subset{Name: naming.Object(o.Path, roleEgress), TrafficPolicy: &networking.TrafficPolicy{Tls: gatewayTLS(egressAlias(o))}}
+			rule.Subsets = append(rule.Subsets, subset)
+			addAppRoute(routes, o, plan.Destination{Host: e.Host, Subset: subset.Name, Port: o.Spec.Port})
+		}
+	}
+	for _, first := range e.Ports() { // for all other pods
+		port := first.Spec.Port
+		alias := "refused" + egressDomain // the gateway has no server of this name
+		route := &networking.HTTPRoute{DirectResponse: &networking.HTTPDirectResponse{Status: 403}}
+		if o := e.OutboundFor(port, ""); o != nil {
+			alias = egressAlias(o)
+			route = egressRoute(plan.Destination{Host: e.Host, Port: port}, alias)
+		}
+		rule.TrafficPolicy.PortLevelSettings = append(rule.TrafficPolicy.PortLevelSettings, portTLS(port, gatewayTLS(alias)))
+		if first.Spec.Protocol.IsHTTP() {
+			route.Match = []*networking.HTTPMatchRequest{{Port: uint32(port)}}
 			routes.Http = append(routes.Http, route)
 		}
 	}
 	out.add(resource.DestinationRule, e.Namespace, roleMain, rule)
-	if len(routes.Http) > 0 {
+	if len(routes.Http)+len(routes.Tls)+len(routes.Tcp) > 0 {
 		out.add(resource.VirtualService, e.Namespace, roleMain, routes)
 	}
 }
 
-// egressRoute routes calls to a host and changes their authority.
-func egressRoute(o *plan.Outbound, host, authority string) *networking.HTTPRoute {
+func gatewayTLS(alias string) *networking.ClientTLSSettings {
+	return &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_ISTIO_MUTUAL, Sni: alias}
+}
+
+// addAppRoute routes the calls of the pods with an outbound's label.
+func addAppRoute(routes *networking.VirtualService, o *plan.Outbound, to plan.Destination) {
+	port, labels := uint32(to.Port), plan.Labels(o.Spec.AppLabel)
+	destinations := []*networking.RouteDestination{{Destination: destination(to)}}
+	switch {
+	case o.Spec.Protocol.IsHTTP():
+		route := egressRoute(to, egressAlias(o))
+		route.Match = []*networking.HTTPMatchRequest{{Port: port, SourceLabels: labels}}
+		routes.Http = append(routes.Http, route)
+	case o.Spec.Protocol.IsTLS():
+		match := &networking.TLSMatchAttributes{Port: port, SourceLabels: labels, SniHosts: []string{to.Host}}
+		routes.Tls = append(routes.Tls, &networking.TLSRoute{Match: []*networking.TLSMatchAttributes{match}, Route: destinations})
+	default:
+		match := &networking.L4MatchAttributes{Port: port, SourceLabels: labels}
+		routes.Tcp = append(routes.Tcp, &networking.TCPRoute{Match: []*networking.L4MatchAttributes{match}, Route: destinations})
+	}
+}
+
+// egressRoute routes calls to a destination and changes their authority.
+func egressRoute(to plan.Destination, authority string) *networking.HTTPRoute {
 	return &networking.HTTPRoute{
-		Route:   []*networking.HTTPRouteDestination{{Destination: destination(plan.Destination{Host: host, Port: o.Spec.Port})}},
+		Route:   []*networking.HTTPRouteDestination{{Destination: destination(to)}},
 		Rewrite: &networking.HTTPRewrite{Authority: authority},
 	}
 }
@@ -78,6 +115,7 @@ func routeFromGateway(e *plan.ExternalService, out output) {
 	}
 	private := []string{"."}
 	alias := egressAlias(o)
+	to := plan.Destination{Host: alias, Port: o.Spec.Port}
 
 	server := &networking.Server{
 		Port:  &networking.Port{Number: egressPort(e.Gateway), Name: "tls", Protocol: "TLS"},
@@ -87,9 +125,9 @@ func routeFromGateway(e *plan.ExternalService, out output) {
 	routes := &networking.VirtualService{Hosts: []string{alias}, Gateways: []string{naming.Object(o.Path, roleEgress)}, ExportTo: private}
 	if o.Spec.Protocol.IsHTTP() {
 		server.Port.Name, server.Port.Protocol = "https", "HTTPS"
-		routes.Http = []*networking.HTTPRoute{egressRoute(o, alias, authority(o))}
+		routes.Http = []*networking.HTTPRoute{egressRoute(to, authority(o))}
 	} else {
-		routes.Tcp = []*networking.TCPRoute{{Route: []*networking.RouteDestination{{Destination: destination(plan.Destination{Host: alias, Port: o.Spec.Port})}}}}
+		routes.Tcp = []*networking.TCPRoute{{Route: []*networking.RouteDestination{{Destination: destination(to)}}}}
 	}
 	entry := &networking.ServiceEntry{
 		Hosts: []string{alias}, Ports: []*networking.ServicePort{outboundPort(o)}, Location: networking.ServiceEntry_MESH_EXTERNAL,
@@ -122,16 +160,13 @@ func authority(o *plan.Outbound) string {
 	return fmt.Sprintf("%s:%d", o.Spec.ExternalServiceName, o.Spec.TargetPort())
 }
 
-// restrictAlias returns a policy that refuses an alias to other namespaces. Any workload
+// restrictAlias returns a policy that refuses an alias to other apps. Any workload
 // that can open mutual TLS to the gateway could send the alias as server name, and
 // call with the credentials of this outbound.
 func restrictAlias(e *plan.ExternalService, alias string) *security.AuthorizationPolicy {
-	return &security.AuthorizationPolicy{
-		Selector: workloadSelector(e.Gateway.Selector),
-		Action:   security.AuthorizationPolicy_DENY,
-		Rules: []*security.Rule{{
-			From: []*security.Rule_From{{Source: &security.Source{NotNamespaces: []string{e.Namespace}}}},
-			When: []*security.Condition{{Key: "connection.sni", Values: []string{alias}}},
-		}},
+	rule := &security.Rule{When: []*security.Condition{{Key: "connection.sni", Values: []string{alias}}}}
+	if len(e.GatewayCallers) > 0 {
+		rule.From = []*security.Rule_From{{Source: &security.Source{NotPrincipals: principals(e.GatewayCallers)}}}
 	}
+	return &security.AuthorizationPolicy{Selector: workloadSelector(e.Gateway.Selector), Action: security.AuthorizationPolicy_DENY, Rules: []*security.Rule{rule}}
 }

@@ -49,11 +49,11 @@ func addExternalService(e *plan.ExternalService, out output) {
 func addExternalEntry(e *plan.ExternalService, out output) {
 	first := e.Outbounds[0].Spec
 	spec := &networking.ServiceEntry{
-		Hosts: []string{e.Host}, Addresses: externalAddresses(e), Location: networking.ServiceEntry_MESH_EXTERNAL,
+		Hosts: []string{e.Host}, Addresses: e.Addresses, Location: networking.ServiceEntry_MESH_EXTERNAL,
 		Resolution: resolution(first), Endpoints: outboundEndpoints(first), ExportTo: []string{"."},
 	}
-	for _, o := range e.Outbounds {
-		spec.Ports = append(spec.Ports, outboundPort(&o))
+	for _, o := range e.Ports() {
+		spec.Ports = append(spec.Ports, outboundPort(o))
 	}
 	switch {
 	case e.LacksGateway():
@@ -83,17 +83,6 @@ func outboundPort(o *plan.Outbound) *networking.ServicePort {
 		s.TargetPort = uint32(target)
 	}
 	return s
-}
-
-// externalAddresses returns the addresses that apps dial, if proxies recognize the calls
-// only by them.
-func externalAddresses(e *plan.ExternalService) []string {
-	for _, o := range e.Outbounds {
-		if a := o.Spec.Addresses(); len(a) > 0 {
-			return a
-		}
-	}
-	return nil
 }
 
 func resolution(o *intent.OutboundSpec) networking.ServiceEntry_Resolution {
@@ -147,12 +136,16 @@ func tlsOriginationRule(e *plan.ExternalService, label string) *networking.Desti
 	if label != "" {
 		spec.WorkloadSelector = workloadSelector(plan.Labels(label))
 	}
-	for _, o := range e.Outbounds {
-		tls := clientTLS(&o)
+	isForWaypoint := label == "" && e.Waypoint != ""
+	for _, o := range e.Ports() {
+		if !isForWaypoint {
+			o = cmp.Or(e.OutboundFor(o.Spec.Port, label), o)
+		}
+		tls := clientTLS(o)
 		if tls == nil {
 			continue
 		}
-		if isForWaypoint := label == "" && e.Waypoint != ""; o.Spec.HasCredentials() && o.Spec.AppLabel != label && !isForWaypoint {
+		if o.Spec.HasCredentials() && o.Spec.AppLabel != label && !isForWaypoint {
 			// Pods without the credentials open TLS too, and the service will likely
 			// refuse them. They must not send the calls in plain text.
 			tls.Mode, tls.CredentialName, tls.CaCertificates = networking.ClientTLSSettings_SIMPLE, "", systemCAs
@@ -176,11 +169,11 @@ func clientTLS(o *plan.Outbound) *networking.ClientTLSSettings {
 	if !o.Spec.OriginatesTLS() {
 		return &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_DISABLE}
 	}
-	name := cmp.Or(t.SNI, o.Spec.ExternalServiceName)
+	name := o.Spec.ServerName()
 	tls := &networking.ClientTLSSettings{
 		Mode: networking.ClientTLSSettings_SIMPLE, Sni: name, SubjectAltNames: []string{name}, CredentialName: t.CredentialName,
 	}
-	if t.Mode == intent.TLSMutual {
+	if o.Spec.HasClientCertificate() {
 		tls.Mode = networking.ClientTLSSettings_MUTUAL
 	}
 	switch {

@@ -38,6 +38,8 @@ func checkExternalService(t testing.TB, set *state.Set, resources []resource.Con
 		for _, rule := range rules {
 			tls := tlsAtPort(rule, uint32(o.Port))
 			switch {
+			case o.EgressGateway && o.AppLabel != "":
+				checkEgress(t, resources, spec, tlsOfApp(resources, entry.Namespace, rule, o), o)
 			case o.EgressGateway:
 				checkEgress(t, resources, spec, tls, o)
 			case o.OriginatesTLS() && (tls == nil || !slices.Equal(tls.SubjectAltNames, []string{tls.Sni}) || tls.CaCertificates == "" && tls.CredentialName == ""):
@@ -74,6 +76,34 @@ func tlsAtPort(rule *networking.DestinationRule, port uint32) *networking.Client
 	return nil
 }
 
+// tlsOfApp returns the TLS settings of the subset to which the calls of an outbound's pods are routed, or nil.
+func tlsOfApp(resources []resource.Config, namespace string, rule *networking.DestinationRule, o *intent.OutboundSpec) *networking.ClientTLSSettings {
+	var tls *networking.ClientTLSSettings
+	follow := func(port uint32, labels map[string]string, to *networking.Destination) {
+		if key, value := intent.SplitLabel(o.AppLabel); tls == nil && port == uint32(o.Port) && labels[key] == value {
+			tls = rule.Subsets[slices.IndexFunc(rule.Subsets, func(s *networking.Subset) bool { return s.Name == to.Subset })].TrafficPolicy.Tls
+		}
+	}
+	for _, r := range resources {
+		routes, ok := r.Spec.(*networking.VirtualService)
+		if !ok || r.Namespace != namespace || routes.Hosts[0] != rule.Host {
+			continue
+		}
+		for _, route := range routes.Http {
+			if len(route.Route) > 0 {
+				follow(route.Match[0].Port, route.Match[0].SourceLabels, route.Route[0].Destination)
+			}
+		}
+		for _, route := range routes.Tls {
+			follow(route.Match[0].Port, route.Match[0].SourceLabels, route.Route[0].Destination)
+		}
+		for _, route := range routes.Tcp {
+			follow(route.Match[0].Port, route.Match[0].SourceLabels, route.Route[0].Destination)
+		}
+	}
+	return tls
+}
+
 // checkEgress checks that calls to one port of an external host go through the egress
 // gateway, which must have one object of each kind for them.
 func checkEgress(t testing.TB, resources []resource.Config, entry *networking.ServiceEntry, tls *networking.ClientTLSSettings, o *intent.OutboundSpec) {
@@ -99,13 +129,13 @@ func checkEgress(t testing.TB, resources []resource.Config, entry *networking.Se
 				found["ServiceEntry"]++
 			}
 		case *networking.DestinationRule:
-			if spec.Host == tls.Sni && o.TLS != nil {
+			if spec.Host == tls.Sni && o.OriginatesTLS() {
 				found["DestinationRule"]++
 			}
 		}
 	}
 	want := map[string]int{"Gateway": 1, "VirtualService": 1, "ServiceEntry": 1}
-	if o.TLS != nil {
+	if o.OriginatesTLS() {
 		want["DestinationRule"] = 1
 	}
 	if fmt.Sprint(found) != fmt.Sprint(want) {

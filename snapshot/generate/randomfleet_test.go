@@ -140,10 +140,10 @@ func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 func withoutVIPs(t *testing.T, set *state.Set, cluster *intent.Object) []string {
 	t.Helper()
 	hosts := map[string]string{}
-	for in := range set.List(intent.KindInbound, "") {
-		vip := set.VIP(set.Host(in))
-		hosts[vip.V4.String()] = "v4 of " + set.Host(in)
-		hosts[vip.V6.String()] = "v6 of " + set.Host(in)
+	for o := range set.Exported() {
+		host := set.HostWithVIP(o)
+		hosts[set.VIP(host).V4.String()] = "v4 of " + host
+		hosts[set.VIP(host).V6.String()] = "v6 of " + host
 	}
 	resources, problems := clusterObjects(set, set.Get(cluster.Path))
 	var out []string

@@ -36,19 +36,37 @@ type Ambient struct {
 // IsServed reports whether ztunnel handles calls to the service's pods on this cluster.
 func (a *Ambient) IsServed() bool { return a.Plane.HasZtunnel() }
 
-// UsesAmbient reports whether a unit is a group that has ambient pods on a cluster.
+// UsesAmbient reports whether a unit says that a cluster has ambient pods: a group that places such an app
+// there, or a raw object that ztunnel needs. The latter counts even if no app is placed on the cluster.
 func UsesAmbient(set *state.Set, unit, cluster *intent.Object) bool {
-	spec, isGroup := unit.Spec.(*intent.GroupSpec)
-	return isGroup && set.MayUseAmbient() && slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool {
-		return set.DataPlane(unit.Path, p.App, cluster).HasZtunnel() && p.Choice().Includes(cluster)
-	})
+	if !set.MayUseAmbient() {
+		return false
+	}
+	isDefault := cluster.Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
+	switch spec := unit.Spec.(type) {
+	case *intent.GroupSpec:
+		return slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool {
+			return set.DataPlane(unit.Path, p.App, cluster).HasZtunnel() && p.Choice().Includes(cluster)
+		})
+	case *intent.IstioResourceSpec:
+		return IsForZtunnel(spec.Resource.Kind) && (isDefault || set.Get(unit.Path.Group()).Spec.(*intent.GroupSpec).DataPlane.HasZtunnel())
+	case *intent.GeneratorResultSpec:
+		return isDefault && slices.ContainsFunc(GeneratedObjects(unit), func(o RawObject) bool { return IsForZtunnel(o.Object.Kind) })
+	}
+	return false
 }
 
-// ValidateAmbient refuses a group with ambient pods on a cluster that would not enforce its intents.
+// IsForZtunnel reports whether istiod configures ztunnel from the objects of a kind. It reads them from the API server alone.
+func IsForZtunnel(kind string) bool {
+	return slices.Contains([]string{"AuthorizationPolicy", "PeerAuthentication", "ServiceEntry", "WorkloadEntry"}, kind)
+}
+
+// ValidateAmbient refuses a unit with ambient pods on a cluster that would not enforce its intents.
 func ValidateAmbient(set *state.Set, unit, cluster *intent.Object) error {
 	name := cluster.Path.ClusterName()
 	switch {
 	case !UsesAmbient(set, unit, cluster):
+	case unit.Kind() == intent.KindGeneratorResult: // a generator's objects must not prevent a write
 	case cluster.Spec.(*intent.ClusterSpec).Delivery == intent.DeliverXDS:
 		return intent.Errorf(intent.Invalid, "cluster %s would have ambient pods and delivery xds, but istiod reads the policies for ztunnel from the API server only: set its delivery to both or bundle", name)
 	case ReleaseOf(cluster) < firstAmbientRelease:

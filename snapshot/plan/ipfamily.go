@@ -55,7 +55,7 @@ func (f IPFamilies) canDial(addr netip.Addr) bool {
 	return f.V6
 }
 
-// virtualAddresses returns the virtual addresses of the global name on this cluster: one
+// virtualAddresses returns the virtual addresses of a host on this cluster: one
 // of each family that its proxies capture.
 //
 // istiod makes a service from each address of a ServiceEntry, so proxies listen on each,

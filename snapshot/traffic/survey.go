@@ -127,6 +127,9 @@ func (s *survey) addOutbound(unit *intent.Object) {
 			tls = spec.TLS.Mode
 		}
 		way.Routes = []response.Route{{Shares: []response.Share{{Weight: 100, Clusters: [][]string{}, TLS: tls}}}}
+		if reason := plan.CredentialRefusal(s.set, unit, s.set.Get(cluster)); reason != "" {
+			way.Possible, way.Problems = false, append(way.Problems, reason)
+		}
 		s.add(key, unit.Path, spec.Protocol, cluster, way)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -247,4 +248,54 @@ func TestAmbientBundles(t *testing.T) {
 		golden.remove(t, node)
 	}
 	s.Kubectl(t, "", append([]string{"get", "services", "-n", "shop"}, own...)...)
+}
+
+// TestOwnPoliciesReachZtunnel checks that ztunnel keeps the mesh-wide policies of a cluster through an import and
+// a hand-over, and gets a new one, although no app is placed on the cluster.
+func TestOwnPoliciesReachZtunnel(t *testing.T) {
+	t.Parallel()
+	node := meshwright.Start(t)
+	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
+	s := startSite(t, node, "a", 2)
+	s.addPod(t, "sidecar", "shop", "db", "db", map[string]string{"app": "db"})
+	s.restart(t, "db", true)
+	s.Kubectl(t, `
+{apiVersion: security.istio.io/v1, kind: PeerAuthentication, metadata: {name: default, namespace: istio-system}, spec: {mtls: {mode: STRICT}}}
+---
+{apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: ports, namespace: istio-system}, spec: {rules: [{to: [{operation: {ports: ["1", "2"]}}]}]}}
+---
+{apiVersion: networking.istio.io/v1, kind: DestinationRule, metadata: {name: db, namespace: shop}, spec: {host: db}}`, "apply", "-f", "-")
+	const web = "cluster.local/ns/shop/sa/web"
+	expect := func(when string, want map[string]bool) {
+		t.Helper()
+		wait.Until(t, "ztunnel's policies "+when, func() error {
+			z, err := proxy.FetchZtunnel(t.Context(), s.istiod.XDSAddr()) // it stays connected, which the hand-over sees
+			if err != nil {
+				return err
+			}
+			for name, call := range map[string]proxy.Call{"port 1": {From: web, Port: 1}, "port 2": {From: web, Port: 2}, "port 3": {From: web, Port: 3}, "plain text": {Port: 1}} {
+				if isAllowed, err := z.IsAllowed("db", call); err != nil || isAllowed != want[name] {
+					return fmt.Errorf("%s: allowed is %t (%v)", name, isAllowed, err)
+				}
+			}
+			return nil
+		})
+	}
+	expect("at the start", map[string]bool{"port 1": true, "port 2": true})
+
+	node.Run(t, "", "import", "edge/a", "--kubeconfig", s.Kubeconfig)
+	out := node.Run(t, "", "import", "hand-over", "edge/a", "--kubeconfig", s.Kubeconfig, "--istiod", s.istiod.MonitoringURL(), "--backup", filepath.Join(t.TempDir(), "backup.yaml"))
+	if strings.Count(out, "handed over") != 1 || !strings.Contains(out, "DestinationRule shop/db") {
+		t.Errorf("only the DestinationRule may be handed over:\n%s", out)
+	}
+	expect("after the hand-over", map[string]bool{"port 1": true, "port 2": true})
+
+	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2], dataPlane: ambient}}")
+	node.Put(t, "/v2/projects/imported/composite-apps/edge/v1/deployment-intent-groups/a/traffic-group-intents/shop/istio-resources/deny", `
+metadata: {name: deny}
+spec:
+  clusters: {clusters: [{clusterProvider: edge, cluster: a}]}
+  resource: {apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: deny, namespace: shop}, spec: {action: DENY, rules: [{to: [{operation: {ports: ["2"]}}]}]}}`)
+	s.install(t, node, func(string) {})
+	expect("with a new DENY", map[string]bool{"port 1": true})
 }

@@ -99,7 +99,7 @@ type Config struct {
 	// members of a store share it, as they do the next two. By default the store keeps
 	// its current values.
 	HostSuffix string
-	// VIPv4 and VIPv6 are the ranges of the virtual addresses of global names.
+	// VIPv4 and VIPv6 are the ranges of the virtual addresses of global names and outside hosts.
 	VIPv4, VIPv6 string
 
 	// OrchestratorURL has the URLs of orchestrators that are told when the node is ready

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/raftstore"
+	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 func (n *Node) openStore(context.Context) error {
@@ -15,6 +16,9 @@ func (n *Node) openStore(context.Context) error {
 	settings, err := c.settings()
 	if err != nil {
 		return err
+	}
+	if suffix := admission.PublicSuffix(settings.HostSuffix); suffix != "" {
+		n.log.Warn("--host-suffix is under a public suffix: a pod whose proxy does not know a global name asks public DNS, and sends its calls in plain text to the domain's owner; use a suffix under internal", "suffix", suffix)
 	}
 	rc := raftstore.DefaultConfig()
 	rc.Dir, rc.Addr, rc.Settings, rc.Logger, rc.Registerer = c.DataDir, c.RaftAddr, settings, log, n.registry

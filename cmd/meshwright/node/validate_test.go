@@ -48,6 +48,7 @@ func TestInvalidConfig(t *testing.T) {
 		"long debounce":      {func(c *Config) { c.DebounceMax = time.Minute }, "--debounce-max"},
 		"public profiles":    {func(c *Config) { c.PprofAddr, c.Insecure = ":6060", true }, "--pprof-addr"},
 		"log key alone":      {func(c *Config) { c.FluentdSharedKeyFile = "key" }, "--fluentd-endpoint"},
+		"istiod's range":     {func(c *Config) { c.VIPv6 = "2001:2::/64" }, "--vip-v6"},
 		"range":              {func(c *Config) { c.VIPv4 = "240.241.0.0" }, "--vip-v4"},
 		"narrow range":       {func(c *Config) { c.VIPv6 = "2001:2::/120" }, "--vip-v6"},
 		"suffix":             {func(c *Config) { c.HostSuffix = "-" }, "--host-suffix"},

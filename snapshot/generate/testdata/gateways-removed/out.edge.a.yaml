@@ -320,8 +320,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/*
     when:
     - key: connection.sni
       values:

@@ -70,13 +70,19 @@ spec:
   exportTo:
   - .
   host: api.example.com
+  subsets:
+  - name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
   trafficPolicy:
     portLevelSettings:
     - port:
         number: 8080
       tls:
         mode: ISTIO_MUTUAL
-        sni: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
+        sni: refused.egress.meshwright
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -142,6 +148,8 @@ spec:
   http:
   - match:
     - port: 8080
+      sourceLabels:
+        app: cart
     rewrite:
       authority: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
     route:
@@ -149,6 +157,11 @@ spec:
         host: api.example.com
         port:
           number: 8080
+        subset: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
+  - directResponse:
+      status: 403
+    match:
+    - port: 8080
 ---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
@@ -164,8 +177,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/*
     when:
     - key: connection.sni
       values:

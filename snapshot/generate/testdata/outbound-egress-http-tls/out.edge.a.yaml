@@ -204,8 +204,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/cart
     when:
     - key: connection.sni
       values:

@@ -4,6 +4,7 @@ spec: {}
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
 spec:
   namespace: shop
+  serviceAccounts: {cart: cart}
   placements:
     - app: cart
       clusters:

@@ -17,6 +17,7 @@ spec: {}
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
 spec:
   app: cart
+  appLabel: app=cart
   externalServiceName: db.example.com
   port: 5432
   protocol: TCP

@@ -18,6 +18,7 @@ spec: {}
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
 spec:
   app: cart
+  appLabel: app=cart
   externalServiceName: api.example.com
   port: 443
   protocol: TLS

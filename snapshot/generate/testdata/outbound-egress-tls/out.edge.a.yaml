@@ -70,13 +70,19 @@ spec:
   exportTo:
   - .
   host: api.example.com
+  subsets:
+  - name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
+    trafficPolicy:
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
   trafficPolicy:
     portLevelSettings:
     - port:
         number: 443
       tls:
         mode: ISTIO_MUTUAL
-        sni: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
+        sni: refused.egress.meshwright
 ---
 apiVersion: networking.istio.io/v1
 kind: Gateway
@@ -123,6 +129,34 @@ spec:
         port:
           number: 443
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - api.example.com
+  tls:
+  - match:
+    - port: 443
+      sniHosts:
+      - api.example.com
+      sourceLabels:
+        app: cart
+    route:
+    - destination:
+        host: api.example.com
+        port:
+          number: 443
+        subset: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
+---
 apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
@@ -137,8 +171,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/*
     when:
     - key: connection.sni
       values:

@@ -200,11 +200,7 @@ metadata:
 spec:
   action: DENY
   rules:
-  - from:
-    - source:
-        notNamespaces:
-        - bank
-    when:
+  - when:
     - key: connection.sni
       values:
       - mw-shop-other-api-egress-gke55rjwkkenhuf7.egress.meshwright
@@ -383,8 +379,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/*
     when:
     - key: connection.sni
       values:
@@ -500,8 +496,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/*
     when:
     - key: connection.sni
       values:

@@ -21,6 +21,8 @@ metadata:
   name: mw-shop-prod-pay-a43fa6qdozpi5zle
   namespace: shop
 spec:
+  addresses:
+  - 240.241.0.1
   exportTo:
   - .
   hosts:

@@ -1171,7 +1171,7 @@ spec:
   - from:
     - source:
         principals:
-        - cluster.local/ns/shop/sa/*
+        - cluster.local/ns/shop/sa/near
     to:
     - operation:
         ports:

@@ -1412,8 +1412,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/near
     when:
     - key: connection.sni
       values:

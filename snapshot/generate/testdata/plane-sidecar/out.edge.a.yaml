@@ -1045,8 +1045,8 @@ spec:
   rules:
   - from:
     - source:
-        notNamespaces:
-        - shop
+        notPrincipals:
+        - cluster.local/ns/shop/sa/near
     when:
     - key: connection.sni
       values:

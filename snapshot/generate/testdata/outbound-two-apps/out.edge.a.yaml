@@ -1,0 +1,148 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-guest,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bank-guest-x5dgvbw5hjmqws4h
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - bank.example.com
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+    targetPort: 443
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-guest,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bank-guest-x5dgvbw5hjmqws4h
+  namespace: shop
+spec:
+  exportTo:
+  - shop
+  host: bank.example.com
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 80
+      tls:
+        caCertificates: system
+        mode: SIMPLE
+        sni: bank.example.com
+        subjectAltNames:
+        - bank.example.com
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-guest,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-bank-pay-selected-widn7rioi7hjrlwz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: bank.example.com
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 80
+      tls:
+        credentialName: pay
+        mode: MUTUAL
+        sni: bank.example.com
+        subjectAltNames:
+        - bank.example.com
+  workloadSelector:
+    matchLabels:
+      app: pay
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/db1
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db1-ihs2o2fr56shu5qt
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - .
+  hosts:
+  - db1.example.com
+  ports:
+  - name: tcp-5432
+    number: 5432
+    protocol: TCP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/db2
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db2-pxx3ypwlkerag6ff
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.2
+  exportTo:
+  - .
+  hosts:
+  - db2.example.com
+  ports:
+  - name: tcp-5432
+    number: 5432
+    protocol: TCP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps-pay,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/maps-web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-maps-pay-owr53bf5t3gom5b5
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - maps.example.com
+  ports:
+  - name: tls-443
+    number: 443
+    protocol: TLS
+  resolution: DNS

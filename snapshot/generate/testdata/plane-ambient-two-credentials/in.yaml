@@ -1,0 +1,20 @@
+# A waypoint has one client certificate for a port, and only its owner may use it.
+anchor: /v2/cluster-providers/edge/clusters/a
+spec: {dataPlane: ambient}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  serviceAccounts: {pay: pay, web: web}
+  placements:
+    - {app: pay, clusters: [{clusterProvider: edge, cluster: a}]}
+    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+spec: {}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-pay
+spec: {app: pay, appLabel: app=pay, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: pay}}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/bank-web
+spec: {app: web, appLabel: app=web, externalServiceName: bank.example.com, port: 80, protocol: HTTP, egressGateway: true, tls: {mode: MUTUAL, credentialName: web}}
