@@ -114,9 +114,9 @@ spec:
   trustDomain: %s
   authorities: [%[1]s.edge.example]
   gateways:
-    - { name: istio-eastwestgateway, role: eastwest, selector: { istio: eastwestgateway }, addresses: [%[5]s] }
-    - { name: istio-ingressgateway, role: ingress, selector: { istio: ingressgateway }, addresses: [%s] }
-    - { name: istio-egressgateway, role: egress, selector: { istio: egressgateway } }
+    - { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] }
+    - { name: istio-ingressgateway, role: ingress, addresses: [%s] }
+    - { name: istio-egressgateway, role: egress }
 `, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP)
 }
 
