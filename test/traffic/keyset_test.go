@@ -1,0 +1,57 @@
+package traffic
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestIssuerKeys has an issuer on the hub's machine, which the cluster can never reach.
+func TestIssuerKeys(t *testing.T) {
+	t.Parallel()
+	m, issuer := mesh.New(t, "--jwks-networks", "127.0.0.0/8", "--jwks-refresh-interval", "1s"), accesstest.NewIssuer(t)
+	a := m.Cluster(t, "a")
+	a.Service(t, "catalog")
+	catalog := a.Pod(t, mesh.PodConfig{App: "catalog", ServiceAccount: "frontend"})
+	expect := func(status int, path, token string) {
+		t.Helper()
+		catalog.Expect(t, status, "GET", mesh.Expand(t, "http://catalog.${NS}.svc.cluster.local:8080"+path), "Authorization: Bearer "+token)
+	}
+	expectProblems := func(want string) {
+		t.Helper()
+		mesh.Await(t, "the problems in the status", func() error {
+			var status response.IntentStatus
+			m.Hub.Get(t, mesh.Expand(t, inboundPath("catalog"))+"/status", &status)
+			if problems := status.Clusters[0].Problems; (len(problems) > 0) != (want != "") || !strings.Contains(fmt.Sprint(problems), want) {
+				return fmt.Errorf("they are %v, want %q", problems, want)
+			}
+			return nil
+		})
+	}
+	m.Apply(t, groupDoc("", "catalog a", "frontend a")+clientDoc("catalog", "frontend")+
+		inboundDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, protocol: HTTP, jwt: [{issuer: %q, jwksUri: "%[1]s/keys"}]`, issuer.URL)))
+	first := issuer.Token("ann")
+	expect(http.StatusUnauthorized, "/", "forged."+first)
+	expect(http.StatusOK, "/", first)
+
+	issuer.Rotate()
+	second := issuer.Token("ann")
+	expect(http.StatusOK, "/", second)
+	expect(http.StatusUnauthorized, "/", first)
+
+	issuer.SetBroken(true)
+	expectProblems("can't be fetched from its jwksUri: it answers with status 404. The last good keys stay in use")
+	a.RestartIstiod(t)
+	// The 403 shows that the proxy has its configuration from the new istiod.
+	m.Apply(t, accessPointDoc("catalog", "frontend", "no-admin", "action: DENY, url: [/admin], access: ['*']"))
+	expect(http.StatusForbidden, "/admin", second)
+	expect(http.StatusOK, "/", second)
+
+	issuer.SetBroken(false)
+	expectProblems("")
+}

@@ -1,0 +1,40 @@
+package traffic
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestServerIdentity lets a workload with another service account answer behind the gateway.
+func TestServerIdentity(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "catalog")
+	impostor, frontend := a.Pod(t, mesh.PodConfig{App: "catalog", ServiceAccount: "impostor"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
+	urls := []string{mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080"), mesh.Expand(t, "http://catalog.${NS}.svc.cluster.local:8080")}
+
+	intents := groupDoc("", "catalog a", "frontend b") + inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP") + clientDoc("catalog", "frontend")
+	m.Apply(t, intents)
+	for _, url := range urls {
+		frontend.Expect(t, http.StatusOK, "GET", url)
+	}
+
+	named := groupDoc("serviceAccounts: {catalog: catalog}", "catalog a", "frontend b")
+	m.Apply(t, named)
+	for _, url := range urls {
+		frontend.Expect(t, http.StatusServiceUnavailable, "GET", url)
+		frontend.Call("GET", url+"/secret")
+	}
+	if got := impostor.Received("/secret"); len(got) > 0 {
+		t.Errorf("the impostor has received %d calls", len(got))
+	}
+
+	impostor.Delete(t)
+	a.Pod(t, mesh.PodConfig{App: "catalog"})
+	for _, url := range urls {
+		frontend.Expect(t, http.StatusOK, "GET", url)
+	}
+}

@@ -1,0 +1,53 @@
+package traffic
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestUnknownTargetPort has a Service that maps its ports, and intents that don't say so. Its second
+// port has the number to which the first one leads.
+func TestUnknownTargetPort(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	a.Gateway(t, "ingress")
+	a.Service(t, "orders", mesh.Port{Name: "http", Port: 80, TargetPort: 8080}, mesh.Port{Name: "http-admin", Port: 8080, TargetPort: 9090})
+	a.Pod(t, mesh.PodConfig{App: "orders"})
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+	first, second := mesh.Expand(t, "http://orders.${NS}.svc.cluster.local/"), mesh.Expand(t, "http://orders.${NS}.svc.cluster.local:8080/")
+	orders := func(fields string) string {
+		return inboundDoc("orders", "orders", `port: 80, protocol: HTTP, externalSupport: true, externalName: "${NS}.example.com", `+fields)
+	}
+	expectWarning := func(output, want string) {
+		t.Helper()
+		if !strings.Contains(output, want) {
+			t.Errorf("the write does not warn that %s:\n%s", want, output)
+		}
+	}
+
+	m.Apply(t, groupDoc("", "orders a", "web a")+orders("")+clientDoc("orders", "web")+
+		accessPointDoc("orders", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
+	web.Expect(t, http.StatusForbidden, "DELETE", first)
+	web.Expect(t, http.StatusOK, "GET", first)
+	m.Outside(t, "").Expect(t, http.StatusOK, "GET", "http://"+a.IngressIP+"/", mesh.Expand(t, "Host: ${NS}.example.com"))
+
+	// The access point for PUT shows when the proxy has the write.
+	expectWarning(m.Apply(t, orders("ports: [{port: 8080, protocol: HTTP}]")+
+		accessPointDoc("orders", "web", "no-put", "action: DENY, url: ['*'], access: [PUT], ports: [80]")), "it also applies to ports 8080")
+	web.Expect(t, http.StatusForbidden, "PUT", first)
+	web.Expect(t, http.StatusForbidden, "PUT", second)
+
+	m.Apply(t, orders("targetPort: 8080, ports: [{port: 8080, protocol: HTTP, targetPort: 9090}]"))
+	web.Expect(t, http.StatusOK, "PUT", second)
+	web.Expect(t, http.StatusForbidden, "PUT", first)
+
+	expectWarning(m.Apply(t, orders("")+accessPointDoc("orders", "web", "read", "action: ALLOW, url: ['*'], access: [GET], ports: [80]")), "calls to ports 80 are refused if")
+	web.Expect(t, http.StatusForbidden, "GET", first)
+	web.Expect(t, http.StatusForbidden, "GET", second)
+	m.Apply(t, orders("targetPort: 8080"))
+	web.Expect(t, http.StatusOK, "GET", first)
+}
