@@ -20,17 +20,14 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// symptom is a section of docs/troubleshooting.md, or a row of one of its tables. It has one
-// of provoke, provokedBy and unprovoked.
+// symptom is a section of docs/troubleshooting.md, or a row of one of its tables. It has
+// either provoke or provokedBy.
 type symptom struct {
 	section, row string // the heading, and the first cell of the row
 
 	provoke    func(*testing.T) // causes it with the program, and checks the page's promises
 	provokedBy string           // the folder and name of a test that needs more than the program
-	unprovoked string           // why no test can cause it
 }
-
-const needsEnvoy = "only a real Envoy shows it, and no test runs one"
 
 var symptoms = []symptom{
 	{section: "istiod does not start, or does not become ready", provokedBy: "test TestUnreachableConfigSource"},
@@ -45,10 +42,10 @@ var symptoms = []symptom{
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
 
 	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
-	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", unprovoked: needsEnvoy},
-	{section: "It is acknowledged, and the call still fails", row: "`503 UH`", unprovoked: needsEnvoy},
-	{section: "It is acknowledged, and the call still fails", row: "`503 UF`", unprovoked: needsEnvoy},
-	{section: "It is acknowledged, and the call still fails", row: "the host can't be resolved", unprovoked: needsEnvoy},
+	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", provokedBy: "test/traffic TestSymptoms"},
+	{section: "It is acknowledged, and the call still fails", row: "`503 UH`", provokedBy: "test/traffic TestSymptoms"},
+	{section: "It is acknowledged, and the call still fails", row: "`503 UF`", provokedBy: "test/traffic TestSymptoms"},
+	{section: "It is acknowledged, and the call still fails", row: "the host can't be resolved", provokedBy: "test/traffic TestSymptoms"},
 
 	{section: "A relay does not become ready", row: "the relay has no certificate", provoke: provokeMissingCertificate},
 	{section: "A relay does not become ready", row: "the hub refuses the join token", provoke: provokeUsedToken},
@@ -115,7 +112,7 @@ func TestTroubleshootingIsCovered(t *testing.T) {
 		if _, exists := isRequired[e]; !exists {
 			t.Errorf("the page does not have %q", e)
 		}
-		isRequired[e] = s.provoke == nil && s.provokedBy == "" && s.unprovoked == ""
+		isRequired[e] = s.provoke == nil && s.provokedBy == ""
 		if folder, name, ok := strings.Cut(s.provokedBy, " "); ok && !hasTest(t, folder, name) {
 			t.Errorf("%q: %s has no test %s", e, folder, name)
 		}

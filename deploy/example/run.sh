@@ -7,8 +7,7 @@ data=${DATA_DIR:-./data}
 log=$data/log.json
 
 mkdir -p "$data"
-# Each cluster's istiod connects to an address of its own: 127.0.0.2 is edge/shop-1.
-"$binary" server --data-dir "$data" --xds-addr 127.0.0.1:15010,127.0.0.2:15010,127.0.0.3:15010 >"$log" 2>&1 &
+"$binary" server --data-dir "$data" >"$log" 2>&1 &
 node=$!
 trap 'kill "$node" 2>/dev/null || true; wait "$node" 2>/dev/null || true' EXIT
 trap 'exit 0' INT TERM
@@ -44,9 +43,9 @@ Change the port in $here/fleet.yaml, preview the change, and apply it:
   $command apply -f $here/fleet.yaml --dry-run
   $command apply -f $here/fleet.yaml
 
-Connect a real istiod for each cluster (building istiod takes a few minutes):
+Send real calls through both clusters (on Linux, as root):
 
-  make run-istiods
+  make demo
 
 docs/quickstart.md explains each step. The log is in $log. Ctrl-C stops the node.
 EOT

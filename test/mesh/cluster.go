@@ -7,6 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
@@ -21,6 +24,8 @@ type ClusterConfig struct {
 	EastWestIP   string // default: a free address
 	IngressIP    string // default: a free address
 	ConfigSource string // of istiod; default: the hub, at NAME.edge.example
+
+	hasRecord bool // The hub knows the cluster already.
 }
 
 // standardClusters are those that [Mesh.Cluster] knows by name.
@@ -38,7 +43,8 @@ type Cluster struct {
 	mesh      *Mesh
 	wanIP     string
 	istiod    *process.Process
-	proxy     map[string]any // meshConfig.defaultConfig
+	discovery corev1.Container // of istiod, as its chart has it
+	proxy     map[string]any   // meshConfig.defaultConfig
 	podCount  atomic.Int64
 	startOnce sync.Once
 	isStarted bool
@@ -85,10 +91,30 @@ func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
 	return c
 }
 
+// StartCluster starts the cluster edge/NAME, which the hub knows already. Its record must have the
+// network NAME, the authority NAME.edge.example, and an east-west gateway with an IPv4 address.
+func (m *Mesh) StartCluster(t testing.TB, name string) *Cluster {
+	t.Helper()
+	record := m.readRecord(t, name)
+	return m.AddCluster(t, ClusterConfig{
+		Name: name, Region: record.Region, Zone: record.Zone, TrustDomain: record.TrustDomain,
+		EastWestIP: record.Gateway(intent.EastWest).Addresses[0], hasRecord: true,
+	})
+}
+
+func (m *Mesh) readRecord(t testing.TB, name string) *intent.ClusterSpec {
+	t.Helper()
+	var record struct{ Spec *intent.ClusterSpec }
+	m.Hub.Get(t, string(intent.ClusterPath("edge", name)), &record)
+	return record.Spec
+}
+
 func (c *Cluster) start(t testing.TB) {
 	t.Helper()
 	c.mesh.AddName(t, c.Name+".edge.example", c.mesh.HubIP)
-	c.mesh.Apply(t, c.Record())
+	if !c.hasRecord {
+		c.mesh.Apply(t, c.Record())
+	}
 	c.Host = newHost(t, nodeIP)
 	runInRoot(t, fmt.Sprintf(`ip link add %s master %s up type veth peer wan netns %[1]s
 		ip route replace %[4]s via %[3]s; ip route replace %[5]s via %[3]s`, c.netns, c.mesh.bridge(), c.wanIP, c.EastWestIP, c.IngressIP))

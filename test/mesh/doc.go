@@ -6,7 +6,8 @@
 // object whose status the test writes. Echo servers and callers are goroutines of the test, with
 // sockets in the pod's namespace. Clusters reach each other only at their gateways.
 //
-// Istio has its defaults, the settings that Meshwright ships, and those of upstreamEnvoyEnv.
+// istiod and the gateways have the settings that Istio's charts render from the output of
+// `meshwright cluster values`, and from upstreamEnvoySettings.
 //
 // The tests need root. [Main] runs them in namespaces of their own, which have no route out and
 // leave nothing behind.

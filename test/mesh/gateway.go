@@ -1,12 +1,13 @@
 package mesh
 
 import (
-	"fmt"
 	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Gateway returns the pod of the cluster's gateway with the role eastwest, ingress or egress, and starts it at
-// its first use. The gateway has the names, labels and ports that Istio's chart gives it.
+// its first use. Istio's chart makes its Service, labels and variables from the values for the cluster's record.
 func (c *Cluster) Gateway(t testing.TB, role string) *Pod {
 	t.Helper()
 	c.mu.Lock()
@@ -21,21 +22,23 @@ func (c *Cluster) Gateway(t testing.TB, role string) *Pod {
 
 func (c *Cluster) startGateway(t testing.TB, role string) *Pod {
 	t.Helper()
-	name := "istio-" + role + "gateway"
-	labels := map[string]string{"app": name, "istio": role + "gateway"}
-	spec := map[string]any{"selector": map[string]string{"app": name, "istio": role + "gateway"}, "ports": []Port{{"http2", 80, 80}, {"https", 443, 443}}}
-	var env []string
-	switch role {
-	case "eastwest":
-		labels["topology.istio.io/network"] = c.Name
-		spec["ports"], spec["externalIPs"] = []Port{{"tls", 15443, 15443}}, []string{c.EastWestIP}
-		env = append(env, "ISTIO_META_REQUESTED_NETWORK_VIEW="+c.Name)
-	case "ingress":
-		spec["externalIPs"], spec["externalTrafficPolicy"] = []string{c.IngressIP}, "Local"
+	gateway := c.mesh.readRecord(t, c.Name).Gateway(intent.GatewayRole(role))
+	if gateway == nil {
+		t.Fatalf("the record of %s has no gateway with the role %s", c.Name, role)
 	}
-	c.Apply(t, fmt.Sprintf("{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: istio-system, labels: %s}, spec: %s}", name, toJSON(t, labels), toJSON(t, spec)))
-	pod := c.createPod(t, PodConfig{Namespace: "istio-system", App: name, Labels: labels})
-	pod.startProxy(t, "router", env...)
+	// External IPs stand in for a load balancer, which passes on the addresses of outside callers.
+	var settings []string
+	switch gateway.Role {
+	case intent.EastWest:
+		settings = []string{"service.externalIPs={" + c.EastWestIP + "}"}
+	case intent.Ingress:
+		settings = []string{"service.externalIPs={" + c.IngressIP + "}", "service.externalTrafficPolicy=Local"}
+	}
+	chart := renderChart(t, "gateway", c.values(t, "--gateway", gateway.Name), settings, "service.yaml", "deployment.yaml")
+	c.Apply(t, chart["Service"])
+	template := podTemplate(t, chart["Deployment"])
+	pod := c.createPod(t, PodConfig{Namespace: "istio-system", App: template.Labels["app"], ServiceAccount: template.Spec.ServiceAccountName, Labels: template.Labels})
+	pod.startProxy(t, "router", literalEnv(template.Spec.Containers[0])...)
 	pod.SetReady(t, true)
 	return pod
 }

@@ -9,15 +9,15 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// upstreamEnvoyEnv is the whole difference to a user's istiod, with the lack of a default provider of
-// metrics. Upstream Envoy does not have these filters of Istio's own proxy.
-var upstreamEnvoyEnv = []string{"PILOT_ENABLE_METADATA_EXCHANGE=false", "PILOT_ENABLE_ALPN_FILTER=false"}
+// upstreamEnvoySettings are the whole difference to a user's istiod chart. They turn off the three
+// filters of Istio's own proxy that upstream Envoy does not have.
+var upstreamEnvoySettings = []string{"env.PILOT_ENABLE_METADATA_EXCHANGE=false", "env.PILOT_ENABLE_ALPN_FILTER=false", "telemetry.enabled=false"}
 
 // IstioFile returns the path of a file in the source of the Istio release that the tests use.
 func IstioFile(t testing.TB, name string) string {
@@ -29,37 +29,29 @@ func IstioFile(t testing.TB, name string) string {
 	return filepath.Join(strings.TrimSpace(string(dir)), name)
 }
 
-// installIstio gives the cluster a CA below the mesh's root, and starts istiod.
+// installIstio gives the cluster a CA below the mesh's root, and starts istiod as its chart would.
 func (c *Cluster) installIstio(t testing.TB) {
 	t.Helper()
 	c.Run(t, fmt.Sprintf(`mkdir -p etc/cacerts; cd etc/cacerts; cp %s/root-cert.pem .
 		%s -subj /O=%s -CA root-cert.pem -CAkey %[1]s/root-key.pem -keyout ca-key.pem -out ca-cert.pem
 		cat ca-cert.pem root-cert.pem >cert-chain.pem`, c.mesh.dir, makeCertificate, c.Name))
 	c.writeFile(t, "bootstrap.json", testfile.Read(t, IstioFile(t, "tools/packaging/common/envoy_bootstrap.json")))
+	chart := renderChart(t, "istio-control/istio-discovery", c.values(t, "--config-source", strings.TrimPrefix(c.ConfigSource, "xds://")),
+		upstreamEnvoySettings, "configmap.yaml", "deployment.yaml")
+	meshConfig := fromYAML[corev1.ConfigMap](t, chart["ConfigMap"]).Data["mesh"]
+	c.writeFile(t, "mesh", meshConfig)
+	c.proxy = fromYAML[struct{ DefaultConfig map[string]any }](t, meshConfig).DefaultConfig
+	c.discovery = podTemplate(t, chart["Deployment"]).Spec.Containers[0]
 	c.startIstiod(t)
 	c.WaitForIstiod(t)
 }
 
 func (c *Cluster) startIstiod(t testing.TB) {
 	t.Helper()
-	var values struct {
-		MeshConfig map[string]any
-		Env        map[string]string
-	}
-	if err := yaml.Unmarshal([]byte(testfile.Read(t, repository.Path(t, "deploy/istiod/mesh.yaml"))), &values); err != nil {
-		t.Fatal(err)
-	}
-	values.MeshConfig["trustDomain"] = c.TrustDomain
-	values.MeshConfig["configSources"] = []map[string]string{{"address": c.ConfigSource}, {"address": "k8s://"}}
-	c.proxy, _ = values.MeshConfig["defaultConfig"].(map[string]any)
-	c.writeFile(t, "mesh", toJSON(t, values.MeshConfig))
-
 	// Nothing injects sidecars, so istiod has no webhooks to patch.
-	env := append([]string{"CLUSTER_ID=" + c.Name, "POD_NAME=istiod", "VALIDATION_WEBHOOK_CONFIG_NAME=", "INJECTION_WEBHOOK_CONFIG_NAME="}, upstreamEnvoyEnv...)
-	for name, value := range values.Env {
-		env = append(env, name+"="+value)
-	}
-	c.istiod = c.Host.start(t, repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod")+" discovery --kubeconfig kubeconfig --meshConfig mesh", env...)
+	env := append(literalEnv(c.discovery), "POD_NAME=istiod", "VALIDATION_WEBHOOK_CONFIG_NAME=", "INJECTION_WEBHOOK_CONFIG_NAME=")
+	command := repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod") + " " + strings.Join(c.discovery.Args, " ")
+	c.istiod = c.Host.start(t, command+" --kubeconfig kubeconfig --meshConfig mesh", env...)
 }
 
 // RestartIstiod kills istiod and starts it again. It does not wait until istiod is ready.

@@ -15,11 +15,25 @@ import (
 
 const apiServerURL = "https://" + nodeIP + ":6443"
 
-// kubeconfig is the administrator's. The API server can be reached only inside the cluster.
+// kubeconfig is the administrator's, for programs inside the cluster.
 const kubeconfig = `{"apiVersion": "v1", "kind": "Config", "current-context": "cluster",
   "clusters": [{"name": "cluster", "cluster": {"server": "` + apiServerURL + `", "insecure-skip-tls-verify": true}}],
   "users": [{"name": "admin", "user": {"token": "admin"}}],
   "contexts": [{"name": "cluster", "context": {"cluster": "cluster", "user": "admin"}}]}`
+
+// Kubeconfig returns a kubeconfig for programs on the wide-area network. It has a context for each
+// cluster, with the cluster's name.
+func (m *Mesh) Kubeconfig() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var clusters, contexts []string
+	for name, c := range m.clusters {
+		clusters = append(clusters, fmt.Sprintf(`{name: %s, cluster: {server: "https://%s:6443", insecure-skip-tls-verify: true}}`, name, c.wanIP))
+		contexts = append(contexts, fmt.Sprintf("{name: %s, context: {cluster: %[1]s, user: admin}}", name))
+	}
+	return fmt.Sprintf("apiVersion: v1\nkind: Config\nusers: [{name: admin, user: {token: admin}}]\nclusters: [%s]\ncontexts: [%s]\n",
+		strings.Join(clusters, ", "), strings.Join(contexts, ", "))
+}
 
 // startKubernetes starts the parts of Kubernetes that calls need, and installs Istio's CRDs.
 func (c *Cluster) startKubernetes(t testing.TB) {

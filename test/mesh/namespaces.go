@@ -8,7 +8,6 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
-	"testing"
 )
 
 // insideVariable is set only for the process inside the namespaces.
@@ -17,8 +16,8 @@ const insideVariable = "TEST_MESH_INSIDE"
 // runDir is a file system in memory for all files of the meshes.
 const runDir = "/run/mesh"
 
-// Main runs the tests in network, mount and PID namespaces of their own, and returns the exit code.
-func Main(m *testing.M) int {
+// Main runs the tests of a [testing.M] in network, mount and PID namespaces of their own, and returns the exit code.
+func Main(m interface{ Run() int }) int {
 	if os.Getenv(insideVariable) != "" {
 		if err := setUpMachine(); err != nil {
 			fmt.Println("set up the namespaces:", err)
@@ -46,7 +45,7 @@ func checkPrerequisites() (missing []error) {
 	if os.Geteuid() != 0 {
 		missing = append(missing, errors.New("network namespaces need root"))
 	}
-	for program := range strings.FieldsSeq("ip iptables nsenter setpriv openssl etcd kube-apiserver kube-controller-manager kube-proxy kubectl coredns pilot-agent envoy") {
+	for program := range strings.FieldsSeq("ip iptables nsenter setpriv openssl etcd kube-apiserver kube-controller-manager kube-proxy kubectl helm coredns pilot-agent envoy") {
 		if _, err := exec.LookPath(program); err != nil {
 			missing = append(missing, fmt.Errorf("%s is not on the PATH: `make install-mesh` installs it", program))
 		}

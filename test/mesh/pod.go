@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -179,6 +181,19 @@ func (p *Pod) Delete(t testing.TB) {
 		p.agent.Kill()
 	}
 	p.Cluster.mustRequest(t, http.MethodDelete, p.path()+"?gracePeriodSeconds=0", "")
+}
+
+// FollowDeletion waits until somebody deletes the Pod object, and then ends the pod as a kubelet would.
+// The pod must have a sidecar.
+func (p *Pod) FollowDeletion() {
+	for range time.Tick(500 * time.Millisecond) {
+		body, err := p.Cluster.request(http.MethodGet, p.path(), "")
+		if bytes.Contains(body, []byte(`"deletionTimestamp"`)) || err != nil && bytes.Contains(body, []byte(`"NotFound"`)) {
+			p.agent.Kill()
+			_, _ = p.Cluster.request(http.MethodDelete, p.path()+"?gracePeriodSeconds=0", "") // A forced deletion has left no object.
+			return
+		}
+	}
 }
 
 // Admin returns a page of Envoy's admin interface, such as clusters or config_dump.

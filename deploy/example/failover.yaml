@@ -1,0 +1,15 @@
+# A change to fleet.yaml: the catalog runs in both clusters. The frontend calls the
+# one in its own cluster, and fails over to the other.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  serviceAccounts:
+    catalog: catalog
+  placements:
+    - app: catalog
+      clusters:
+        - {clusterProvider: edge, cluster: shop-1}
+        - {clusterProvider: edge, cluster: shop-2}
+    - app: frontend
+      clusters:
+        - {clusterProvider: edge, cluster: shop-2}

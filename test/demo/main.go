@@ -1,0 +1,105 @@
+// Command demo starts the two clusters of deploy/example/fleet.yaml, and then a shell in their
+// namespaces. `make demo` runs it, and docs/quickstart.md has commands to try. Arguments name another
+// command than the shell. Everything ends with that command.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/test/mesh"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+const catalogURL = "http://catalog.shop.mesh.internal:8080/items"
+
+const welcome = `
+The frontend in shop-2 now calls the catalog in shop-1. Try these in this shell:
+
+  meshwright status
+  kubectl --context shop-1 get pods --all-namespaces
+  from-pod frontend curl ` + catalogURL + `
+  from-pod stranger curl ` + catalogURL + `
+
+docs/quickstart.md continues with a failover. To remove everything, leave the shell.
+
+`
+
+func main() { os.Exit(mesh.Main(demo{})) }
+
+type demo struct{}
+
+// Run runs the demo as a test, because package mesh reports failures to one. The test's name
+// is the namespace of its pods.
+func (demo) Run() int {
+	testing.Main(regexp.MatchString, []testing.InternalTest{{Name: "shop", F: run}}, nil, nil)
+	return 1 // testing.Main does not return.
+}
+
+func run(t *testing.T) {
+	m := mesh.New(t)
+	m.Apply(t, testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml")))
+	first, second := startShop(t, m, "shop-1"), startShop(t, m, "shop-2")
+	frontend := second.Pod(t, mesh.PodConfig{App: "frontend"})
+	stranger := second.Pod(t, mesh.PodConfig{App: "stranger"})
+	frontend.Expect(t, http.StatusOK, http.MethodGet, catalogURL)
+
+	dir := first.Dir // It is in memory, and ends with the namespaces.
+	testfile.Write(t, filepath.Join(dir, "contexts"), m.Kubeconfig())
+	writeFromPod(t, filepath.Join(dir, "bin"), frontend, stranger)
+	args := flag.Args()
+	if len(args) == 0 {
+		args = []string{"bash", "--noprofile", "--norc"}
+		fmt.Print(welcome)
+	}
+	shell := exec.Command(args[0], args[1:]...)
+	shell.Stdin, shell.Stdout, shell.Stderr = os.Stdin, os.Stdout, os.Stderr
+	shell.Env = append(os.Environ(), "PS1=demo$ ", "HISTFILE=", "MESHWRIGHT_SERVER="+m.Hub.URL(),
+		"PATH="+filepath.Join(dir, "bin")+":"+filepath.Dir(meshwright.Binary(t))+":"+os.Getenv("PATH"),
+		"KUBECONFIG="+filepath.Join(dir, "contexts"), "KUBECACHEDIR="+filepath.Join(dir, "cache"))
+	// A shell exits with the code of the reader's last command, which is no failure of the demo.
+	if err := shell.Run(); err != nil && !errors.As(err, new(*exec.ExitError)) {
+		t.Fatal(err)
+	}
+	os.Exit(0) // The kernel ends all processes of the PID namespace with this one.
+}
+
+// startShop starts a cluster with a pod of the catalog.
+func startShop(t *testing.T, m *mesh.Mesh, name string) *mesh.Cluster {
+	fmt.Printf("Starting the cluster %s.\n", name)
+	c := m.StartCluster(t, name)
+	c.Service(t, "catalog")
+	catalog := c.Pod(t, mesh.PodConfig{App: "catalog", Ports: []int{}})
+	go catalog.FollowDeletion()
+	listener := catalog.Listen(t, 8080)
+	go func() {
+		_ = http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // It ends with the demo.
+			fmt.Fprintf(w, "The catalog in %s answers %s %s.\n", name, r.Method, r.URL.Path)
+		}))
+	}()
+	return c
+}
+
+// writeFromPod writes the script from-pod into a new folder. It stands in for kubectl exec, which needs a kubelet.
+func writeFromPod(t *testing.T, dir string, pods ...*mesh.Pod) {
+	var cases string
+	var apps []string
+	for _, p := range pods {
+		cases += fmt.Sprintf("%s) shift; exec %s \"$@\" ;;\n", p.App, strings.Join(p.Command().Args, " "))
+		apps = append(apps, p.App)
+	}
+	script := fmt.Sprintf("#!/bin/sh\ncase $1 in\n%sesac\necho 'usage: from-pod %s COMMAND' >&2\nexit 2\n", cases, strings.Join(apps, "|"))
+	if err := errors.Join(os.Mkdir(dir, 0o755), os.WriteFile(filepath.Join(dir, "from-pod"), []byte(script), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+}

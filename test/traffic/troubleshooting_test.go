@@ -1,0 +1,83 @@
+package traffic
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestSymptoms provokes each symptom of a failed call in docs/troubleshooting.md by the cause that the page gives.
+func TestSymptoms(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "remote")
+	a.Pod(t, mesh.PodConfig{App: "remote"})
+	b.Service(t, "local")
+	local := b.Pod(t, mesh.PodConfig{App: "local"})
+	caller := b.Pod(t, mesh.PodConfig{App: "caller"})
+	const group = "/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/prod"
+	intents := `anchor: ` + group + `
+spec:
+  namespace: ${NS}
+  placements:
+    - { app: remote, clusters: [{ clusterProvider: edge, cluster: a }] }
+    - { app: local, clusters: [{ clusterProvider: edge, cluster: b }] }
+    - { app: caller, clusters: [{ clusterProvider: edge, cluster: b }] }
+---
+anchor: ` + group + `/traffic-group-intents/web
+spec: {}`
+	for _, app := range []string{"remote", "local"} {
+		intents += fmt.Sprintf(`
+---
+anchor: %s/traffic-group-intents/web/inbound-intents/%s
+spec: { app: %[2]s, appLabel: app=%[2]s, serviceName: %[2]s, port: 8080, protocol: HTTP }
+---
+anchor: %[1]s/traffic-group-intents/web/inbound-intents/%[2]s/clients/caller
+spec: { app: caller, appLabel: app=caller, serviceAccount: caller, namespaces: [], cidrs: [] }`, group, app)
+	}
+	m.Apply(t, intents)
+	remoteHost := mesh.Expand(t, "remote.${NS}.mesh.internal")
+	remoteURL, localURL := "http://"+remoteHost+":8080/", mesh.Expand(t, "http://local.${NS}.svc.cluster.local:8080/")
+	caller.Expect(t, http.StatusOK, "GET", remoteURL)
+	caller.Expect(t, http.StatusOK, "GET", localURL)
+
+	t.Run("OtherServiceAccount", func(t *testing.T) {
+		if got := local.Expect(t, http.StatusForbidden, "GET", remoteURL); got.Body != "RBAC: access denied" {
+			t.Errorf("the call got %v", got)
+		}
+	})
+	t.Run("OtherNamespace", func(t *testing.T) {
+		outsider := b.Pod(t, mesh.PodConfig{App: "caller", Namespace: mesh.Namespace(t) + "-other"})
+		if ips, err := outsider.Lookup(t.Context(), remoteHost); !errors.As(err, new(*net.DNSError)) {
+			t.Errorf("%s resolves to %v, %v", remoteHost, ips, err)
+		}
+	})
+	awaitFlag := func(t *testing.T, url, flag string) {
+		mesh.Await(t, "the access log to have 503 "+flag, func() error {
+			got := caller.Call("GET", url+flag)
+			if got.Status != http.StatusServiceUnavailable {
+				return fmt.Errorf("the call gets %v", got)
+			}
+			for line := range strings.Lines(caller.Logs()) {
+				if _, rest, ok := strings.Cut(line, "GET /"+flag+` HTTP/1.1" 503 `); ok && strings.Contains(strings.Fields(rest)[0], flag) {
+					return nil
+				}
+			}
+			return fmt.Errorf("the call gets %v, and the log has other flags", got)
+		})
+	}
+	t.Run("NoReadyPod", func(t *testing.T) {
+		local.SetReady(t, false)
+		awaitFlag(t, localURL, "UH")
+	})
+	t.Run("UnreachableGateway", func(t *testing.T) {
+		caller.Run(t, "iptables -A OUTPUT -p tcp -d "+a.EastWestIP+" -j REJECT --reject-with tcp-reset")
+		awaitFlag(t, remoteURL, "UF")
+	})
+}
