@@ -3,15 +3,16 @@ package raftstore
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -22,8 +23,8 @@ func TestBootstrapRaces(t *testing.T) {
 		bootstrapRace(t, *historySeed)
 		return
 	}
-	for range *histories {
-		bootstrapRace(t, rand.Uint64())
+	for _, seed := range seeds.New(*histories) {
+		bootstrapRace(t, seed)
 	}
 }
 
@@ -42,6 +43,7 @@ func bootstrapRace(t *testing.T, seed uint64) {
 			if up := f.nodes(); random.IntN(3) == 0 && len(up) > 0 {
 				victim := up[random.IntN(len(up))].Address()
 				must(f.crash(victim))
+				synctest.Wait() // A node may be about to join the store of the victim, whose disk must then stay.
 				if hasStore := len(joinedStores(f)) > 0; random.IntN(2) == 0 && !hasStore {
 					must(os.RemoveAll(f.disks[victim]))
 				}

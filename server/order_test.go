@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -85,8 +86,7 @@ func checkResources(c *checkedClient, fail failFunc) {
 // use either protocol, answer slowly and reconnect, and one refuses responses. In the
 // end all must get up to date without a further change.
 func TestMakeBeforeBreak(t *testing.T) {
-	seeds := []uint64{1, 2, 3, 4, uint64(time.Now().UnixNano())}
-	for _, seed := range seeds {
+	for _, seed := range append([]uint64{1, 2, 3, 4}, seeds.New(1)...) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 99))
 			m := newStore(t)
@@ -213,7 +213,7 @@ func checkForwarded(t *testing.T, clients []*checkedClient) (endpoints int) {
 func TestMakeBeforeBreakWithIntents(t *testing.T) {
 	accepted := map[intent.Kind]int{}
 	endpoints := 0
-	for _, seed := range []uint64{1, 2, 3, 4, 5, 6, uint64(time.Now().UnixNano())} {
+	for _, seed := range append([]uint64{1, 2, 3, 4, 5, 6}, seeds.New(1)...) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 99))
 			f := newRandomIntents(t, random)

@@ -142,7 +142,6 @@ func describeSnapshot(snap *Snapshot) []string {
 // snapshot of each cluster. Every earlier snapshot must be as it was, whether it is rebuilt
 // from the next one or built at once.
 func TestRebuildEarlierSnapshots(t *testing.T) {
-	compared := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		m := fleettest.Fleet(t, 4)
 		cache := newCache(m)
@@ -151,15 +150,22 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 			cluster  intent.Path
 		}
 		snapshots := map[key]any{}
-		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
-			ops := randomTransaction(t, rt, m.Set())
+		write := func(ops ...intent.Op) {
 			if len(ops) == 0 || m.Apply(ops...) != nil {
-				continue
+				return
 			}
 			for cluster := range m.Set().List(intent.KindCluster, "") {
 				snapshots[key{m.Set().Revision(), cluster.Path}] = describeSnapshot(cache.Build(m.Set(), cluster.Path))
 			}
 		}
+		for range rapid.IntRange(1, 15).Draw(rt, "writes") {
+			write(randomTransaction(t, rt, m.Set())...)
+		}
+		// All random writes may be refused. These two give each run an earlier snapshot.
+		for _, label := range []string{"old", "new"} {
+			write(fleettest.PutOp(t, fleettest.ClusterPath(9), fleettest.ClusterSpec(9), "age", label))
+		}
+		compared := 0
 		for cluster := range m.Set().List(intent.KindCluster, "") {
 			set, snap := m.Set(), cache.Build(m.Set(), cluster.Path)
 			for since, _ := set.ExactSince(cluster.Path); set.Revision() > since; {
@@ -178,8 +184,8 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 				}
 			}
 		}
+		if compared == 0 {
+			rt.Fatal("no earlier snapshot was compared")
+		}
 	})
-	if compared < 100 {
-		t.Errorf("only %d snapshots were compared", compared)
-	}
 }

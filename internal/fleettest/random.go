@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
 // Dice returns a random number from 0 to n-1. The label describes it in the report of a
@@ -32,15 +33,15 @@ func SeededDice(seed uint64) Dice {
 
 var fleetSeed = flag.Uint64("fleet-seed", 0, "the one seed for random fleets, to repeat a failure")
 
-// FleetSeeds returns three random seeds, one with -short, or that of the flag -fleet-seed.
+// FleetSeeds returns three seeds of [seeds.New], one with -short, or that of the flag -fleet-seed.
 func FleetSeeds() []uint64 {
 	if *fleetSeed != 0 {
 		return []uint64{*fleetSeed}
 	}
 	if testing.Short() {
-		return []uint64{rand.Uint64()}
+		return seeds.New(1)
 	}
-	return []uint64{rand.Uint64(), rand.Uint64(), rand.Uint64()}
+	return seeds.New(3)
 }
 
 // FleetSize says how many clusters, groups, inbounds for each group, and namespaces a

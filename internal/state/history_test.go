@@ -18,10 +18,10 @@ import (
 // each revision. Then it goes back from the last set to each revision that the history
 // claims to have, at once and step by step.
 func TestAsOfProperties(t *testing.T) {
-	compared, lost := 0, 0
 	rapid.Check(t, func(rt *rapid.T) {
 		s := seededSet(rt)
 		sets := map[intent.Revision]*Set{s.Revision(): s}
+		lastGap := s.Revision() // of the last command that may break the history
 		for i := range rapid.IntRange(10, 50).Draw(rt, "commands") {
 			commands := []Command{randomCommand(rt)}
 			if commands[0].Kind == Configure && rapid.IntRange(0, 9).Draw(rt, "configure") != 7 { // rapid prefers small numbers
@@ -35,6 +35,9 @@ func TestAsOfProperties(t *testing.T) {
 				if next, _, err := s.Apply(c); err == nil {
 					s = next
 				}
+				if c.Kind == Configure || c.Kind == Restore {
+					lastGap = s.Revision()
+				}
 			}
 			if rapid.IntRange(0, 9).Draw(rt, "restart") == 0 {
 				s = restore(rt, s)
@@ -42,13 +45,14 @@ func TestAsOfProperties(t *testing.T) {
 			sets[s.Revision()] = s
 		}
 		since, _ := s.ExactSince("")
+		if since > lastGap {
+			rt.Fatalf("the history is exact since revision %d, want %d at most", since, lastGap)
+		}
 		step := s
 		for _, r := range slices.Backward(slices.Sorted(maps.Keys(sets))) {
 			if r < since {
-				lost++
-				continue
+				break
 			}
-			compared++
 			want := generated(rt, sets[r])
 			back, changes := s.AsOf(r)
 			if diff := cmp.Diff(want, generated(rt, back)); diff != "" {
@@ -65,10 +69,6 @@ func TestAsOfProperties(t *testing.T) {
 			}
 		}
 	})
-	t.Logf("%d earlier sets compared, %d lost", compared, lost)
-	if compared < lost/2 || lost == 0 {
-		t.Errorf("%d earlier sets compared, %d lost: too few of a kind to test much", compared, lost)
-	}
 }
 
 // generated returns as text the inputs of the clusters' configuration: the objects, their

@@ -20,22 +20,10 @@ var smallRange = netip.MustParsePrefix("10.9.0.0/30")
 // invariants, and no set may change after it was made. Sometimes the commands
 // restore an earlier set, part by part.
 func TestApplyProperties(t *testing.T) {
-	var applied, refused, restored int
 	rapid.Check(t, func(rt *rapid.T) {
 		one, two := seededSet(rt), seededSet(rt)
-		backup, parts := one, []Command{}
-		for i := range rapid.IntRange(1, 25).Draw(rt, "commands") {
-			c := randomCommand(rt)
-			switch rapid.IntRange(0, 9).Draw(rt, "backup") {
-			case 0:
-				backup = one
-			case 1:
-				parts = partsOf(rt, backup.WithoutPendingRestore(), fmt.Sprint("restore-", i), 4)
-			case 2, 3, 4, 5:
-				if len(parts) > 0 {
-					c, parts = parts[0], parts[1:]
-				}
-			}
+
+		apply := func(c Command) error {
 			entry, err := c.Encode(NewestFormat)
 			if err != nil {
 				rt.Fatal(err)
@@ -58,20 +46,33 @@ func TestApplyProperties(t *testing.T) {
 			if diff := cmp.Diff(dump(rt, one), dump(rt, two)); diff != "" {
 				rt.Fatalf("two nodes differ (-one +two):\n%s", diff)
 			}
-			if err == nil && c.Part != nil && c.Part.Last {
-				restored++
+			return err
+		}
+		backup, parts := one, []Command{}
+		for i := range rapid.IntRange(1, 25).Draw(rt, "commands") {
+			c := randomCommand(rt)
+			switch rapid.IntRange(0, 9).Draw(rt, "backup") {
+			case 0:
+				backup = one
+			case 1:
+				parts = partsOf(rt, backup.WithoutPendingRestore(), fmt.Sprint("restore-", i), 4)
+			case 2, 3, 4, 5:
+				if len(parts) > 0 {
+					c, parts = parts[0], parts[1:]
+				}
 			}
-			if err == nil {
-				applied++
-			} else {
-				refused++
+			_ = apply(c) // A random command may be refused.
+		}
+		if backup.Settings() != one.Settings() { // A store refuses such a backup.
+			backup = one
+		}
+		// The random restores seldom reach their last part, so each run ends with a whole one.
+		for _, c := range partsOf(rt, backup.WithoutPendingRestore(), "last-restore", 4) {
+			if err := apply(c); err != nil {
+				rt.Fatalf("part %d of the restore: %v", c.Part.Number, err)
 			}
 		}
 	})
-	t.Logf("%d commands applied, %d refused, %d restores", applied, refused, restored)
-	if applied < refused/4 || restored == 0 {
-		t.Errorf("of the random commands, %d were applied and %d refused, %d restores: too few of a kind to test much", applied, refused, restored)
-	}
 }
 
 // checkResult checks that the result of Apply lists the changes of the command.

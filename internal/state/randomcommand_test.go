@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"testing"
 	"time"
 
 	"pgregory.net/rapid"
@@ -232,4 +233,20 @@ func partsOf(t testingT, backup *Set, id string, n int) []Command {
 
 func randomLease(t *rapid.T) *intent.Lease {
 	return &intent.Lease{Name: rapid.SampledFrom(someNames).Draw(t, "lease"), Token: intent.Revision(rapid.IntRange(0, 9).Draw(t, "token"))}
+}
+
+// TestRandomCommandsAreAccepted checks, with fixed seeds, that enough random commands are
+// accepted for the property tests to reach interesting sets.
+func TestRandomCommandsAreAccepted(t *testing.T) {
+	const count = 200
+	s, accepted := seededSet(t), 0
+	for seed := range count {
+		if next, _, err := s.Apply(rapid.Custom(randomCommand).Example(seed)); err == nil {
+			s = next
+			accepted++
+		}
+	}
+	if accepted < count/5 {
+		t.Errorf("only %d of %d random commands are accepted", accepted, count)
+	}
 }
