@@ -108,8 +108,7 @@ func (r *request) readBackup() (*state.Set, error) {
 	body := http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.MaxBackup)
 	backup, err := r.Backups.ReadBackup(&deadlineReader{body, control, r.WriteTimeout})
 	_ = control.SetReadDeadline(time.Time{})
-	var tooLarge *http.MaxBytesError
-	if errors.As(err, &tooLarge) {
+	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the backup has more than %d bytes, the limit of this server", r.MaxBackup))
 	}
 	if err != nil {

@@ -47,8 +47,7 @@ func setKeyValues(p intent.Path, old *intent.Object, pairs, fields map[string]st
 	}
 	spec, err := old.Spec.(*intent.ClusterSpec).WithKeyValues(pairs)
 	if err != nil {
-		var refusal *intent.Error
-		if errors.As(err, &refusal) {
+		if refusal, ok := errors.AsType[*intent.Error](err); ok {
 			for i, v := range refusal.Violations {
 				refusal.Violations[i].Field = fields[v.Field]
 			}

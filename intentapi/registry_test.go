@@ -2,7 +2,6 @@ package intentapi_test
 
 import (
 	"crypto/ed25519"
-	"crypto/rand"
 	"encoding/base64"
 	"io"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"oras.land/oras-go/v2/registry/remote/auth"
 
 	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -159,10 +159,8 @@ func TestRegistryCredentials(t *testing.T) {
 // TestRegistrySignature finds the signature of each artifact as cosign does, by its tag, and
 // as a referrer.
 func TestRegistrySignature(t *testing.T) {
-	public, private, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	private, _, _ := accesstest.NewSigningKey(t)
+	public := private.Public().(ed25519.PublicKey)
 	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) { c.SigningKey = private })
 	s.fleet()
 	repo := s.repository("acme/edge-1", auth.EmptyCredential)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
 
 const relayPath = clustersPath + "/edge-1/relay"
@@ -122,16 +123,7 @@ func TestRelayDecisions(t *testing.T) {
 }
 
 func newRelayAuthority(t testing.TB) *intent.RelayAuthoritySpec {
-	t.Helper()
-	authority, err := access.NewAuthority(time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
-	spec, err := authority.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return spec
+	return accesstest.SpecOf(t, accesstest.NewRelayAuthority(t, time.Now()))
 }
 
 func relayAuthorityBody(t testing.TB, spec *intent.RelayAuthoritySpec) string {

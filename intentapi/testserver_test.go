@@ -22,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore"
@@ -150,17 +151,13 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithCancel(context.Background())
-	running := make(chan error, 1)
-	go func() { running <- snapshots.Run(ctx) }()
+	stop := background.Run(t, snapshots.Run)
 	server1 := httptest.NewServer(api)
 	t.Cleanup(func() {
 		server1.CloseClientConnections()
 		server1.Close()
 		stop()
-		if err := <-running; err != nil {
-			t.Errorf("snapshots: %v", err)
-		}
+
 		if err := store.Close(); err != nil {
 			t.Errorf("close store: %v", err)
 		}

@@ -11,6 +11,7 @@ import (
 	"testing/iotest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -112,7 +113,7 @@ func TestReadBackupErrors(t *testing.T) {
 		t.Errorf("a newer release's backup: error %v", err)
 	}
 	config := testConfig(t.TempDir())
-	config.EncryptionKeyFile = keyFile(t, newKey())
+	config.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 	if _, err := s.ReadBackup(bytes.NewReader(mustBackup(t, mustBeReady(t, config)))); err == nil || !strings.Contains(err.Error(), "--encryption-key-file") {
 		t.Errorf("an encrypted backup without its key: error %v", err)
 	}

@@ -3,7 +3,6 @@ package raftstore
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
@@ -40,13 +40,7 @@ func usedDir(t *testing.T, c Config, reachesBack bool) (want []string) {
 	want = records(t, s.Set())
 	mustClose(t, s)
 	if !reachesBack {
-		l, err := logstore.Open(c.Dir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := errors.Join(l.DeleteRange(1, end), l.Close()); err != nil {
-			t.Fatal(err)
-		}
+		cutLog(t, c.Dir, end)
 	}
 	return want
 }
@@ -64,7 +58,7 @@ func TestFlippedBits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := testConfig(t.TempDir())
 			if test.encrypted {
-				c.EncryptionKeyFile = keyFile(t, newKey())
+				c.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 			}
 			want := usedDir(t, c, test.reachesBack)
 			damaged := c
@@ -79,9 +73,7 @@ func TestFlippedBits(t *testing.T) {
 				} else {
 					refused++
 				}
-				if err := os.RemoveAll(damaged.Dir); err != nil {
-					t.Fatal(err)
-				}
+				testfile.Remove(t, damaged.Dir)
 			}
 		})
 	}

@@ -2,11 +2,8 @@ package raftstore
 
 import (
 	"bytes"
-	"crypto/rand"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore/archive"
@@ -66,9 +64,7 @@ func TestNodeID(t *testing.T) {
 	if diff := cmp.Diff([]string{"lock", "raft.db", "reserve", "snapshots"}, files); diff != "" {
 		t.Errorf("data directory (-want +got):\n%s", diff)
 	}
-	if err := os.Remove(filepath.Join(c.Dir, logstore.FileName)); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, filepath.Join(c.Dir, logstore.FileName))
 	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), logstore.FileName+" does not have the id") {
 		t.Errorf("without the log: error %v, want one that names its file", err)
 	}
@@ -139,39 +135,6 @@ func TestRemoveUnfinishedSnapshot(t *testing.T) {
 	}
 }
 
-// newKey returns an encryption key as it is written in a file of keys.
-func newKey() string {
-	secret := make([]byte, 32)
-	rand.Read(secret)
-	return base64.StdEncoding.EncodeToString(secret)
-}
-
-// keyFile writes a file of keys and returns its path.
-func keyFile(t testing.TB, keys ...string) string {
-	t.Helper()
-	return testfile.Temp(t, strings.Join(keys, "\n")+"\n")
-}
-
-// filesWith lists the files below a directory that contain a text.
-func filesWith(t testing.TB, dir, text string) []string {
-	t.Helper()
-	var out []string
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		data, err := os.ReadFile(path)
-		if bytes.Contains(data, []byte(text)) {
-			out = append(out, filepath.Base(path))
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
-}
-
 // TestEncryptedDirectory writes a secret with and without a key. With a key, neither the
 // data directory nor a backup may show it.
 func TestEncryptedDirectory(t *testing.T) {
@@ -180,7 +143,7 @@ func TestEncryptedDirectory(t *testing.T) {
 		c := testConfig(t.TempDir())
 		var want []string
 		if encrypted {
-			c.EncryptionKeyFile = keyFile(t, newKey())
+			c.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 		} else {
 			want = []string{"raft.db", "state.bin"}
 		}
@@ -196,7 +159,7 @@ func TestEncryptedDirectory(t *testing.T) {
 			t.Errorf("encrypted %t: the secret can be read in a backup: %t", encrypted, encrypted)
 		}
 		mustClose(t, s)
-		if diff := cmp.Diff(want, filesWith(t, c.Dir, secret)); diff != "" {
+		if diff := cmp.Diff(want, testfile.Containing(t, c.Dir, secret)); diff != "" {
 			t.Errorf("encrypted %t: files that show the secret (-want +got):\n%s", encrypted, diff)
 		}
 		s = mustBeReady(t, c)
@@ -213,7 +176,7 @@ func TestEncryptedDirectory(t *testing.T) {
 // TestMembersWithDifferentKeys connects members that have keys of their own, or none.
 func TestMembersWithDifferentKeys(t *testing.T) {
 	config := peerConfig(t)
-	config.EncryptionKeyFile = keyFile(t, newKey())
+	config.EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 	a := mustBeReady(t, config)
 	mustPropose(t, a, cluster("a"))
 	short := a.raft.ReloadableConfig()
@@ -222,7 +185,7 @@ func TestMembersWithDifferentKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	snapshotNow(t, a)
-	for _, key := range []string{"", keyFile(t, newKey())} {
+	for _, key := range []string{"", accesstest.KeyringFile(t, accesstest.NewEncryptionKey())} {
 		config := peerConfig(t, a)
 		config.EncryptionKeyFile = key
 		b := mustBeReady(t, config)
@@ -264,12 +227,12 @@ func TestRotateKey(t *testing.T) {
 	const secret = "q7Zk1vX0pR8sT3uW5yB2nD4fG6hJ9kL"
 	c := testConfig(t.TempDir())
 	want := writeSecret(t, c, secret)
-	if diff := cmp.Diff([]string{"raft.db", "state.bin", "state.bin"}, filesWith(t, c.Dir, secret)); diff != "" {
+	if diff := cmp.Diff([]string{"raft.db", "state.bin", "state.bin"}, testfile.Containing(t, c.Dir, secret)); diff != "" {
 		t.Fatalf("files that show the secret (-want +got):\n%s", diff)
 	}
-	one, two := newKey(), newKey()
+	one, two := accesstest.NewEncryptionKey(), accesstest.NewEncryptionKey()
 	idOf := func(key string) string {
-		keys, err := archive.ReadKeyring(keyFile(t, key))
+		keys, err := archive.ReadKeyring(accesstest.KeyringFile(t, key))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -288,7 +251,7 @@ func TestRotateKey(t *testing.T) {
 	} {
 		c.EncryptionKeyFile = ""
 		if len(step.keys) > 0 {
-			c.EncryptionKeyFile = keyFile(t, step.keys...)
+			c.EncryptionKeyFile = accesstest.KeyringFile(t, step.keys...)
 		}
 		if i == 3 { // the remains of a crash during the copy
 			testfile.Write(t, filepath.Join(c.Dir, logstore.FileName+".tmp"), secret)
@@ -304,7 +267,7 @@ func TestRotateKey(t *testing.T) {
 			t.Errorf("step %d (-want +got):\n%s", i, diff)
 		}
 		mustClose(t, s)
-		if found := filesWith(t, c.Dir, secret); len(found) > 0 {
+		if found := testfile.Containing(t, c.Dir, secret); len(found) > 0 {
 			t.Errorf("step %d: the secret can be read in %v", i, found)
 		}
 	}

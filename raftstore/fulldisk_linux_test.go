@@ -13,6 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
@@ -92,9 +94,7 @@ func TestLogOnFullDisk(t *testing.T) {
 	if err := errors.Join(s.Ready(), s.Barrier(t.Context())); err != nil {
 		t.Errorf("a node with a full disk does not serve reads: %v", err)
 	}
-	if err := os.Remove(ballast); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, ballast)
 	atomic.StoreUint64(&room, logstore.RoomNeeded)
 	wait.True(t, "the node takes writes again", func() bool {
 		_, err := s.Propose(t.Context(), cluster("c"))
@@ -111,18 +111,16 @@ func TestLogOnFullDisk(t *testing.T) {
 func TestRotateKeyOnFullDisk(t *testing.T) {
 	c := testConfig(t.TempDir())
 	smallDisk(t, c.Dir)
-	one, two := newKey(), newKey()
-	c.EncryptionKeyFile = keyFile(t, one)
+	one, two := accesstest.NewEncryptionKey(), accesstest.NewEncryptionKey()
+	c.EncryptionKeyFile = accesstest.KeyringFile(t, one)
 	want := writeSecret(t, c, "secret")
 	ballast := fillDisk(t, c.Dir, 1<<14) // the snapshot's copy fits in
-	c.EncryptionKeyFile = keyFile(t, two, one)
+	c.EncryptionKeyFile = accesstest.KeyringFile(t, two, one)
 	if _, err := Open(c); !errors.Is(err, syscall.ENOSPC) {
 		t.Fatalf("error %v, want that there is no room for another log", err)
 	}
-	if err := os.Remove(ballast); err != nil {
-		t.Fatal(err)
-	}
-	c.EncryptionKeyFile = keyFile(t, one)
+	testfile.Remove(t, ballast)
+	c.EncryptionKeyFile = accesstest.KeyringFile(t, one)
 	s := mustBeReady(t, c)
 	if diff := cmp.Diff(want, records(t, s.Set())[1:]); diff != "" {
 		t.Errorf("set (-want +got):\n%s", diff)

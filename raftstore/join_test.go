@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
@@ -136,8 +136,7 @@ func TestJoinAtMemberAddress(t *testing.T) {
 			return err != nil && strings.Contains(err.Error(), "member "+string(away.transport.NodeID)+" has the address c"+port) && strings.Contains(err.Error(), "--replace")
 		})
 		_, err := all[0].InviteMember(t.Context(), "c"+port)
-		var refusal *intent.Error
-		if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict || !strings.Contains(refusal.Detail, string(away.transport.NodeID)) {
+		if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict || !strings.Contains(refusal.Detail, string(away.transport.NodeID)) {
 			t.Errorf("inviting the new node: %v, want a conflict with member %s", err, away.transport.NodeID)
 		}
 		if m := memberOn(t, all[0], "c"); m.ID != string(away.transport.NodeID) {
@@ -205,7 +204,7 @@ func TestJoinWhileLookupHangs(t *testing.T) {
 // TestExpiredCertificate expects the reason in the logs of both nodes.
 func TestExpiredCertificate(t *testing.T) {
 	authority := accesstest.NewAuthority(t)
-	c := tlsConfig(t, authority, serverCertificate(t, authority))
+	c := tlsConfig(t, authority, authority.ServerCertificate())
 	log := captureLog(&c)
 	a := mustBeReady(t, c)
 	past := time.Now().Add(-time.Hour)
@@ -234,11 +233,7 @@ func TestLogUnreachableNodes(t *testing.T) {
 // TestLogBrokenConnections is TestLogUnreachableNodes for errors that differ in their
 // port.
 func TestLogBrokenConnections(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
+	l := process.Listen(t)
 	c := peerConfig(t)
 	c.Join = []string{l.Addr().String()}
 	log := captureLog(&c)
@@ -256,15 +251,6 @@ func TestLogBrokenConnections(t *testing.T) {
 	}
 }
 
-func serverCertificate(t *testing.T, authority *accesstest.Authority) tls.Certificate {
-	t.Helper()
-	pair, err := tls.LoadX509KeyPair(authority.ServerFiles())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return pair
-}
-
 // tlsConfig is a node that shows a certificate to other nodes.
 func tlsConfig(t *testing.T, authority *accesstest.Authority, pair tls.Certificate, join ...*Store) Config {
 	t.Helper()
@@ -280,15 +266,15 @@ func tlsConfig(t *testing.T, authority *accesstest.Authority, pair tls.Certifica
 func TestMemberCertificates(t *testing.T) {
 	authority, stranger := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
 
-	a := mustBeReady(t, tlsConfig(t, authority, serverCertificate(t, authority)))
-	b := mustBeReady(t, tlsConfig(t, authority, serverCertificate(t, authority), a))
+	a := mustBeReady(t, tlsConfig(t, authority, authority.ServerCertificate()))
+	b := mustBeReady(t, tlsConfig(t, authority, authority.ServerCertificate(), a))
 	mustPropose(t, b, cluster("a"))
 
 	for what, c := range map[string]Config{
 		"no certificate":                peerConfig(t, a),
 		"a client's certificate":        tlsConfig(t, authority, authority.ClientCertificate(&x509.Certificate{}), a),
-		"another authority's":           tlsConfig(t, stranger, serverCertificate(t, stranger), a),
-		"another authority's, trusting": tlsConfig(t, authority, serverCertificate(t, stranger), a),
+		"another authority's":           tlsConfig(t, stranger, stranger.ServerCertificate(), a),
+		"another authority's, trusting": tlsConfig(t, authority, stranger.ServerCertificate(), a),
 	} {
 		s := mustOpen(t, c)
 		if nodes, unreachable := s.findNodes(t.Context()); len(nodes) > 0 || len(unreachable) != 1 {

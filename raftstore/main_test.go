@@ -3,6 +3,7 @@ package raftstore
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"log/slog"
@@ -20,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
@@ -280,4 +282,16 @@ func voters(t testing.TB, s *Store) string {
 		}
 	}
 	return strings.Join(out, " ")
+}
+
+// cutLog deletes the entries up to an index from the log of a closed store.
+func cutLog(t testing.TB, dir string, end uint64) {
+	t.Helper()
+	log, err := logstore.Open(dir)
+	if err == nil {
+		err = errors.Join(log.DeleteRange(1, end), log.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -112,8 +112,7 @@ func TestRefusalLeavesSet(t *testing.T) {
 	before, changed := s.Set(), s.Changed()
 	twice := cluster("b", "a") // the second one exists: neither is made
 	_, err := s.Propose(t.Context(), twice)
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict || refusal.Op != 1 {
+	if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict || refusal.Op != 1 {
 		t.Errorf("error %v, want a conflict at operation 1", err)
 	}
 	if s.Set() != before {
@@ -207,8 +206,7 @@ func TestEveryNodeTakesWrites(t *testing.T) {
 				t.Errorf("node %d answered %+v and shows %v", i, r, s.Set().Get(clusterPath(name)))
 			}
 			_, err := s.Propose(t.Context(), cluster(name))
-			var refusal *intent.Error
-			if !errors.As(err, &refusal) || refusal.Kind != intent.Conflict {
+			if refusal, ok := errors.AsType[*intent.Error](err); !ok || refusal.Kind != intent.Conflict {
 				t.Errorf("node %d refuses with %v", i, err)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -19,7 +20,7 @@ func TestRecover(t *testing.T) {
 	configs := []Config{peerConfig(t)}
 	a := mustBeReady(t, configs[0])
 	configs = append(configs, peerConfig(t, a), peerConfig(t, a))
-	configs[2].EncryptionKeyFile = keyFile(t, newKey())
+	configs[2].EncryptionKeyFile = accesstest.KeyringFile(t, accesstest.NewEncryptionKey())
 	b, c := mustBeReady(t, configs[1]), mustBeReady(t, configs[2])
 	wait.True(t, "all vote", func() bool { return a.isRegistered() && b.isRegistered() && c.isRegistered() })
 	mustPropose(t, a, cluster("a"))

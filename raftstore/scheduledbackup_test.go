@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -14,24 +13,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // runBackups runs a schedule until the test ends or stop is called.
 func runBackups(t *testing.T, s *Store, plan BackupSchedule) (stop func()) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan error, 1)
-	go func() { done <- s.RunBackups(ctx, plan) }()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
-	})
-	t.Cleanup(stop)
-	return stop
+	return background.Run(t, func(ctx context.Context) error { return s.RunBackups(ctx, plan) })
 }
 
 func TestScheduledBackups(t *testing.T) {
@@ -58,9 +47,7 @@ func TestScheduledBackups(t *testing.T) {
 	stop()
 	before := files()
 	partial := filepath.Join(dir, s.backupPrefix()+string(s.transport.NodeID[:8])+".partial")
-	if err := os.MkdirAll(filepath.Join(partial, "in the way"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(partial, "in the way"), "")
 	stop = runBackups(t, s, plan)
 	wait.True(t, "a failure is told", func() bool { return log.Contains("backup failed") })
 	stop()
@@ -72,9 +59,7 @@ func TestScheduledBackups(t *testing.T) {
 	if diff := cmp.Diff(before, files()); diff != "" {
 		t.Errorf("backups after a failure (-before +after):\n%s", diff)
 	}
-	if err := os.RemoveAll(partial); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, partial)
 
 	// After a restart the next one is due when it would have been.
 	plan.Interval = time.Hour

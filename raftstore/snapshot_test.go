@@ -14,7 +14,6 @@ import (
 
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
-	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 func TestRestartFromSnapshotAndLog(t *testing.T) {
@@ -113,14 +112,8 @@ func TestDamagedSnapshot(t *testing.T) {
 	mustClose(t, s)
 
 	// It does not any more: the older snapshot must not be taken.
-	log, err := logstore.Open(c.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(log.DeleteRange(1, end), log.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if _, err = Open(c); err == nil || !strings.Contains(err.Error(), "CRC mismatch") {
+	cutLog(t, c.Dir, end)
+	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), "CRC mismatch") {
 		t.Errorf("Open says %v, want that the snapshot does not match its checksum", err)
 	}
 }

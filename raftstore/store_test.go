@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore/logstoretest"
 )
 
 func TestProposeAndRestartFromLog(t *testing.T) {
@@ -122,8 +123,7 @@ func TestSettings(t *testing.T) {
 	c.Settings.HostSuffix = "other.example"
 	s = mustOpen(t, c)
 	err := waitFailed(t, s)
-	var refusal *intent.Error
-	if !errors.As(err, &refusal) || !strings.Contains(err.Error(), "settings") {
+	if _, ok := errors.AsType[*intent.Error](err); !ok || !strings.Contains(err.Error(), "settings") {
 		t.Errorf("failed with %v, want the settings' refusal", err)
 	}
 	if got := s.Ready(); !errors.Is(got, err) {
@@ -270,40 +270,6 @@ func TestStalledWriteFailsNode(t *testing.T) {
 	}
 }
 
-// faulty is a log store whose writes fail as broken says.
-type faulty struct {
-	logstore.Store
-	broken func() error
-}
-
-func (f *faulty) StoreLogs(logs []*raft.Log) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.StoreLogs(logs)
-}
-
-func (f *faulty) DeleteRange(lo, hi uint64) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.DeleteRange(lo, hi)
-}
-
-func (f *faulty) Set(key, value []byte) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.Set(key, value)
-}
-
-func (f *faulty) SetUint64(key []byte, value uint64) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.SetUint64(key, value)
-}
-
 func breaks(broken func() error) func(logstore.Store) logstore.Store {
-	return func(log logstore.Store) logstore.Store { return &faulty{log, broken} }
+	return func(log logstore.Store) logstore.Store { return logstoretest.WithFaults(log, broken) }
 }

@@ -93,10 +93,7 @@ func TestReleases(t *testing.T) {
 			writeRelease(t, dir)
 		}
 	}
-	dirs, err := filepath.Glob("testdata/releases/*")
-	if err != nil || len(dirs) == 0 {
-		t.Fatalf("no releases: %v", err)
-	}
+	dirs := testfile.Glob(t, "testdata/releases/*")
 	for _, dir := range dirs {
 		t.Run(filepath.Base(dir), func(t *testing.T) { openRelease(t, dir) })
 	}
@@ -135,9 +132,7 @@ func writeRelease(t *testing.T, dir string) {
 	}
 	text := strings.Join(records(t, s.Set()), "\n") + "\n"
 	mustClose(t, s)
-	if err := os.Remove(filepath.Join(c.Dir, logstore.ReserveName)); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, filepath.Join(c.Dir, logstore.ReserveName))
 	if err := os.CopyFS(filepath.Join(dir, "data"), os.DirFS(c.Dir)); err != nil {
 		t.Fatal(err)
 	}

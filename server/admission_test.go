@@ -27,7 +27,7 @@ func TestUnknownClusterIsServedOnceRegistered(t *testing.T) {
 	c.Ask(virtualServices)
 	wait.True(t, "the stream waits", func() bool { return h.metric(t, "waiting_streams") == 1 })
 	m.apply(t, cluster(t, "new"), route(t, "r", "one", "new"))
-	diff(t, "first response", []string{"shop/r"}, names(t, c.Next()))
+	diff(t, "first response", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 	for outcome, want := range map[string]float64{"waiting": 1, "served": 1, "refused": 0} {
 		if got := h.metric(t, "unknown_cluster_streams_total", outcome); got != want {
 			t.Errorf("%v unknown connections counted as %s, want %v", got, outcome, want)
@@ -77,7 +77,7 @@ func TestDefaultCluster(t *testing.T) {
 	h := startServer(t, m, func(c *Config) { c.Resolver = resolver(t, m, "edge/b") })
 	c := h.connect(t, "whatever.example:1")
 	c.Ask(virtualServices)
-	diff(t, "default cluster's routes", []string{"shop/r"}, names(t, c.Next()))
+	diff(t, "default cluster's routes", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 }
 
 // TestStreamEndsWhenNameMoves checks that a stream ends when its dialed name
@@ -97,9 +97,9 @@ func TestStreamEndsWhenNameMoves(t *testing.T) {
 	}
 	c = h.connect(t, "a.example:15010")
 	c.Ask(virtualServices)
-	diff(t, "routes under the moved name", []string{"shop/rb"}, names(t, c.Next()))
+	diff(t, "routes under the moved name", []string{"shop/rb"}, xdstest.Names(t, c.Next()))
 	m.apply(t, route(t, "rb2", "one", "b"))
-	diff(t, "routes of the stream that stayed", []string{"shop/rb", "shop/rb2"}, names(t, stays.Next()))
+	diff(t, "routes of the stream that stayed", []string{"shop/rb", "shop/rb2"}, xdstest.Names(t, stays.Next()))
 }
 
 // TestStreamsPerClusterAreLimited checks that a stream above its cluster's limit waits
@@ -163,7 +163,7 @@ func TestIstiodLeavesNodeThatIsBehind(t *testing.T) {
 				}
 				return err == nil
 			})
-			diff(t, "first response", []string{"shop/r"}, names(t, response))
+			diff(t, "first response", []string{"shop/r"}, xdstest.Names(t, response))
 		})
 	}
 }
@@ -185,7 +185,7 @@ func TestNoResponseBeforeStoreIsLoaded(t *testing.T) {
 		fleettest.PutOp(t, trafficGroup.Group(), &intent.GroupSpec{Namespace: "shop"}),
 		fleettest.PutOp(t, trafficGroup, &intent.TrafficGroupSpec{}), route(t, "r", "one", "a"))
 	close(m.Ready)
-	diff(t, "first response", []string{"shop/r"}, names(t, c.Next()))
+	diff(t, "first response", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 	if unknown := h.metric(t, "unknown_cluster_streams_total"); unknown != 0 {
 		t.Errorf("%v streams were counted as unknown while the store was loading", unknown)
 	}
@@ -203,5 +203,5 @@ func TestNoResponseWhileNodeIsBehind(t *testing.T) {
 	wait.True(t, "the stream waits", func() bool { return goroutines("(*memoryStore).WaitCurrent") > 0 })
 	m.apply(t, route(t, "new", "two", "a"))
 	close(m.current)
-	diff(t, "first response", []string{"shop/new", "shop/old"}, names(t, c.Next()))
+	diff(t, "first response", []string{"shop/new", "shop/old"}, xdstest.Names(t, c.Next()))
 }

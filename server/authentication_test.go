@@ -2,9 +2,6 @@ package server
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -36,21 +33,13 @@ type relayAuthority struct {
 }
 
 func newRelayAuthority(t *testing.T) relayAuthority {
-	t.Helper()
-	authority, err := access.NewAuthority(time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return relayAuthority{authority, t}
+	return relayAuthority{accesstest.NewRelayAuthority(t, time.Now()), t}
 }
 
 // certificate returns the certificate of a relay, with its key.
 func (a relayAuthority) certificate(cluster string, issuedAt time.Time) tls.Certificate {
 	a.t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		a.t.Fatal(err)
-	}
+	key := accesstest.NewKey(a.t)
 	certificate, err := a.IssueEdgeCertificate(cluster, key.Public(), issuedAt)
 	if err != nil {
 		a.t.Fatal(err)
@@ -61,11 +50,7 @@ func (a relayAuthority) certificate(cluster string, issuedAt time.Time) tls.Cert
 // op stores the authority.
 func (a relayAuthority) op() intent.Op {
 	a.t.Helper()
-	spec, err := a.Spec()
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	return fleettest.PutOp(a.t, intent.RelayAuthorityPath, spec)
+	return fleettest.PutOp(a.t, intent.RelayAuthorityPath, accesstest.SpecOf(a.t, a.Authority))
 }
 
 // trustRelays makes a server use the relay authority of its store.
@@ -117,7 +102,7 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 		t.Helper()
 		c := xdstest.NewIstiod(t.Context(), t, g.over("a.example", pair)(t))
 		c.Ask(virtualServices)
-		diff(t, "before", []string{want}, names(t, c.Next()))
+		diff(t, "before", []string{want}, xdstest.Names(t, c.Next()))
 		return c
 	}
 	relay, other := open(relays.certificate("edge/a", now), "shop/ra"), open(relays.certificate("edge/b", now), "shop/rb")
@@ -129,7 +114,7 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 		}
 	}
 	g.store.apply(t, route(t, "rb", "two", "b"))
-	diff(t, "the other cluster's relay", []string{"shop/rb"}, names(t, other.Next()))
+	diff(t, "the other cluster's relay", []string{"shop/rb"}, xdstest.Names(t, other.Next()))
 }
 
 // secureServer requires credentials over TLS, and none over plaintext. Cluster a has
@@ -193,7 +178,7 @@ func firstRoutes(ctx context.Context, t *testing.T, dial dialer) [2]string {
 		if err != nil {
 			return "", err
 		}
-		return names(t, r)[0], nil
+		return xdstest.Names(t, r)[0], nil
 	}
 	changes := func() (string, error) {
 		stream, err := client.DeltaAggregatedResources(ctx)
@@ -282,7 +267,7 @@ func TestStreamEndsWithRole(t *testing.T) {
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+g.issuer.Token("one"))
 	c := xdstest.NewIstiod(ctx, t, g.over("a.example")(t))
 	c.Ask(virtualServices)
-	diff(t, "before", []string{"shop/ra"}, names(t, c.Next()))
+	diff(t, "before", []string{"shop/ra"}, xdstest.Names(t, c.Next()))
 	g.store.apply(t, fleettest.RemoveOp("/v2/role-bindings/one-a"))
 	if got := c.End(); got != codes.PermissionDenied {
 		t.Errorf("the stream ended with %v, want PermissionDenied", got)

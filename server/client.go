@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -105,12 +106,7 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 }
 
 // dialedName is the name by which the client found this server.
-func (c client) dialedName() string {
-	if c.sni != "" {
-		return c.sni
-	}
-	return c.authority
-}
+func (c client) dialedName() string { return cmp.Or(c.sni, c.authority) }
 
 // identityName is the client's name by its credential, or "".
 func (c client) identityName() string {

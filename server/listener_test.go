@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"net"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -55,7 +54,7 @@ func TestClusterBySNI(t *testing.T) {
 		creds := fixedSNI{credentials.NewTLS(&tls.Config{RootCAs: pool}), test.sni}
 		c := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, h.server.TLSAddr().String(), grpc.WithTransportCredentials(creds), grpc.WithAuthority(test.authority)))
 		c.Ask(virtualServices)
-		diff(t, test.sni+" "+test.authority, []string{test.want}, names(t, c.Next()))
+		diff(t, test.sni+" "+test.authority, []string{test.want}, xdstest.Names(t, c.Next()))
 	}
 	peer := h.tracker.Status(clusterPath("b")).Connections[0].Peer
 	diff(t, "peer", response.Peer{Address: peer.Address, Protocol: "sotw", SNI: "lb.example", Authority: "b.example:15012", Node: peer.Node, Revision: "canary"}, peer)
@@ -105,9 +104,7 @@ func TestCertificateReload(t *testing.T) {
 	if got := served(); got != "one" {
 		t.Errorf("certificate %q is served beside a broken file, want one", got)
 	}
-	if err := os.Remove(filepath.Join(dir, "cert.pem")); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, filepath.Join(dir, "cert.pem"))
 	wait.True(t, "the missing file is seen", func() bool { served(); return failedReloads() == 2 })
 	writeCertificate(t, dir, "two")
 	wait.True(t, "the new pair is served", func() bool { return served() == "two" })

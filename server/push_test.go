@@ -37,8 +37,8 @@ func TestOnlyChangesAreSent(t *testing.T) {
 	for _, c := range []*xdstest.Istiod{a, b} {
 		first, second := c.Next(), c.Next()
 		diff(t, "types", []string{serviceEntries, virtualServices}, []string{first.TypeUrl, second.TypeUrl})
-		diff(t, "entries", []string{"shop/e", "shop/e2"}, names(t, first))
-		diff(t, "routes", want[c], names(t, second))
+		diff(t, "entries", []string{"shop/e", "shop/e2"}, xdstest.Names(t, first))
+		diff(t, "routes", want[c], xdstest.Names(t, second))
 		c.Ack(first)
 		c.Ack(second)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -28,10 +29,10 @@ func TestRemovedHostStaysWhileDraining(t *testing.T) {
 	}
 	m.apply(t, route(t, "r", "two.entry.example", "a"), fleettest.RemoveOp(resourcePath("one")), entry(t, "two", "a"))
 	made := c.Next()
-	diff(t, "entries", []string{"shop/one", "shop/two"}, names(t, made))
+	diff(t, "entries", []string{"shop/one", "shop/two"}, xdstest.Names(t, made))
 	c.Ack(made)
 	led := c.Next()
-	diff(t, "routes", []string{"shop/r"}, names(t, led))
+	diff(t, "routes", []string{"shop/r"}, xdstest.Names(t, led))
 	c.Ack(led)
 	m.apply(t, resourceOp(t, "Gateway", "g", `{"servers":[{"port":{"number":80,"name":"http","protocol":"HTTP"},"hosts":["*"]}]}`, "a"))
 	if r := c.Next(); r.TypeUrl != gateways {
@@ -55,7 +56,7 @@ func TestRemovedHostGoesAfterDraining(t *testing.T) {
 	c.Ack(led)
 	gone := c.Next()
 	diff(t, "then", serviceEntries, gone.TypeUrl)
-	diff(t, "entries", []string{}, names(t, gone))
+	diff(t, "entries", []string{}, xdstest.Names(t, gone))
 	c.Ack(gone)
 	wait.True(t, "the last version to be acknowledged", func() bool {
 		types := h.tracker.Status(clusterPath("a")).Types
@@ -113,7 +114,7 @@ func newManualStream(t *testing.T, h *testServer, typeURLs ...string) *manualStr
 	s := &manualStream{t: t, h: h, subs: map[string]*subscription{}}
 	s.stream = newBareStream(t, h.server, stateOfTheWorld, func(message any) error {
 		r := unmarshalled(t, message.(encoded))
-		s.sent = append(s.sent, fmt.Sprint(r.TypeUrl, names(t, r)))
+		s.sent = append(s.sent, fmt.Sprint(r.TypeUrl, xdstest.Names(t, r)))
 		return nil
 	})
 	for _, url := range typeURLs {

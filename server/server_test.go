@@ -141,7 +141,7 @@ func TestReconnectIsServedAtOnce(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		c := xdstest.NewIstiod(ctx, t, client)
 		c.Ask(virtualServices)
-		diff(t, "objects", []string{"shop/r"}, names(t, c.Next()))
+		diff(t, "objects", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 		cancel()
 	}
 	wait.True(t, "the streams are gone", func() bool { return h.metric(t, "streams") == 0 })

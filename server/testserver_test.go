@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"runtime/pprof"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -15,12 +14,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/testing/protocmp"
-	mcp "istio.io/api/mcp/v1alpha1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
@@ -139,17 +138,7 @@ func newStore(t testing.TB) *memoryStore {
 func startServer(t testing.TB, m *memoryStore, change ...func(*Config)) *testServer {
 	t.Helper()
 	h := newServer(t, m, change...)
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	for _, run := range []func(context.Context) error{h.snapshots.Run, h.server.Run} {
-		running.Go(func() {
-			if err := run(ctx); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-	h.stop = sync.OnceFunc(func() { cancel(); running.Wait() })
-	t.Cleanup(h.stop)
+	h.stop = background.Run(t, h.snapshots.Run, h.server.Run)
 	select {
 	case <-m.Ready:
 		h.waitUntilBuilt(t)
@@ -273,18 +262,4 @@ func goroutines(function string) int {
 func (h *testServer) connect(t testing.TB, authority string, options ...grpc.DialOption) *xdstest.Istiod {
 	t.Helper()
 	return xdstest.NewIstiod(t.Context(), t, h.dial(t, authority, options...))
-}
-
-// names returns the resources of a response by namespace/name.
-func names(t testing.TB, r *discovery.DiscoveryResponse) []string {
-	t.Helper()
-	out := []string{}
-	for _, entry := range r.Resources {
-		var m mcp.Resource
-		if err := entry.UnmarshalTo(&m); err != nil {
-			t.Fatal(err)
-		}
-		out = append(out, m.Metadata.Name)
-	}
-	return out
 }

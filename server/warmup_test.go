@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // TestWarmUp checks which routes wait for their destinations, and for how long.
@@ -88,5 +89,5 @@ func TestRoutesComeAfterWarmUp(t *testing.T) {
 	}
 	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
 	c.Ack(c.Next())
-	diff(t, "routes", []string{"shop/r"}, names(t, c.Next()))
+	diff(t, "routes", []string{"shop/r"}, xdstest.Names(t, c.Next()))
 }

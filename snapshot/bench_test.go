@@ -2,11 +2,11 @@ package snapshot
 
 import (
 	"fmt"
-	"runtime"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
@@ -57,26 +57,18 @@ func BenchmarkRestart(b *testing.B) {
 			}},
 		} {
 			b.Run(fmt.Sprint(step.name, "/", intents), func(b *testing.B) {
-				without := heap()
+				without := metricstest.HeapSize()
 				var cache *Cache
 				b.ReportAllocs()
 				for b.Loop() {
 					cache = nil
 					cache = step.run()
 				}
-				b.ReportMetric((heap()-without)/float64(intents), "B/intent")
+				b.ReportMetric(float64(metricstest.HeapSize()-without)/float64(intents), "B/intent")
 				b.ReportMetric(gauges(b, cache.metrics)["meshwright_snapshot_objects"], "objects")
 			})
 		}
 	}
-}
-
-// heap returns the bytes of memory in use.
-func heap() float64 {
-	runtime.GC()
-	var stats runtime.MemStats
-	runtime.ReadMemStats(&stats)
-	return float64(stats.HeapAlloc)
 }
 
 // BenchmarkValidate measures the validation of a write before it is proposed.

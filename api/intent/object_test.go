@@ -3,7 +3,6 @@ package intent
 import (
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -22,10 +21,7 @@ import (
 // legal base body; each further line in braces is a merge patch (RFC 7386) of
 // it, followed by the violations of the patched body, or by "legal".
 func TestValidate(t *testing.T) {
-	files, err := filepath.Glob("testdata/validate/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("there are no test files: %v", err)
-	}
+	files := testfile.Glob(t, "testdata/validate/*.txt")
 	for _, file := range files {
 		var path Path
 		var base []byte
@@ -37,6 +33,7 @@ func TestValidate(t *testing.T) {
 			case strings.HasPrefix(line, "path "):
 				path = Path(strings.TrimSpace(line[5:]))
 			case strings.HasPrefix(line, "base "):
+				var err error
 				if base, err = yaml.YAMLToJSON([]byte(line[5:])); err != nil {
 					t.Fatal(err)
 				}
@@ -99,10 +96,7 @@ var nothingRefused = map[string]string{
 // refused case for each field of each kind.
 func TestEveryFieldHasRefusedCase(t *testing.T) {
 	refused := map[Kind][]string{}
-	files, err := filepath.Glob("testdata/validate/*.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := testfile.Glob(t, "testdata/validate/*.txt")
 	for _, file := range files {
 		data := testfile.Read(t, file)
 		var kind Kind
@@ -197,10 +191,7 @@ func TestSizes(t *testing.T) {
 }
 
 func FuzzDecodeObjectValidate(f *testing.F) {
-	files, err := filepath.Glob("testdata/validate/*.txt")
-	if err != nil {
-		f.Fatal(err)
-	}
+	files := testfile.Glob(f, "testdata/validate/*.txt")
 	for _, file := range files {
 		kind := 0
 		for line := range strings.Lines(testfile.Read(f, file)) {

@@ -1,7 +1,6 @@
 package installer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -172,7 +171,8 @@ func (a *application) add(o *unstructured.Unstructured, effect Effect, patch []b
 	return nil
 }
 
-// byOrder groups objects of one kind, in the order in which a bundle lists the kinds.
+// byOrder groups objects of one kind, in the order in which a bundle lists the kinds. A group
+// may be empty.
 func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructured {
 	order := func(o *unstructured.Unstructured) resource.TypeID {
 		kind := o.GroupVersionKind()
@@ -185,20 +185,11 @@ func byOrder(objects []*unstructured.Unstructured) [][]*unstructured.Unstructure
 			return t.ID
 		}
 	}
-	objects = slices.Clone(objects)
-	slices.SortStableFunc(objects, func(a, b *unstructured.Unstructured) int { return cmp.Compare(order(a), order(b)) })
-	return slices.Collect(func(yield func([]*unstructured.Unstructured) bool) {
-		for len(objects) > 0 {
-			n := 1
-			for n < len(objects) && order(objects[n]) == order(objects[0]) {
-				n++
-			}
-			if !yield(objects[:n]) {
-				return
-			}
-			objects = objects[n:]
-		}
-	})
+	groups := make([][]*unstructured.Unstructured, resource.TypeCount+1)
+	for _, o := range objects {
+		groups[order(o)] = append(groups[order(o)], o)
+	}
+	return groups
 }
 
 // forEach calls f for all objects of a group at the same time, within limits. It sorts their

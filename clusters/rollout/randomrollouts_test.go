@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"log/slog"
-	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/raftstore/archive"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -31,9 +31,7 @@ func runCache(t *testing.T, store *fleettest.MemoryStore) *snapshot.Cache {
 	config := snapshot.DefaultConfig()
 	config.Source, config.Logger = store, slog.Default()
 	cache := snapshot.New(config)
-	var running sync.WaitGroup
-	running.Go(func() { cache.Run(t.Context()) })
-	t.Cleanup(running.Wait)
+	background.Run(t, cache.Run)
 	return cache
 }
 

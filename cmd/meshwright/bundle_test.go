@@ -2,10 +2,7 @@ package main
 
 import (
 	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/x509"
 	"encoding/base64"
-	"encoding/pem"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -15,23 +12,10 @@ import (
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
-
-// signingKey makes a key, and writes the public half to a file.
-func signingKey(t *testing.T) (private ed25519.PrivateKey, publicFile string) {
-	t.Helper()
-	public, private, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	der, err := x509.MarshalPKIXPublicKey(public)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return private, testfile.Temp(t, string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der})))
-}
 
 // signatures returns the signatures of a bundle for a cluster, as headers.
 func signatures(private ed25519.PrivateKey, bundle, cluster string) map[string]string {
@@ -59,7 +43,7 @@ func startBundleServer(t *testing.T, bundle string, signatures map[string]string
 // TestVerifyBundle reads and installs a signed bundle, a changed one, and one without a
 // signature.
 func TestVerifyBundle(t *testing.T) {
-	private, key := signingKey(t)
+	private, _, key := accesstest.NewSigningKey(t)
 	const bundle = `{"kind":"List","items":[]}`
 	signed := signatures(private, bundle, "edge/a")
 	kubeconfig := testfile.Temp(t, kubeconfigFor("http://"+process.FreeAddr(t)))
@@ -98,7 +82,7 @@ func TestVerifyBundle(t *testing.T) {
 
 // TestVerifyDirectory writes a signed bundle to a directory, and then changes the files.
 func TestVerifyDirectory(t *testing.T) {
-	private, key := signingKey(t)
+	private, _, key := accesstest.NewSigningKey(t)
 	const bundle = "---\nkind: Namespace\nmetadata:\n  name: shop\n---\ndata:\n  text: |\n    ---\n    a\nkind: ConfigMap\nmetadata:\n  name: a\n  namespace: shop\n"
 	edit := func(name, old, replacement string) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {

@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -66,15 +67,9 @@ func postLikeEMCO(t *testing.T, server, file string, values any) (refusals []str
 		if d.File != "" {
 			body, contentType = formLikeEMCO(t, body)
 		}
-		resp, err := http.Post(server+"/v2/"+d.ResourceContext.Anchor, contentType, bytes.NewReader(body))
-		if err != nil {
-			t.Fatal(err)
-		}
-		answer, _ := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if resp.StatusCode >= 300 {
+		if r := process.MustSend(t, http.DefaultClient, http.MethodPost, server+"/v2/"+d.ResourceContext.Anchor, string(body), "Content-Type: "+contentType); r.Status >= 300 {
 			var p struct{ Detail string }
-			_ = json.Unmarshal(answer, &p)
+			_ = json.Unmarshal([]byte(r.Body), &p)
 			refusals = append(refusals, d.ResourceContext.Anchor[strings.LastIndexByte(d.ResourceContext.Anchor, '/')+1:]+": "+p.Detail)
 		}
 	}

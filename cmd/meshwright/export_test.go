@@ -134,10 +134,7 @@ func TestExport(t *testing.T) {
 // readAll returns the text of all files in a directory.
 func readAll(t *testing.T, dir string) string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(dir, "*"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := testfile.Glob(t, filepath.Join(dir, "*"))
 	var all bytes.Buffer
 	for _, file := range files {
 		all.WriteString(testfile.Read(t, file))

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -23,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/repository"
 )
 
 func TestMain(m *testing.M) {
@@ -31,10 +31,7 @@ func TestMain(m *testing.M) {
 
 // TestScripts runs each testdata/script/*.txtar against a node of its own.
 func TestScripts(t *testing.T) {
-	examples, err := filepath.Abs("../../deploy/example")
-	if err != nil {
-		t.Fatal(err)
-	}
+	examples := repository.Path(t, "deploy/example")
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
@@ -193,6 +190,7 @@ func startServer(t *testing.T, status int, contentType, body string) string {
 // TestExitCodes checks the codes that help promises, and the message of each failure.
 func TestExitCodes(t *testing.T) {
 	const problemJSON = "application/problem+json"
+	silent := "http://" + process.Listen(t).Addr().String() // accepts connections, and never answers
 	refused := startServer(t, 404, problemJSON, `{"title":"Not Found","status":404,"detail":"there is none"}`)
 	for name, c := range map[string]struct {
 		args []string
@@ -233,8 +231,8 @@ func TestExitCodes(t *testing.T) {
 		"answer is not JSON":    {[]string{"status", "--server", startServer(t, 200, "text/plain", "hello")}, cli.ExitRefused, "read the answer to GET /v2/status"},
 		"unavailable":           {[]string{"status", "--server", startServer(t, 503, problemJSON, `{"title":"x","outcome":"unknown"}`)}, cli.ExitUnreachable, "Run the same command again"},
 		"no server":             {[]string{"status", "--server", "http://" + process.FreeAddr(t)}, cli.ExitUnreachable, "Start a server with `meshwright server`"},
-		"timeout":               {[]string{"status", "--timeout", "1ms", "--server", "http://" + silentPort(t)}, cli.ExitUnreachable, "Timeout"},
-		"silent backup":         {[]string{"backup", "-o", "-", "--timeout", "1ms", "--server", "http://" + silentPort(t)}, cli.ExitUnreachable, "no data was transferred for --timeout"},
+		"timeout":               {[]string{"status", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "Timeout"},
+		"silent backup":         {[]string{"backup", "-o", "-", "--timeout", "1ms", "--server", silent}, cli.ExitUnreachable, "no data was transferred for --timeout"},
 		"no timeout":            {[]string{"backup", "--timeout", "0s"}, cli.ExitUsage, "--timeout must be more than 0"},
 		"timeout is no value":   {[]string{"status", "--timeout", "soon"}, cli.ExitUsage, "--timeout"},
 	} {
@@ -248,15 +246,4 @@ func TestExitCodes(t *testing.T) {
 			}
 		})
 	}
-}
-
-// silentPort returns an address that accepts connections and never answers.
-func silentPort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	return l.Addr().String()
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -211,9 +210,7 @@ func TestUnwritableDirectoryKeepsToken(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), t.TempDir()
 	// Permissions don't stop root, so a directory is in the way of the relay's first write.
-	if err := os.MkdirAll(filepath.Join(dir, "relay-data", "identity.pem.probe", "obstacle"), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, "relay-data", "identity.pem.probe", "obstacle"), "")
 	token := h.newToken("edge/shop-1")
 	checkFailure(t, h.startRelay(dir, nil, "--join-token", token).wait(), cli.ExitRefused, "--data-dir: the relay can't store its certificate")
 	h.startRelay(t.TempDir(), nil, "--join-token", token).waitUntilReady()

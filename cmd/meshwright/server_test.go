@@ -64,15 +64,7 @@ func (s serverProcess) waitForOutput(args []string, texts ...string) {
 func TestFluentdCAIsReadAgain(t *testing.T) {
 	t.Parallel()
 	old, current := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
-	pair, err := tls.LoadX509KeyPair(current.ServerFiles())
-	if err != nil {
-		t.Fatal(err)
-	}
-	fluentd, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{pair}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer fluentd.Close()
+	fluentd := tls.NewListener(process.Listen(t), &tls.Config{Certificates: []tls.Certificate{current.ServerCertificate()}})
 	var handshakes process.Log
 	go func() {
 		for conn, err := fluentd.Accept(); err == nil; conn, err = fluentd.Accept() {

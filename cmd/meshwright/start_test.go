@@ -1,8 +1,6 @@
 package main
 
 import (
-	"net"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -30,10 +29,7 @@ func newStartDirectory(t *testing.T) string {
 		"keys": strings.Repeat("A", 43) + "=\n", "other-keys": strings.Repeat("E", 43) + "=\n",
 		"damaged-relay/identity.pem": "text",
 	} {
-		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		replaceFile(t, filepath.Join(dir, name), text)
+		testfile.Write(t, filepath.Join(dir, name), text)
 	}
 	return dir
 }
@@ -97,11 +93,7 @@ var variableText = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z|\b[0-9a-f]{8,}\b
 func TestFailedStart(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), newStartDirectory(t)
-	busy, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer busy.Close()
+	busy := process.Listen(t)
 	usedToken := h.newToken("edge/shop-1")
 	h.startRelay(t.TempDir(), nil, "--join-token", usedToken).waitUntilReady()
 	createStore(t, filepath.Join(dir, "encrypted"), func(c *node.Config) { c.EncryptionKeyFile = filepath.Join(dir, "keys") })

@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/tls"
-	"io"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -12,12 +11,12 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // symptom is a section of docs/troubleshooting.md, or a row of one of its tables. It has
@@ -126,10 +125,7 @@ func TestTroubleshootingIsCovered(t *testing.T) {
 
 // hasTest reports whether a folder of the repository has a test.
 func hasTest(t *testing.T, folder, name string) bool {
-	files, err := filepath.Glob(filepath.Join("../..", folder, "*_test.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	files := testfile.Glob(t, filepath.Join("../..", folder, "*_test.go"))
 	return slices.ContainsFunc(files, func(file string) bool { return strings.Contains(testfile.Read(t, file), "\nfunc "+name+"(") })
 }
 
@@ -237,21 +233,11 @@ func provokeOtherStore(t *testing.T) {
 const gatewayType = "networking.istio.io/v1/Gateway"
 
 // subscribeToGateways connects to a server like an istiod that dials a host name.
-func subscribeToGateways(t *testing.T, s serverProcess, host string) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
+func subscribeToGateways(t *testing.T, s serverProcess, host string) *xdstest.Istiod {
 	t.Helper()
-	conn, err := grpc.NewClient(s.xdsAddr, grpc.WithAuthority(host), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: gatewayType}); err != nil {
-		t.Fatal(err)
-	}
-	return stream
+	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, s.xdsAddr, grpc.WithAuthority(host)))
+	istiod.Ask(gatewayType)
+	return istiod
 }
 
 func provokeUnknownAuthority(t *testing.T) {
@@ -272,13 +258,7 @@ func provokePendingType(t *testing.T) {
 func provokeRejection(t *testing.T) {
 	s := startExample(t)
 	stream := subscribeToGateways(t, s, "shop-1.edge.example")
-	response, err := stream.Recv()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: gatewayType, ResponseNonce: response.Nonce, ErrorDetail: &rpcstatus.Status{Message: "unknown field"}}); err != nil {
-		t.Fatal(err)
-	}
+	stream.Send(&discovery.DiscoveryRequest{TypeUrl: gatewayType, ResponseNonce: stream.Next().Nonce, ErrorDetail: &rpcstatus.Status{Message: "unknown field"}})
 	s.waitForOutput(shopStatus, "Gateway", "Rejected: unknown field")
 }
 
@@ -368,24 +348,11 @@ func provokeConflict(t *testing.T) {
 
 func provokeStaleWrite(t *testing.T) {
 	s := startExample(t)
-	read, err := http.Get(s.url + exampleIntents)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer read.Body.Close()
+	read := process.MustSend(t, http.DefaultClient, http.MethodGet, s.url+exampleIntents, "")
 	s.apply("anchor: " + exampleIntents + "\nmetadata: {description: changed}\n")
-	write, err := http.NewRequest(http.MethodPut, s.url+exampleIntents, strings.NewReader(`{"metadata":{"name":"web"}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	write.Header = http.Header{"If-Match": {read.Header.Get("ETag")}, "Content-Type": {"application/json"}}
-	resp, err := http.DefaultClient.Do(write)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	if body, _ := io.ReadAll(resp.Body); resp.StatusCode != http.StatusPreconditionFailed || !strings.Contains(string(body), "read it again") {
-		t.Errorf("the answer is %s: %s", resp.Status, body)
+	got := process.MustSend(t, http.DefaultClient, http.MethodPut, s.url+exampleIntents, `{"metadata":{"name":"web"}}`, "If-Match: "+read.Header.Get("ETag"), "Content-Type: application/json")
+	if got.Status != http.StatusPreconditionFailed || !strings.Contains(got.Body, "read it again") {
+		t.Errorf("the answer is %d: %s", got.Status, got.Body)
 	}
 }
 
@@ -455,11 +422,7 @@ func provokeCertificateRenewal(t *testing.T) {
 		for _, component := range []string{"intentapi", "xds", "raftstore"} {
 			waitForLine(t, func() string {
 				// A scrape makes the node read the files, and shows that it still serves.
-				resp, err := scraper.Get(strings.Replace(s.url, "http:", "https:", 1) + "/metrics")
-				if err != nil {
-					t.Fatal(err)
-				}
-				resp.Body.Close()
+				process.MustSend(t, scraper, http.MethodGet, strings.Replace(s.url, "http:", "https:", 1)+"/metrics", "")
 				return s.stdout.String()
 			}, message, `"component":"`+component+`"`)
 		}

@@ -161,8 +161,7 @@ func (c *Client) unreachable(ctx context.Context, err error) error {
 	} else if cause != nil {
 		return fmt.Errorf("interrupted: %w", ctx.Err())
 	}
-	var wrapped *url.Error
-	if errors.As(err, &wrapped) { // it repeats method and URL
+	if wrapped, ok := errors.AsType[*url.Error](err); ok { // it repeats method and URL
 		err = wrapped.Err
 	}
 	hint := ""

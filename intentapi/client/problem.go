@@ -28,8 +28,7 @@ func locateNowhere(field string) (place, name string) { return "", field }
 // withPlaces makes a refusal name places in the user's files. Other errors are
 // returned as they are.
 func withPlaces(err error, locate Locator) error {
-	var p *Problem
-	if errors.As(err, &p) && locate != nil {
+	if p, ok := errors.AsType[*Problem](err); ok && locate != nil {
 		p.locate = locate
 	}
 	return err

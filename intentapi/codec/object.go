@@ -64,8 +64,7 @@ func (d Decoder) DecodeObject(k intent.Kind, path intent.Path, isCollection bool
 	if invalidName != "" {
 		err = addViolation(err, o, field.Violation{Field: "/metadata/name", Message: invalidName})
 	}
-	var refusal *intent.Error
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*intent.Error](err); ok {
 		names.restoreIn(refusal.Violations)
 	}
 	return o, err
@@ -91,8 +90,7 @@ func convertObject(path intent.Path, members map[string]any) (*intent.Object, er
 		return nil, err
 	}
 	o, err := intent.DecodeObject(path, text)
-	var mismatch *json.UnmarshalTypeError
-	if errors.As(err, &mismatch) { // only a number such as 1e99 gets here
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok { // only a number such as 1e99 gets here
 		pointer := "/" + strings.ReplaceAll(mismatch.Field, ".", "/")
 		return nil, problem.Malformed(field.Violation{Field: pointer, Message: "must be a whole number, and not so large"})
 	}

@@ -3,6 +3,7 @@ package emco
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -144,11 +145,6 @@ func AppIntentsOf(set *state.Set, group *intent.Object, placementIntent string) 
 		}
 		out = append(out, a)
 	}
-	slices.SortFunc(out, func(a, b AppIntent) int {
-		if a.Metadata.Name < b.Metadata.Name {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(out, func(a, b AppIntent) int { return strings.Compare(a.Metadata.Name, b.Metadata.Name) })
 	return out
 }

@@ -2,9 +2,6 @@ package access_test
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -80,10 +77,7 @@ func TestTokens(t *testing.T) {
 	}
 	set := func(name string, value any) string { return with(func(c map[string]any) { c[name] = value }) }
 	without := func(name string) string { return with(func(c map[string]any) { delete(c, name) }) }
-	foreign, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
+	foreign := accesstest.NewKey(t)
 	public, err := x509.MarshalPKIXPublicKey(key.Public().Key)
 	if err != nil {
 		t.Fatal(err)

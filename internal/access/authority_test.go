@@ -1,8 +1,6 @@
 package access_test
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/tls"
@@ -16,40 +14,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/state"
 )
-
-func newRelayAuthority(t *testing.T, now time.Time) *access.Authority {
-	t.Helper()
-	a, err := access.NewAuthority(now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return a
-}
-
-func specOf(t *testing.T, a *access.Authority) *intent.RelayAuthoritySpec {
-	t.Helper()
-	spec, err := a.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return spec
-}
-
-func newKey(t *testing.T) *ecdsa.PrivateKey {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return key
-}
 
 // mustIssue returns the certificate of a relay with a new key.
 func mustIssue(t *testing.T, a *access.Authority, cluster string, now time.Time) *x509.Certificate {
 	t.Helper()
-	certificate, err := a.IssueEdgeCertificate(cluster, newKey(t).Public(), now)
+	certificate, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +36,7 @@ func pemOf(kind string, der []byte) string {
 // A server that trusts the authority must take the certificate for the cluster's.
 func TestEdgeCertificate(t *testing.T) {
 	now := time.Now()
-	spec := specOf(t, newRelayAuthority(t, now))
+	spec := accesstest.SpecOf(t, accesstest.NewRelayAuthority(t, now))
 	a, err := access.ParseAuthority(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -98,19 +70,19 @@ func TestEdgeCertificate(t *testing.T) {
 // TestEdgeCertificateEnds issues certificates when the authority is about to expire, and
 // afterwards.
 func TestEdgeCertificateEnds(t *testing.T) {
-	a := newRelayAuthority(t, time.Now())
+	a := accesstest.NewRelayAuthority(t, time.Now())
 	end := a.Certificates[0].NotAfter
 	certificate := mustIssue(t, a, "acme/a", end.Add(-time.Hour))
 	if !certificate.NotAfter.Equal(end) {
 		t.Errorf("the certificate is valid until %s, its authority until %s", certificate.NotAfter, end)
 	}
-	if _, err := a.IssueEdgeCertificate("acme/a", newKey(t).Public(), end); err == nil || !strings.Contains(err.Error(), "has expired on") {
+	if _, err := a.IssueEdgeCertificate("acme/a", accesstest.NewKey(t).Public(), end); err == nil || !strings.Contains(err.Error(), "has expired on") {
 		t.Errorf("an authority that has expired: %v", err)
 	}
 }
 
 func TestEdgeCertificateRefuses(t *testing.T) {
-	a := newRelayAuthority(t, time.Now())
+	a := accesstest.NewRelayAuthority(t, time.Now())
 	other, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
@@ -119,7 +91,7 @@ func TestEdgeCertificateRefuses(t *testing.T) {
 		t.Errorf("an RSA key: %v", err)
 	}
 	for _, cluster := range []string{"", "acme", "acme/a/b", "acme/a?b"} {
-		if _, err := a.IssueEdgeCertificate(cluster, newKey(t).Public(), time.Now()); err == nil {
+		if _, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), time.Now()); err == nil {
 			t.Errorf("the cluster %q gets a certificate", cluster)
 		}
 	}
@@ -129,16 +101,16 @@ func TestEdgeCertificateRefuses(t *testing.T) {
 // certificates.
 func TestParseAuthority(t *testing.T) {
 	now := time.Now()
-	spec, earlier := specOf(t, newRelayAuthority(t, now)), newRelayAuthority(t, now)
+	spec, earlier := accesstest.SpecOf(t, accesstest.NewRelayAuthority(t, now)), accesstest.NewRelayAuthority(t, now)
 	certificate, key := spec.Certificate, spec.PrivateKey
-	both, err := access.ParseAuthority(&intent.RelayAuthoritySpec{Certificate: certificate + specOf(t, earlier).Certificate, PrivateKey: key})
+	both, err := access.ParseAuthority(&intent.RelayAuthoritySpec{Certificate: certificate + accesstest.SpecOf(t, earlier).Certificate, PrivateKey: key})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if len(both.Certificates) != 2 || !both.Certificates[1].Equal(earlier.Certificates[0]) {
 		t.Errorf("the authority has the certificates %v", both.Certificates)
 	}
-	edgeKey := newKey(t)
+	edgeKey := accesstest.NewKey(t)
 	edge, err := earlier.IssueEdgeCertificate("acme/a", edgeKey.Public(), now)
 	if err != nil {
 		t.Fatal(err)
@@ -149,7 +121,7 @@ func TestParseAuthority(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, test := range map[string]struct{ certificates, key, want string }{
-		"another key":       {certificate, specOf(t, earlier).PrivateKey, "do not belong together"},
+		"another key":       {certificate, accesstest.SpecOf(t, earlier).PrivateKey, "do not belong together"},
 		"no key":            {certificate, "", "do not belong together"},
 		"no certificate":    {"", key, "do not belong together"},
 		"that of a relay":   {edgePEM, pemOf("PRIVATE KEY", edgeKeyDER), "certificate 0 is not that of an authority"},
@@ -163,7 +135,7 @@ func TestParseAuthority(t *testing.T) {
 
 // TestSign checks that a signature is good for one message, one purpose and one signer.
 func TestSign(t *testing.T) {
-	a, other := newRelayAuthority(t, time.Now()), newRelayAuthority(t, time.Now())
+	a, other := accesstest.NewRelayAuthority(t, time.Now()), accesstest.NewRelayAuthority(t, time.Now())
 	message := []byte("revision 7")
 	signature, err := a.Sign(access.CheckpointSignature, message)
 	if err != nil {
@@ -190,7 +162,7 @@ func TestSign(t *testing.T) {
 // replaced.
 func TestRevocation(t *testing.T) {
 	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
-	authority, next := newRelayAuthority(t, now), newRelayAuthority(t, now)
+	authority, next := accesstest.NewRelayAuthority(t, now), accesstest.NewRelayAuthority(t, now)
 	cluster := intent.ClusterPath("acme", "a")
 	apply := func(set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
 		t.Helper()
@@ -251,7 +223,7 @@ func TestRevocation(t *testing.T) {
 // authority, and not those of relays.
 func TestIdentifyRelay(t *testing.T) {
 	now := time.Now()
-	a := newRelayAuthority(t, now)
+	a := accesstest.NewRelayAuthority(t, now)
 	certificate := mustIssue(t, a, "acme/a", now)
 	for name, test := range map[string]struct {
 		authority *access.Authority
@@ -262,7 +234,7 @@ func TestIdentifyRelay(t *testing.T) {
 		"a hub's clock is behind":     {a, now.Add(-time.Minute), ""},
 		"a hub's clock is wrong":      {a, now.Add(-10 * time.Minute), "has expired"},
 		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the relay with a new join token"},
-		"of another authority":        {newRelayAuthority(t, now), now, "of no authority that this server trusts"},
+		"of another authority":        {accesstest.NewRelayAuthority(t, now), now, "of no authority that this server trusts"},
 		"of an authority that is old": {a, now.Add(11 * 365 * 24 * time.Hour), "has expired"},
 	} {
 		id, err := test.authority.IdentifyRelay(certificate, test.at)

@@ -66,8 +66,7 @@ func (c Credentials) SendJSON(ctx context.Context, method, address string, body 
 	}
 	resp, err := client.Do(req)
 	if err != nil {
-		var withURL *url.Error
-		if errors.As(err, &withURL) { // the URL's query may be a secret
+		if withURL, ok := errors.AsType[*url.Error](err); ok { // the URL's query may be a secret
 			err = withURL.Err
 		}
 		return err

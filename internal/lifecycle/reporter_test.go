@@ -5,10 +5,8 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -26,6 +24,9 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/lifecycle"
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -92,33 +93,19 @@ func newReporter(t *testing.T, stopTimeout time.Duration, c lifecycle.Credential
 // event again.
 func TestReports(t *testing.T) {
 	authority := accesstest.NewAuthority(t)
-	cert, key := authority.ServerFiles()
-	token := filepath.Join(t.TempDir(), "token")
-	testfile.Write(t, token, "secret\n")
+	token := testfile.Temp(t, "secret\n")
 
 	byHTTP := newReceived()
 	web := httptest.NewServer(byHTTP)
 	defer web.Close()
 
 	byGRPC := newReceived()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	transport, err := credentials.NewServerTLSFromFile(cert, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := grpc.NewServer(grpc.Creds(transport))
+	server := grpc.NewServer(grpc.Creds(credentials.NewServerTLSFromCert(new(authority.ServerCertificate()))))
 	orchestratorpb.RegisterLifecycleObserverServer(server, byGRPC)
-	go func() { _ = server.Serve(listener) }()
-	defer server.Stop()
 
-	r := newReporter(t, time.Minute, lifecycle.Credentials{CAFile: authority.CAFile, TokenFile: token}, web.URL+"/nodes?key=hidden", "grpcs://"+listener.Addr().String())
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	ready, done := make(chan struct{}), make(chan error)
-	go func() { done <- r.Run(ctx, ready) }()
+	r := newReporter(t, time.Minute, lifecycle.Credentials{CAFile: authority.CAFile, TokenFile: token}, web.URL+"/nodes?key=hidden", "grpcs://"+grpctest.Serve(t, server))
+	ready := make(chan struct{})
+	stop := background.Run(t, func(ctx context.Context) error { return r.Run(ctx, ready) })
 	for _, report := range r.Reports() {
 		if report.Event != "" || strings.Contains(report.Name, "hidden") {
 			t.Errorf("before the node is ready: %+v", report)
@@ -136,9 +123,6 @@ func TestReports(t *testing.T) {
 		return !slices.ContainsFunc(r.Reports(), func(r response.OrchestratorStatus) bool { return !r.Taken || r.Attempts < 2 || r.Event != "ready" })
 	})
 	stop()
-	if err := <-done; err != nil {
-		t.Error(err)
-	}
 	for _, orchestrator := range []*received{byHTTP, byGRPC} {
 		for (<-orchestrator.events).GetState() != orchestratorpb.LifecycleEvent_STOPPING {
 			// On a slow machine the node may have sent the first event more often.
@@ -149,11 +133,7 @@ func TestReports(t *testing.T) {
 // TestSilentOrchestrator checks that an orchestrator that never answers does not hold up
 // the end of the node.
 func TestSilentOrchestrator(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0") // nobody accepts
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
+	listener := process.Listen(t) // nobody accepts
 	r := newReporter(t, 100*time.Millisecond, lifecycle.Credentials{}, "http://"+listener.Addr().String())
 	ctx, stop := context.WithCancel(t.Context())
 	ready, done := make(chan struct{}), make(chan error)

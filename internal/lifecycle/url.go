@@ -1,8 +1,10 @@
 package lifecycle
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -10,22 +12,17 @@ import (
 // password. For gRPC it has a port and no path.
 func ParseURL(address string, schemes ...string) (*url.URL, error) {
 	u, err := url.Parse(address)
-	if err != nil {
-		return nil, fmt.Errorf("it is not a URL") //nolint:perfsprint // the error of url.Parse has all of it, and maybe a password
+	switch {
+	case err != nil:
+		return nil, errors.New("it is not a URL") // The error of url.Parse has all of it, and maybe a password.
+	case !slices.Contains(schemes, u.Scheme) || u.Hostname() == "":
+		return nil, fmt.Errorf("%q is not a URL of %v", DisplayURL(u), schemes)
+	case u.User != nil:
+		return nil, fmt.Errorf("%q must have no user and no password", DisplayURL(u))
+	case strings.HasPrefix(u.Scheme, "grpc") && (u.Port() == "" || u.Path != ""):
+		return nil, fmt.Errorf("%q must be like grpcs://HOST:PORT", DisplayURL(u))
 	}
-	for _, scheme := range schemes {
-		if u.Scheme != scheme || u.Hostname() == "" {
-			continue
-		}
-		if u.User != nil {
-			return nil, fmt.Errorf("%q must have no user and no password", DisplayURL(u))
-		}
-		if isGRPC := strings.HasPrefix(scheme, "grpc"); isGRPC && (u.Port() == "" || u.Path != "") {
-			return nil, fmt.Errorf("%q must be like grpcs://HOST:PORT", DisplayURL(u))
-		}
-		return u, nil
-	}
-	return nil, fmt.Errorf("%q is not a URL of %v", DisplayURL(u), schemes)
+	return u, nil
 }
 
 // DisplayURL returns a URL without the parts that may be secret.

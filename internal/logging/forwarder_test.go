@@ -16,6 +16,9 @@ import (
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
 // forwardServer is a server of the Forward protocol that a test plays step by step.
@@ -33,11 +36,7 @@ type forwardClient struct {
 
 func newForwardServer(t *testing.T) *forwardServer {
 	t.Helper()
-	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { lis.Close() })
+	lis := process.Listen(t)
 	return &forwardServer{t, lis}
 }
 
@@ -111,15 +110,11 @@ const testLine = `{"time":"2026-01-02T02:57:09.000000007Z","level":"info","messa
 func startForwarder(t *testing.T, c ForwarderConfig) (*Forwarder, *bytes.Buffer, func()) {
 	t.Helper()
 	c.Tag, c.Registerer = "mesh", prometheus.NewRegistry()
-	f, log, done := NewForwarder(c), &bytes.Buffer{}, make(chan struct{})
-	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
-		defer close(done)
+	f, log := NewForwarder(c), &bytes.Buffer{}
+	return f, log, background.Run(t, func(ctx context.Context) error {
 		f.Run(ctx, slog.New(slog.NewTextHandler(log, nil)))
-	}()
-	stop := func() { cancel(); <-done }
-	t.Cleanup(stop)
-	return f, log, stop
+		return nil
+	})
 }
 
 // TestForwarder sends a record to a server with a shared key. The server closes the first

@@ -16,10 +16,7 @@ import (
 // and that each alert links to a section of a page with the reasons for alerts.
 func CheckFiles(t *testing.T, registry *prometheus.Registry, pattern, page string) {
 	t.Helper()
-	files, err := filepath.Glob(pattern)
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no files %s: %v", pattern, err)
-	}
+	files := testfile.Glob(t, pattern)
 	metrics := describedMetrics(registry)
 	used, suffix := regexp.MustCompile(`\bmeshwright_[a-z_]+`), regexp.MustCompile(`_(bucket|count|sum)$`)
 	for _, file := range files {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/metricstest"
 )
 
 // fleet returns a set of about n intents: groups of a hundred services, each
@@ -131,7 +132,7 @@ func BenchmarkFromRecords(b *testing.B) {
 		b.Run(fmt.Sprintf("intents=%d", n), func(b *testing.B) {
 			records := slices.Collect(fleet(b, n).Records())
 			var set *Set
-			before := heap()
+			before := metricstest.HeapSize()
 			for b.Loop() {
 				set = nil // so that one Set is held at a time
 				var err error
@@ -139,7 +140,7 @@ func BenchmarkFromRecords(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
-			b.ReportMetric(float64(heap()-before)/float64(n), "B/intent")
+			b.ReportMetric(float64(metricstest.HeapSize()-before)/float64(n), "B/intent")
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/intent")
 			runtime.KeepAlive(set)
 			runtime.KeepAlive(records)
@@ -167,12 +168,4 @@ func BenchmarkList(b *testing.B) {
 			b.Fatal(n)
 		}
 	}
-}
-
-func heap() uint64 {
-	runtime.GC()
-	runtime.GC()
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return m.HeapAlloc
 }

@@ -7,15 +7,13 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // eachFile runs a test for each file that a pattern matches.
 func eachFile(t *testing.T, pattern string, test func(t *testing.T, file string)) {
 	t.Helper()
-	files, err := filepath.Glob(pattern)
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no files match %s: %v", pattern, err)
-	}
+	files := testfile.Glob(t, pattern)
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) { test(t, file) })
 	}

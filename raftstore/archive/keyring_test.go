@@ -3,31 +3,18 @@ package archive
 import (
 	"bytes"
 	"crypto/rand"
-	"encoding/base64"
 	"errors"
 	"io"
 	"strings"
 	"testing"
 	"testing/iotest"
 
-	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 )
-
-// keyFile writes a file of keys and returns its path.
-func keyFile(t testing.TB, keys ...string) string {
-	t.Helper()
-	return testfile.Temp(t, strings.Join(keys, "\n")+"\n")
-}
-
-func newKey() string {
-	secret := make([]byte, 32)
-	rand.Read(secret)
-	return base64.StdEncoding.EncodeToString(secret)
-}
 
 func mustKeyring(t testing.TB, keys ...string) Keyring {
 	t.Helper()
-	k, err := ReadKeyring(keyFile(t, keys...))
+	k, err := ReadKeyring(accesstest.KeyringFile(t, keys...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,19 +22,19 @@ func mustKeyring(t testing.TB, keys ...string) Keyring {
 }
 
 func TestReadKeyring(t *testing.T) {
-	good, short := newKey(), "c2hvcnQ="
+	good, short := accesstest.NewEncryptionKey(), "c2hvcnQ="
 	for name, test := range map[string]struct {
 		keys []string
 		want string // "" for no error
 	}{
 		"one":         {[]string{good}, ""},
-		"empty lines": {[]string{"", good, "", " " + newKey() + "\r", ""}, ""},
+		"empty lines": {[]string{"", good, "", " " + accesstest.NewEncryptionKey() + "\r", ""}, ""},
 		"none":        {[]string{"", ""}, "holds none"},
 		"too short":   {[]string{good, short}, "line 2"},
 		"no base64":   {[]string{"-----BEGIN"}, "line 1"},
 		"two in one":  {[]string{good + good}, "line 1"},
 	} {
-		path := keyFile(t, test.keys...)
+		path := accesstest.KeyringFile(t, test.keys...)
 		k, err := ReadKeyring(path)
 		if test.want == "" {
 			if err != nil || len(k) == 0 {
@@ -90,7 +77,7 @@ func decrypt(k Keyring, stream []byte) ([]byte, error) {
 }
 
 func TestEncryptedStream(t *testing.T) {
-	old, current := newKey(), newKey()
+	old, current := accesstest.NewEncryptionKey(), accesstest.NewEncryptionKey()
 	k := mustKeyring(t, old)
 	for _, n := range []int{0, 1, ageChunkSize - 1, ageChunkSize, ageChunkSize + 1, 3*ageChunkSize - 1, 3 * ageChunkSize} {
 		plain, stream := encrypt(t, k, n)
@@ -118,7 +105,7 @@ func TestEncryptedStream(t *testing.T) {
 }
 
 func TestDamagedEncryptedStream(t *testing.T) {
-	k := mustKeyring(t, newKey())
+	k := mustKeyring(t, accesstest.NewEncryptionKey())
 	_, stream := encrypt(t, k, 2*ageChunkSize+10)
 	for at := len(ageMagic); at < len(stream); at += 97 {
 		damaged := bytes.Clone(stream)

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
 	"fmt"
 	"log/slog"
@@ -24,6 +22,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/state"
@@ -78,16 +78,7 @@ func (h *hub) apply(ops ...intent.Op) {
 
 func (h *hub) replaceAuthority() {
 	h.t.Helper()
-	authority, err := access.NewAuthority(h.now)
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	spec, err := authority.Spec()
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	p := intent.RelayAuthorityPath
-	h.apply(intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}})
+	h.apply(fleettest.PutOp(h.t, intent.RelayAuthorityPath, accesstest.SpecOf(h.t, accesstest.NewRelayAuthority(h.t, h.now))))
 }
 
 // token returns a new join token that is good for an hour.
@@ -112,23 +103,9 @@ type relay struct {
 	credentials *relaypb.Credentials
 }
 
-func newRelay(t *testing.T) *relay {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &relay{key: key}
-}
+func newRelay(t *testing.T) *relay { return &relay{key: accesstest.NewKey(t)} }
 
-func (r *relay) request(t *testing.T) []byte {
-	t.Helper()
-	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, r.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return der
-}
+func (r *relay) request(t *testing.T) []byte { return accesstest.CertificateRequest(t, r.key) }
 
 // join returns why the relay is refused, or "".
 func (r *relay) join(h *hub, token string) string {

@@ -2,6 +2,7 @@ package relay
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,25 +21,25 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
+// removeRoutes returns the operations that delete the first routes of putRoutes.
+func removeRoutes(count int) (ops []intent.Op) {
+	for i := 1; i <= count; i++ {
+		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
+	}
+	return ops
+}
+
 // TestDeletions checks that a relay holds back an update that deletes most of its resources,
 // until an operator permits it.
 func TestDeletions(t *testing.T) {
-	for name, remove := range map[string]func(f *fleet) []intent.Op{
-		"most of a type": func(*fleet) (ops []intent.Op) {
-			for i := 1; i <= 12; i++ {
-				ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
-			}
-			return ops
-		},
-		"everything": func(*fleet) []intent.Op { return []intent.Op{fleettest.RemoveOp(fleettest.GroupPath(0))} },
-	} {
+	for name, remove := range map[string][]intent.Op{"most of a type": removeRoutes(12), "everything": {fleettest.RemoveOp(fleettest.GroupPath(0))}} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, fleettest.Fleet(t, 2))
 			putRoutes(t, f, "first", 1, 18)
 			h, r := f.startHubAndRelay()
 			before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 
-			f.store.MustApply(t, remove(f)...)
+			f.store.MustApply(t, remove...)
 			waitForStatus(t, r, "the relay holds the update back", "permit-deletes")
 			if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 				t.Fatal("the relay has not kept its configuration")
@@ -62,11 +63,7 @@ func TestPermitWhileAway(t *testing.T) {
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
 	r := f.startInSync(c, h)
-	var ops []intent.Op
-	for i := 1; i <= 12; i++ {
-		ops = append(ops, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
-	}
-	f.store.MustApply(t, ops...)
+	f.store.MustApply(t, removeRoutes(12)...)
 	waitForStatus(t, r, "the relay holds the update back", "permit-deletes")
 	mustStop(t, r)
 	f.permitDeletions()
@@ -106,20 +103,14 @@ func TestRevertedDeletion(t *testing.T) {
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	putRoutes(t, f, "first", 1, 18)
 	h, r := f.startHubAndRelay()
-	var remove, restore []intent.Op
+	var restore []intent.Op
 	for i := 1; i <= 12; i++ {
-		remove = append(remove, fleettest.RemoveOp(fleettest.IstioResourcePath(0, i)))
 		restore = append(restore, route(t, i, "first"))
 	}
 	isRejected := func() bool {
-		for _, s := range h.tracker.Status(fleettest.ClusterPath(1)).Types {
-			if s.Rejected != nil {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(h.tracker.Status(fleettest.ClusterPath(1)).Types, func(s response.TypeStatus) bool { return s.Rejected != nil })
 	}
-	f.store.MustApply(t, remove...)
+	f.store.MustApply(t, removeRoutes(12)...)
 	wait.True(t, "the relay holds the update back", func() bool {
 		return isRejected() && r.downstream.configurations[fleettest.ClusterPath(1)].refusal() != ""
 	})

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/server"
@@ -56,10 +56,7 @@ var errCutOff = errors.New("the hub is cut off from the others")
 
 func newFleet(t testing.TB, store *fleettest.MemoryStore) *fleet {
 	t.Helper()
-	authority, err := access.NewAuthority(time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
+	authority := accesstest.NewRelayAuthority(t, time.Now())
 	store.MustApply(t, putAuthority(t, authority))
 	return &fleet{t: t, store: testStore{store}, authority: authority, servers: accesstest.NewAuthority(t)}
 }
@@ -67,11 +64,7 @@ func newFleet(t testing.TB, store *fleettest.MemoryStore) *fleet {
 // putAuthority returns the operation that stores a relay authority.
 func putAuthority(t testing.TB, authority *access.Authority) intent.Op {
 	t.Helper()
-	spec, err := authority.Spec()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fleettest.PutOp(t, intent.RelayAuthorityPath, spec)
+	return fleettest.PutOp(t, intent.RelayAuthorityPath, accesstest.SpecOf(t, authority))
 }
 
 // hub is a running xDS server.
@@ -134,17 +127,7 @@ func (f *fleet) startHub(addr string) *hub {
 		f.t.Fatal(err)
 	}
 	h.addr = xds.TLSAddr().String()
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	for _, run := range []func(context.Context) error{h.snapshots.Run, xds.Run} {
-		running.Go(func() {
-			if err := run(ctx); err != nil {
-				f.t.Error(err)
-			}
-		})
-	}
-	h.stop = sync.OnceFunc(func() { cancel(); running.Wait() })
-	f.t.Cleanup(h.stop)
+	h.stop = background.Run(f.t, h.snapshots.Run, xds.Run)
 	return h
 }
 
@@ -163,10 +146,7 @@ func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 
 func (f *fleet) writeIdentity(dir string, cluster intent.Path) {
 	f.t.Helper()
-	key, _, err := newCertificateRequest()
-	if err != nil {
-		f.t.Fatal(err)
-	}
+	key := accesstest.NewKey(f.t)
 	certificate, err := f.authority.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
 	if err != nil {
 		f.t.Fatal(err)

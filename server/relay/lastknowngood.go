@@ -158,16 +158,11 @@ func (f *lastKnownGood) write(v *version) error {
 		return fmt.Errorf("prepare the compression: %w", err)
 	}
 	// The revision is written last: after a crash it may be too low, but never too high.
-	for _, next := range []struct {
-		path string
-		data []byte
-	}{
-		{f.path, encoder.EncodeAll(plain, nil)},
-		{f.revisionPath, fmt.Appendf(nil, "%d %s\n", v.checkpoint.Revision, v.checkpoint.StoreId)},
-	} {
-		if err := atomicfile.Write(next.path, next.data); err != nil {
-			return fmt.Errorf("%w: %w", errNotStored, err)
-		}
+	if err = atomicfile.Write(f.path, encoder.EncodeAll(plain, nil)); err == nil {
+		err = atomicfile.Write(f.revisionPath, fmt.Appendf(nil, "%d %s\n", v.checkpoint.Revision, v.checkpoint.StoreId))
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNotStored, err)
 	}
 	return nil
 }

@@ -118,20 +118,14 @@ func TestFullDisk(t *testing.T) {
 	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
 
 	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
-	if err := os.Remove(path); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.MkdirAll(filepath.Join(path, "in the way"), 0o700); err != nil { // no file can replace it
-		t.Fatal(err)
-	}
+	testfile.Remove(t, path)
+	testfile.Write(t, filepath.Join(path, "in the way"), "") // no file can replace it
 	putRoutes(t, f, "second", 1, 1)
 	waitForStatus(t, r, "the relay can't store the update", "can't be stored")
 	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
 		t.Error("the relay serves a configuration that it has not stored")
 	}
-	if err := os.RemoveAll(path); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, path)
 	f.waitInSync(r, h)
 }
 
@@ -141,9 +135,6 @@ func TestUnfinishedFiles(t *testing.T) {
 	h := f.startHub("")
 	c := f.config(fleettest.ClusterPath(1), h)
 	dir := filepath.Join(c.DataDir, "edge", "c1")
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
 	for _, name := range []string{".last-known-good1234", ".revision1234"} {
 		testfile.Write(t, filepath.Join(dir, name), "half of it")
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -19,10 +19,7 @@ func TestNewAuthority(t *testing.T) {
 	region := startRelay(t, f.region([]int{1}, h))
 	r := startRelay(t, f.config(fleettest.ClusterPath(1), &hub{addr: region.XDSTLSAddr().String()}))
 	f.waitInSync(r, h)
-	next, err := access.NewAuthority(time.Now())
-	if err != nil {
-		t.Fatal(err)
-	}
+	next := accesstest.NewRelayAuthority(t, time.Now())
 	next.Certificates = append(next.Certificates, f.authority.Certificates...)
 	f.store.MustApply(t, putAuthority(t, next))
 	wait.True(t, "the first relay knows the authority without any change", func() bool {

@@ -3,7 +3,6 @@ package relay
 import (
 	"io"
 	"net"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +10,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -109,11 +110,7 @@ func TestRefusedCluster(t *testing.T) {
 // round-trip time does. It returns its own address.
 func startSlowLink(t *testing.T, addr string, roundTrip time.Duration) string {
 	t.Helper()
-	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = lis.Close() })
+	lis := process.Listen(t)
 	go func() {
 		for {
 			client, err := lis.Accept()
@@ -171,9 +168,7 @@ func TestSlowLink(t *testing.T) {
 	token, hash := access.NewJoinToken(cluster)
 	f.store.MustApply(t, f.store.Set().PutRelay(cluster, intent.RelaySpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
 	c.Token = token
-	if err := os.Remove(c.identityPath()); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, c.identityPath())
 	r := f.startInSync(c, h)
 	wait.True(t, "the timeouts are short again", func() bool {
 		r.upstream.mu.Lock()

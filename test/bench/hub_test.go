@@ -3,11 +3,7 @@
 package bench
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -148,24 +144,17 @@ func (h *hub) allowRegions(shops, perRegion int) {
 
 // relays returns a fleet of relays that have joined. Each has a connection for some shops.
 func (h *hub) relays(shops, perConnection int) *edges.Fleet {
-	authorities := x509.NewCertPool()
-	pem, err := os.ReadFile(h.authority.CAFile)
-	h.check(err)
-	authorities.AppendCertsFromPEM(pem)
 	showing := func(own ...tls.Certificate) grpc.DialOption {
-		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: authorities, ServerName: "localhost", Certificates: own}))
+		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: h.authority.Pool, ServerName: "localhost", Certificates: own}))
 	}
 	conn, err := grpc.NewClient(h.node.TLSAddr(), showing())
 	h.check(err)
 	defer conn.Close()
 	var options []grpc.DialOption
 	for i := 0; i < shops; i += perConnection {
-		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-		h.check(err)
-		request := &relaypb.JoinRequest{}
+		key := accesstest.NewKey(h)
+		request := &relaypb.JoinRequest{CertificateRequest: accesstest.CertificateRequest(h, key)}
 		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), request))
-		request.CertificateRequest, err = x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
-		h.check(err)
 		joined, err := relaypb.NewEnrollmentClient(conn).Join(h.Context(), request)
 		h.check(err)
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))

@@ -3,8 +3,8 @@
 package bench
 
 import (
+	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"time"
@@ -113,20 +113,11 @@ func (r row) send(method, url, body string) string {
 
 // send sends JSON, and returns the body of a successful response.
 func send(method, url, body string) (string, error) {
-	request, err := http.NewRequest(method, url, strings.NewReader(body))
-	if err != nil {
-		return "", err
+	r, err := process.Send(context.Background(), &http.Client{Timeout: 3 * time.Minute}, method, url, body)
+	if r.Status >= 300 {
+		err = fmt.Errorf("%s %s: %s", method, url, r.Body)
 	}
-	response, err := (&http.Client{Timeout: 3 * time.Minute}).Do(request)
-	if err != nil {
-		return "", err
-	}
-	defer response.Body.Close()
-	answer, err := io.ReadAll(response.Body)
-	if response.StatusCode >= 300 {
-		err = fmt.Errorf("%s %s: %s", method, url, answer)
-	}
-	return string(answer), err
+	return r.Body, err
 }
 
 // object is an Istio object in the namespace default.

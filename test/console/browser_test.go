@@ -4,10 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
-	"strings"
 	"sync"
 	"testing"
 
@@ -138,12 +136,7 @@ func (p *page) text() string {
 // see waits until the page shows a text.
 func (p *page) see(text string) {
 	p.t.Helper()
-	wait.Until(p.t, "the page to show "+text, func() error {
-		if shown := p.text(); !strings.Contains(shown, text) {
-			return fmt.Errorf("it shows %q", shown)
-		}
-		return nil
-	})
+	wait.ForText(p.t, wait.Limit, text, p.text)
 }
 
 // js writes a string as JavaScript.

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -36,13 +37,8 @@ func TestBrokenDisk(t *testing.T) {
 		endFault := inject(t, h, fault.inject)
 		load.Fault()
 		t.Logf("the leader's disk %s: writes go on within %s", fault.name, load.Resumed(t).Round(time.Millisecond))
-		wait.Until(t, "the node to give up", func() error {
-			if !strings.Contains(h.Logs(), "meshwright: raftstore: ") {
-				return errors.New("it has not said why")
-			}
-			return nil
-		})
-		endFault() // a process can't end during a sync
+		wait.ForText(t, wait.Limit, "meshwright: raftstore: ", h.Logs) // the node gives up
+		endFault()                                                     // a process can't end during a sync
 		select {
 		case <-h.Exited():
 		case <-time.After(time.Minute):
@@ -156,9 +152,7 @@ func fill(t *testing.T, h *meshwright.Node) (free func()) {
 		t.Fatal(err)
 	}
 	return func() {
-		if err := os.Remove(path); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Remove(t, path)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -65,11 +66,7 @@ func (l *links) add(t testing.TB, h *meshwright.Node) string {
 	defer l.mu.Unlock()
 	node := len(l.nodes)
 	l.nodes = append(l.nodes, h)
-	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { lis.Close() })
+	lis := process.Listen(t)
 	go func() {
 		for {
 			in, err := lis.Accept()

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -114,31 +115,25 @@ func (s *Store) Leave(t testing.TB, node, by int) {
 var errNoMember = errors.New("it is no member")
 
 // member returns a node as another node sees it.
-func (s *Store) member(node, by int) (Member, error) {
+func (s *Store) member(node, by int) (intent.Member, error) {
 	members, err := s.Members(by)
 	if err != nil {
-		return Member{}, err
+		return intent.Member{}, err
 	}
-	i := slices.IndexFunc(members, func(m Member) bool { return m.Address == s.addrs[node] })
+	i := slices.IndexFunc(members, func(m intent.Member) bool { return m.Address == s.addrs[node] })
 	if i < 0 {
-		return Member{}, errNoMember
+		return intent.Member{}, errNoMember
 	}
 	return members[i], nil
 }
 
-// Member is a node as the REST interface lists it.
-type Member struct {
-	ID, Address, Role string
-	Leader            bool
-}
-
 // Members returns the members of the store as a node lists them.
-func (s *Store) Members(node int) ([]Member, error) {
+func (s *Store) Members(node int) ([]intent.Member, error) {
 	status, answer, err := s.Nodes[node].Send(http.MethodGet, "/v2/members", "")
 	if err != nil || status != http.StatusOK {
 		return nil, fmt.Errorf("%d %s %w", status, answer, err)
 	}
-	var members []Member
+	var members []intent.Member
 	return members, json.Unmarshal(answer, &members)
 }
 
@@ -150,7 +145,7 @@ func (s *Store) Leader(t testing.TB, among ...int) int {
 		leader = -1
 		for _, node := range among {
 			members, err := s.Members(node)
-			i := slices.IndexFunc(members, func(m Member) bool { return m.Leader })
+			i := slices.IndexFunc(members, func(m intent.Member) bool { return m.Leader })
 			if i < 0 {
 				return fmt.Errorf("node %d knows none: %v, %w", node, members, err)
 			}

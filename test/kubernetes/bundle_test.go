@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/internal/doctest"
+	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -126,9 +127,5 @@ func configurationOf(t *testing.T, i *istiod.Istiod) map[string]istiod.Object {
 // deployFile returns the path of a file in the folder deploy.
 func deployFile(t *testing.T, name string) string {
 	t.Helper()
-	path, err := filepath.Abs(filepath.Join("..", "..", "deploy", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return repository.Path(t, "deploy/"+name)
 }

@@ -38,10 +38,7 @@ func (c goldenCase) isAmbient() bool {
 
 func allGoldenCases(t *testing.T) (cases []goldenCase) {
 	t.Helper()
-	files, err := filepath.Glob("../../snapshot/generate/testdata/*/in.yaml")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("there are no golden cases: %v", err)
-	}
+	files := testfile.Glob(t, "../../snapshot/generate/testdata/*/in.yaml")
 	for _, file := range files {
 		text := testfile.Read(t, file)
 		c := goldenCase{name: filepath.Base(filepath.Dir(file))}

@@ -2,19 +2,15 @@ package kubernetes
 
 import (
 	"bytes"
-	"crypto/ed25519"
-	"crypto/x509"
 	"encoding/json"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -102,12 +98,7 @@ func TestInstaller(t *testing.T) {
 	// The API server is down at first.
 	c.StopAPIServer()
 	p := c.startInstaller(t, node)
-	wait.Until(t, "the installer to try again", func() error {
-		if text := p.Logs(); !strings.Contains(text, "the installer will try again") {
-			return errors.New(text)
-		}
-		return nil
-	})
+	wait.ForText(t, wait.Limit, "the installer will try again", p.Logs)
 	c.StartAPIServer(t)
 	waitForInstaller(t, node, "InSync")
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 1 {
@@ -162,28 +153,9 @@ func TestInstaller(t *testing.T) {
 	}
 }
 
-// writeSigningKey writes a key for the signatures of bundles, and the one that verifies them.
-func writeSigningKey(t *testing.T) (private, public string) {
-	t.Helper()
-	publicKey, privateKey, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	privateDER, err1 := x509.MarshalPKCS8PrivateKey(privateKey)
-	publicDER, err2 := x509.MarshalPKIXPublicKey(publicKey)
-	if err := errors.Join(err1, err2); err != nil {
-		t.Fatal(err)
-	}
-	private = filepath.Join(t.TempDir(), "signing.key")
-	public = filepath.Join(filepath.Dir(private), "signing.pub")
-	testfile.Write(t, private, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER})))
-	testfile.Write(t, public, string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER})))
-	return private, public
-}
-
 // TestInstallOnce checks the command's output, and its exit codes.
 func TestInstallOnce(t *testing.T) {
-	signingKey, verifyKey := writeSigningKey(t)
+	_, signingKey, verifyKey := accesstest.NewSigningKey(t)
 	node, c := meshwright.Start(t, "--signing-key-file", signingKey), Start(t)
 	storeShop(t, node)
 	node.Put(t, shop, `{metadata: {name: shop}}`) // without a gateway, nothing goes into istio-system
@@ -198,7 +170,7 @@ func TestInstallOnce(t *testing.T) {
 	check(0, "+ Namespace shop\n", "--dry-run")
 	check(0, "created   Namespace shop\n", "--once")
 	check(0, "1 objects are unchanged.\n", "--once", "--verify-key", verifyKey)
-	_, otherKey := writeSigningKey(t)
+	_, _, otherKey := accesstest.NewSigningKey(t)
 	check(1, "the bundle is not signed with the key in "+otherKey, "--once", "--verify-key", otherKey)
 	check(0, "+ PeerAuthentication shop/", "--dry-run", "--channel=all")
 	if n := c.count(t, "peerauthentications", "shop", ""); n != 0 {
@@ -229,9 +201,7 @@ func TestInstallOnce(t *testing.T) {
 	backup := c.file("backup")
 	node.Run(t, "", "backup", "--output", backup)
 	node.Kill()
-	if err := os.RemoveAll(node.Dir); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Remove(t, node.Dir)
 	node.Launch(t)
 	node.WaitReady(t)
 	for n := range 10 {
@@ -278,16 +248,10 @@ func TestInstallLargeBundle(t *testing.T) {
 	}
 	store("old.example")
 	c.startInstaller(t, node)
-	waitForObjects := func(host string) {
-		t.Helper()
-		wait.Within(t, 5*time.Minute, "the first objects", func() error {
-			if hosts := c.Kubectl(t, "", "get", "serviceentries", "--namespace=shop", "--output=jsonpath={.items[*].spec.hosts[0]}"); !strings.Contains(hosts, host) {
-				return errors.New("there are none")
-			}
-			return nil
-		})
+	hosts := func() string {
+		return c.Kubectl(t, "", "get", "serviceentries", "--namespace=shop", "--output=jsonpath={.items[*].spec.hosts[0]}")
 	}
-	waitForObjects("old.example")
+	wait.ForText(t, 5*time.Minute, "old.example", hosts) // the first objects
 	c.StopAPIServer()
 	c.StartAPIServer(t)
 	waitForInstaller(t, node, "InSync")
@@ -296,13 +260,12 @@ func TestInstallLargeBundle(t *testing.T) {
 	}
 
 	store("new.example")
-	waitForObjects("new.example")
+	wait.ForText(t, 5*time.Minute, "new.example", hosts) // the first objects
 	node.Kill()
 	node.Launch(t)
 	node.WaitReady(t)
 	waitForInstaller(t, node, "InSync")
-	hosts := c.Kubectl(t, "", "get", "serviceentries", "--namespace=shop", "--output=jsonpath={.items[*].spec.hosts[0]}")
-	if n := strings.Count(hosts, "new.example"); n != size {
+	if n := strings.Count(hosts(), "new.example"); n != size {
 		t.Errorf("%d objects have changed, want %d", n, size)
 	}
 
@@ -317,10 +280,7 @@ func TestInstallLargeBundle(t *testing.T) {
 // that the installer gets from it.
 func TestInstallerChart(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
-	chart, err := filepath.Abs("../../deploy/helm/meshwright-installer")
-	if err != nil {
-		t.Fatal(err)
-	}
+	chart := deployFile(t, "helm/meshwright-installer")
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
 	c.Helm(t, "install", "installer", chart, "--namespace=mesh", "--create-namespace", "--set=cluster=edge/shop,channel=all,clusterConfiguration.region=eu", "--set=server="+node.URL())
 

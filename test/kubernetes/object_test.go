@@ -3,7 +3,6 @@ package kubernetes
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -30,21 +30,11 @@ func readBundle(t *testing.T, node *meshwright.Node, cluster string, query ...st
 // readYAML returns a bundle as kubectl reads it.
 func readYAML(t *testing.T, node *meshwright.Node, path string) string {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, node.URL()+path, nil)
-	if err != nil {
-		t.Fatal(err)
+	r := process.MustSend(t, http.DefaultClient, http.MethodGet, node.URL()+path, "", "Accept: application/yaml")
+	if r.Status != http.StatusOK {
+		t.Fatalf("GET %s: %d %s", path, r.Status, r.Body)
 	}
-	req.Header.Set("Accept", "application/yaml")
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		t.Fatalf("GET %s: %s %s %v", path, resp.Status, text, err)
-	}
-	return string(text)
+	return r.Body
 }
 
 // metadata returns a text of the object's metadata.

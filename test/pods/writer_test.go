@@ -5,13 +5,13 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
-	"io"
 	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -40,21 +40,11 @@ func newWriter(t *testing.T, dir string) *writer {
 }
 
 func (w *writer) send(method, url, body string) (answer string, err error) {
-	request, err := http.NewRequest(method, url, strings.NewReader(body))
-	if err != nil {
-		return "", err
+	r, err := process.Send(context.Background(), w.client, method, url, body, "Content-Type: application/json")
+	if err == nil && r.Status >= 300 {
+		err = fmt.Errorf("%s %s: %d %s", method, url, r.Status, r.Body)
 	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := w.client.Do(request)
-	if err != nil {
-		return "", err
-	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	if err == nil && response.StatusCode >= 300 {
-		err = fmt.Errorf("%s %s: %s: %s", method, url, response.Status, text)
-	}
-	return string(text), err
+	return r.Body, err
 }
 
 // write creates one object.

@@ -57,6 +57,17 @@ func (c *Connection) Config() (client.Config, error) {
 	return c.config, nil
 }
 
+// Run returns the RunE of a command that begins by opening the client.
+func (c *Connection) Run(run func(*cobra.Command, *client.Client, []string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		opened, err := c.Open()
+		if err != nil {
+			return err
+		}
+		return run(cmd, opened, args)
+	}
+}
+
 // Open makes the client that the flags and the environment describe. It sends
 // nothing yet.
 func (c *Connection) Open() (*client.Client, error) {

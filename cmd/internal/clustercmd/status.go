@@ -29,17 +29,13 @@ func newStatus(conn *cli.Connection) *cobra.Command {
 			"  meshwright status /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			status, writeRows, err := readStatus(cmd.Context(), c, args)
 			if err != nil {
 				return err
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), f, status, writeRows)
-		},
+		}),
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
 	return conn.AddTo(cmd)

@@ -73,11 +73,7 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the latest rollouts", Example: "  meshwright rollout list", Args: cobra.NoArgs,
 		Long: "List the latest 100 rollouts whose objects you may read, the newest first.",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			all, err := c.Rollouts(cmd.Context())
 			if err != nil {
 				return err
@@ -88,7 +84,7 @@ func newRolloutList(conn *cli.Connection) *cobra.Command {
 					cli.WriteRow(w, r.Name, r.Phase, fmt.Sprintf("%d/%d", r.Reached, len(r.Steps)), cli.FormatTime(r.CreatedAt), r.By, r.Strategy.Description)
 				}
 			})
-		},
+		}),
 	}
 	cli.AddOutputFlag(cmd, &format, "The output format.")
 	return conn.AddTo(cmd)
@@ -99,11 +95,7 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status NAME", Short: "Print how far a rollout is", Example: "  meshwright rollout status 42 --wait", Args: cobra.ExactArgs(1),
 		Long: "Print the changes of a rollout, why it waits, and which clusters get the new configuration.",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			r, err := followRollout(cmd, c, path.Base(args[0]), wait)
 			if err == nil {
 				err = cli.PrintValue(cmd.OutOrStdout(), format, r, func(w io.Writer) { writeRollout(w, &r) })
@@ -112,7 +104,7 @@ func newRolloutStatus(conn *cli.Connection) *cobra.Command {
 				return fmt.Errorf("rollout %s has not succeeded", r.Name)
 			}
 			return err
-		},
+		}),
 	}
 	cmd.Flags().BoolVar(&wait, "wait", false, "Wait until the rollout ends, and fail unless it has succeeded.")
 	cli.AddOutputFlag(cmd, &format, "The output format.")
@@ -147,17 +139,13 @@ func newRolloutAction(conn *cli.Connection, action waves.Action, short string) *
 	return conn.AddTo(&cobra.Command{
 		Use: string(action) + " NAME", Short: short, Example: "  meshwright rollout " + string(action) + " 42", Args: cobra.ExactArgs(1),
 		Long: short + ". This takes the roles that its change takes.",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			r, err := c.ControlRollout(cmd.Context(), path.Base(args[0]), action)
 			if err == nil {
 				fmt.Fprintln(cmd.OutOrStdout(), rolloutHeadline(&r))
 			}
 			return err
-		},
+		}),
 	})
 }
 

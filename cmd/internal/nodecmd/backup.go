@@ -35,13 +35,9 @@ func newBackup(conn *cli.Connection) *cobra.Command {
 		Example: "  meshwright backup -o monday.backup\n" +
 			"  meshwright backup -o - | ssh vault 'cat > monday.backup'",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			return backUp(cmd.Context(), c, file, cmd.OutOrStdout(), cmd.ErrOrStderr())
-		},
+		}),
 	}
 	cmd.Flags().StringVarP(&file, "output", "o", "", "The `file` to write, or - for standard output. The default is meshwright-rREVISION.backup in this directory.")
 	return conn.AddTo(cmd)

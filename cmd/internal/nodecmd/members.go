@@ -28,17 +28,13 @@ func newMembers(conn *cli.Connection) *cobra.Command {
 		Example: "  meshwright members\n" +
 			"  meshwright members remove hub-3.example:9019",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
 			members, err := c.Members(cmd.Context())
 			if err != nil {
 				return err
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), f, members, func(w io.Writer) { writeMembers(w, members) })
-		},
+		}),
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cmd.AddCommand(
@@ -57,11 +53,7 @@ func newMemberChange(conn *cli.Connection, name string, change func(*client.Clie
 		Long:    short + ".\n" + more + "\n\nADDRESS is the member's address or id, as `meshwright members` prints them.",
 		Example: "  meshwright members " + name + " hub-3.example:9019",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			members, err := c.Members(cmd.Context())
 			if err != nil {
 				return err
@@ -72,7 +64,7 @@ func newMemberChange(conn *cli.Connection, name string, change func(*client.Clie
 				}
 			}
 			return fmt.Errorf("no member has the address or id %s: `meshwright members` lists them", args[0])
-		},
+		}),
 	}
 }
 

@@ -33,18 +33,14 @@ func newRestore(conn *cli.Connection) *cobra.Command {
 		Example: "  meshwright restore --dry-run monday.backup\n" +
 			"  meshwright restore --store 0f1e2d3c4b5a69788796a5b4c3d2e1f0 monday.backup",
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := conn.Open()
-			if err != nil {
-				return err
-			}
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, args []string) error {
 			file, err := openBackup(args[0])
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
 			defer file.Close()
 			return restore(cmd.Context(), c, file, store, dryRun, cmd.OutOrStdout(), cmd.ErrOrStderr())
-		},
+		}),
 	}
 	cmd.Flags().StringVar(&store, "store", "", "The `id` of the store to replace.")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing. The server verifies the backup and says how many objects would change.")

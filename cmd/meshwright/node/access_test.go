@@ -5,7 +5,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/json"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -33,7 +32,12 @@ func TestAccess(t *testing.T) {
 	edge, token := authority.EdgeCertificate("edge/a"), issuer.Token("alice")
 	call := func(method, path, body, token string, pairs ...tls.Certificate) int {
 		t.Helper()
-		return callTLS(t, &tls.Config{RootCAs: authority.Pool, Certificates: pairs}, method, "https://"+n.RESTAddr()+path, body, token)
+		client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: authority.Pool, Certificates: pairs}}}
+		var headers []string
+		if token != "" {
+			headers = []string{"Authorization: Bearer " + token}
+		}
+		return process.MustSend(t, client, method, "https://"+n.RESTAddr()+path, body, headers...).Status
 	}
 	cluster := `{"metadata":{"name":"a"},"spec":{"authorities":["127.0.0.1"]}}`
 	got := []int{
@@ -62,27 +66,6 @@ func TestAccess(t *testing.T) {
 	if strings.Contains(log.String(), token[:20]) {
 		t.Error("a token is in the log")
 	}
-}
-
-// callTLS sends a request, with a token unless it is empty, and returns the
-// answer's status.
-func callTLS(t *testing.T, config *tls.Config, method, url, body, token string) int {
-	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if token != "" {
-		req.Header.Set("Authorization", "Bearer "+token)
-	}
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: config}}
-	resp, err := client.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	_, _ = io.Copy(io.Discard, resp.Body)
-	return resp.StatusCode
 }
 
 // auditEvent is an event of the audit in the log.
@@ -119,17 +102,9 @@ func TestCertificateMetrics(t *testing.T) {
 	n := start(t, c)
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool}}}
 	t.Cleanup(client.CloseIdleConnections)
-	resp, err := client.Get("https://" + n.RESTAddr() + "/metrics")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := process.MustSend(t, &client, "GET", "https://"+n.RESTAddr()+"/metrics", "").Body
 	for _, listener := range []string{"rest", "xds", "raft"} {
-		if name := `meshwright_certificate_expiration_timestamp_seconds{listener="` + listener + `"} 1`; !strings.Contains(string(text), name) {
+		if name := `meshwright_certificate_expiration_timestamp_seconds{listener="` + listener + `"} 1`; !strings.Contains(text, name) {
 			t.Errorf("metrics lack %s", name)
 		}
 	}

@@ -1,15 +1,11 @@
 package node
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
 	"testing"
-	"time"
 
-	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // TestAcknowledgmentsSurviveRestart checks that a node knows after a restart which versions
@@ -18,7 +14,10 @@ func TestAcknowledgmentsSurviveRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)
 	putCluster(t, n)
-	acknowledge(t, n, "networking.istio.io/v1alpha3/VirtualService")
+	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, n.XDSAddr()))
+	istiod.Ask("networking.istio.io/v1alpha3/VirtualService")
+	istiod.Ack(istiod.Next())
+	istiod.Close() // The server has handled the acknowledgment when it ends the stream.
 	mustStop(t, n)
 	status, text := call(t, start(t, c), "GET", clusterURL+"/status", "")
 	var got struct {
@@ -58,39 +57,5 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	status, text := call(t, start(t, c), "GET", clusterURL+"/status", "")
 	if want := `"failed":1,"objects":[{"kind":"Service","name":"s","message":"m"}]`; !strings.Contains(text, want) {
 		t.Errorf("%d %s: want %s", status, text, want)
-	}
-}
-
-// acknowledge subscribes to one type as an edge, and acknowledges the first
-// answer.
-func acknowledge(t *testing.T, n *Node, typeURL string) {
-	t.Helper()
-	conn, err := grpc.NewClient(n.XDSAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL, ResponseNonce: "junk"}); err != nil {
-		t.Fatal(err)
-	}
-	answer, err := stream.Recv()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: typeURL, VersionInfo: answer.VersionInfo, ResponseNonce: answer.Nonce}); err != nil {
-		t.Fatal(err)
-	}
-	// The acknowledgment has arrived when a request behind it is answered.
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: "networking.istio.io/v1/Gateway"}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := stream.Recv(); err != nil {
-		t.Fatal(err)
 	}
 }

@@ -3,11 +3,8 @@ package node
 import (
 	"bytes"
 	"context"
-	"encoding/base64"
 	"encoding/binary"
 	"fmt"
-	"io"
-	"net/http"
 	"net/netip"
 	"path/filepath"
 	"runtime"
@@ -15,9 +12,9 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/raftstore"
 )
 
@@ -27,17 +24,15 @@ import (
 // once it has the snapshots of all clusters.
 func BenchmarkRestart(b *testing.B) {
 	const n = 1_000_000
-	c := DefaultConfig()
-	c.DataDir, c.LogOutput = b.TempDir(), io.Discard
-	c.RESTAddr, c.XDSAddr, c.RaftAddr = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
+	c := testConfig(b)
 	fillStore(b, c, n)
 	per := func(bytes int64) float64 { return float64(bytes) / n }
-	withoutNode := heapSize() // later, a stopped node is on the heap until the next one starts
+	withoutNode := metricstest.HeapSize() // later, a stopped node is on the heap until the next one starts
 	for b.Loop() {
-		empty, start := heapSize(), time.Now()
+		empty, start := metricstest.HeapSize(), time.Now()
 		store := openReadyStore(b, c, raftstore.DefaultConfig())
 		b.ReportMetric(time.Since(start).Seconds(), "store-s")
-		b.ReportMetric(per(heapSize()-empty), "store-B")
+		b.ReportMetric(per(metricstest.HeapSize()-empty), "store-B")
 		if err := store.Close(); err != nil {
 			b.Fatal(err)
 		}
@@ -49,7 +44,7 @@ func BenchmarkRestart(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		for !isReady(b, node) {
+		for !node.api.IsReady() {
 			time.Sleep(10 * time.Millisecond)
 		}
 		seconds, size := time.Since(start).Seconds(), per(restingHeapSize(b)-withoutNode)
@@ -68,8 +63,7 @@ func BenchmarkBackup(b *testing.B) {
 		b.Run(fmt.Sprintf("encrypted=%t", encrypted), func(b *testing.B) {
 			rc := raftstore.DefaultConfig()
 			if encrypted {
-				rc.EncryptionKeyFile = filepath.Join(b.TempDir(), "encryption-keys")
-				testfile.Write(b, rc.EncryptionKeyFile, base64.StdEncoding.EncodeToString(make([]byte, 32)))
+				rc.EncryptionKeyFile = accesstest.KeyringFile(b, accesstest.NewEncryptionKey())
 			}
 			store, set := openReadyStore(b, Config{DataDir: b.TempDir()}, rc), newIntentSet(b, 100_000)
 			size, before := &counting{}, metricstest.CPUTime(b)
@@ -159,29 +153,12 @@ func measureSlowestWrite(b *testing.B, store *raftstore.Store) (stop func() time
 	return func() time.Duration { cancel(); return <-out }
 }
 
-func isReady(b *testing.B, n *Node) bool {
-	answer, err := http.Get("http://" + n.RESTAddr() + "/readyz")
-	if err != nil {
-		b.Fatal(err)
-	}
-	answer.Body.Close()
-	return answer.StatusCode == http.StatusOK
-}
-
-func heapSize() int64 {
-	runtime.GC()
-	runtime.GC() // also frees objects with a finalizer
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
-}
-
 // restingHeapSize waits until the process is idle. The heap can also be steady in the middle of a build.
 func restingHeapSize(b *testing.B) int64 {
 	for {
 		before := metricstest.CPUTime(b)
 		if time.Sleep(time.Second); metricstest.CPUTime(b)-before < 30*time.Millisecond {
-			return heapSize()
+			return metricstest.HeapSize()
 		}
 	}
 }

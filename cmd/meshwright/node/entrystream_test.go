@@ -1,42 +1,26 @@
 package node
 
 import (
-	"context"
+	"path"
 	"slices"
-	"strings"
 	"testing"
-	"time"
 
-	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
-	mcp "istio.io/api/mcp/v1alpha1"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
 // entryStream is a stream on which an istiod gets ServiceEntries.
 type entryStream struct {
-	t      *testing.T
-	stream grpc.BidiStreamingClient[discovery.DiscoveryRequest, discovery.DiscoveryResponse]
+	*xdstest.Istiod
+	t *testing.T
 }
 
 const entryType = "networking.istio.io/v1/ServiceEntry"
 
 func watchEntries(t *testing.T, n *Node) *entryStream {
 	t.Helper()
-	conn, err := grpc.NewClient(n.XDSAddr(), grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	t.Cleanup(func() { cancel(); conn.Close() })
-	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).StreamAggregatedResources(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := stream.Send(&discovery.DiscoveryRequest{TypeUrl: entryType}); err != nil {
-		t.Fatal(err)
-	}
-	return &entryStream{t, stream}
+	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, n.XDSAddr()))
+	istiod.Ask(entryType)
+	return &entryStream{istiod, t}
 }
 
 // waitFor reads responses until one has exactly the wanted entries. Each response must
@@ -57,22 +41,12 @@ func (e *entryStream) waitFor(always string, want ...string) {
 // next reads one response, acknowledges it, and returns the names in it.
 func (e *entryStream) next() []string {
 	e.t.Helper()
-	answer, err := e.stream.Recv()
-	if err != nil {
-		e.t.Fatal(err)
-	}
-	var names []string
-	for _, r := range answer.Resources {
-		var resource mcp.Resource
-		if err := r.UnmarshalTo(&resource); err != nil {
-			e.t.Fatal(err)
-		}
-		_, name, _ := strings.Cut(resource.Metadata.Name, "/")
-		names = append(names, name)
+	response := e.Next()
+	e.Ack(response)
+	names := xdstest.Names(e.t, response)
+	for i, name := range names {
+		names[i] = path.Base(name)
 	}
 	slices.Sort(names)
-	if err := e.stream.Send(&discovery.DiscoveryRequest{TypeUrl: entryType, VersionInfo: answer.VersionInfo, ResponseNonce: answer.Nonce}); err != nil {
-		e.t.Fatal(err)
-	}
 	return names
 }

@@ -89,30 +89,13 @@ func (g *testGenerator) register(t *testing.T, n *Node, url string, priority int
 // waitForStatus waits until a status has a text.
 func waitForStatus(t *testing.T, n *Node, url, want string) {
 	t.Helper()
-	wait.Within(t, time.Minute, "the status of "+url+" to have "+want, func() error {
-		if text := mustCall(t, n, 200, "GET", url+"/status", ""); !strings.Contains(text, want) {
-			return errors.New(text)
-		}
-		return nil
-	})
-}
-
-// startWithEntry starts a node whose cluster has an Istio resource, and an istiod.
-func startWithEntry(t *testing.T) (*Node, *entryStream) {
-	t.Helper()
-	n := start(t, testConfig(t))
-	putCluster(t, n)
-	putGroup(t, n)
-	putEntry(t, n, "own")
-	istiod := watchEntries(t, n)
-	istiod.waitFor("own", "own")
-	return n, istiod
+	wait.ForText(t, time.Minute, want, func() string { return mustCall(t, n, 200, "GET", url+"/status", "") })
 }
 
 // TestGenerator follows the objects of an external generator from its registration to its
 // removal.
 func TestGenerator(t *testing.T) {
-	n, istiod := startWithEntry(t)
+	n, istiod := startWithEntry(t, testConfig(t), "own")
 	questions := make(chan question, 100)
 	g := startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
 		questions <- q
@@ -146,9 +129,7 @@ func TestGenerator(t *testing.T) {
 	// The same answer changes nothing in the store.
 	before, asked := n.store.Set().Revision(), g.asked.Load()
 	mustCall(t, n, 200, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop"}}`)
-	for g.asked.Load() == asked {
-		time.Sleep(10 * time.Millisecond)
-	}
+	wait.True(t, "the generator is asked again", func() bool { return g.asked.Load() != asked })
 	mustCall(t, n, 200, "PUT", tgURL, `{"metadata":{"name":"t","description":"x"}}`)
 	if after := n.store.Set().Revision(); after != before+2 {
 		t.Errorf("two writes of intents took the store from revision %d to %d", before, after)
@@ -161,7 +142,7 @@ func TestGenerator(t *testing.T) {
 // TestGeneratorNotAnswered checks that a generator is pending until its first answer, and that its
 // failure makes the cluster need attention.
 func TestGeneratorNotAnswered(t *testing.T) {
-	n, _ := startWithEntry(t)
+	n, _ := startWithEntry(t, testConfig(t), "own")
 	fail := make(chan struct{})
 	g := startGenerator(t, 0, func(ctx context.Context, _ question) (*generatorpb.GenerateResponse, error) {
 		select {
@@ -187,7 +168,7 @@ func TestGeneratorNotAnswered(t *testing.T) {
 // TestFailingGenerator checks that a cluster keeps a generator's last objects, whatever the
 // generator does, and that the status says why.
 func TestFailingGenerator(t *testing.T) {
-	n, istiod := startWithEntry(t)
+	n, istiod := startWithEntry(t, testConfig(t), "own")
 	g := startGenerator(t, 0, entries("one"))
 	g.register(t, n, generatorURL, 1, `,"timeout":"1s"`)
 	istiod.waitFor("own", "one", "own")
@@ -249,7 +230,7 @@ func TestFailingGenerator(t *testing.T) {
 // TestOwnershipOfGeneratedObjects checks that an object belongs to the intent that claims it,
 // and else to the generator with the lowest priority number.
 func TestOwnershipOfGeneratedObjects(t *testing.T) {
-	n, istiod := startWithEntry(t)
+	n, istiod := startWithEntry(t, testConfig(t), "own")
 	const second = "/v2/dtc-controllers/second"
 	startGenerator(t, 0, entries("own", "shared", "one")).register(t, n, generatorURL, 5, "")
 	istiod.waitFor("own", "one", "own", "shared")
@@ -283,9 +264,7 @@ func TestGeneratorAfterLeaderChange(t *testing.T) {
 	}
 	answer := entries("one", "two")
 	g.answer.Store(&answer)
-	if err := nodes[leader].Stop(); err != nil {
-		t.Fatal(err)
-	}
+	mustStop(t, nodes[leader])
 	rest := slices.Delete(slices.Clone(nodes), leader, leader+1)
 	for _, n := range rest {
 		watchEntries(t, n).waitFor("one", "one", "two")
@@ -300,14 +279,10 @@ func TestGeneratorAfterLeaderChange(t *testing.T) {
 // TestGeneratorOverTLS checks that the certificates of both sides are checked, and that nobody
 // can read the key.
 func TestGeneratorOverTLS(t *testing.T) {
-	n, istiod := startWithEntry(t)
+	n, istiod := startWithEntry(t, testConfig(t), "own")
 	authority := accesstest.NewAuthority(t)
-	pair, err := tls.LoadX509KeyPair(authority.ServerFiles())
-	if err != nil {
-		t.Fatal(err)
-	}
 	g := startGenerator(t, 0, entries("one"), grpc.Creds(credentials.NewTLS(&tls.Config{
-		Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: authority.Pool,
+		Certificates: []tls.Certificate{authority.ServerCertificate()}, ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: authority.Pool,
 	})))
 	g.register(t, n, generatorURL, 1, `,"tls":{}`)
 	waitForStatus(t, n, generatorURL, "the TLS handshake with it failed: tls: failed to verify certificate: x509:")

@@ -14,7 +14,7 @@ import (
 
 const clusterURL = "/v2/cluster-providers/edge/clusters/a"
 
-func testConfig(t *testing.T) Config {
+func testConfig(t testing.TB) Config {
 	t.Helper()
 	c := DefaultConfig()
 	c.DataDir, c.LogOutput = t.TempDir(), io.Discard
@@ -50,39 +50,17 @@ func mustStop(t *testing.T, n *Node) {
 	}
 }
 
-// sendRequest sends a request after some changes. The caller closes the body of the response.
-func sendRequest(t *testing.T, n *Node, method, path, body string, change ...func(*http.Request)) *http.Response {
+// call sends a request, with headers given as "Name: value", and returns its status and body.
+func call(t *testing.T, n *Node, method, path, body string, headers ...string) (int, string) {
 	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+n.RESTAddr()+path, strings.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range change {
-		f(req)
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return resp
-}
-
-// call sends a request and returns its status and body.
-func call(t *testing.T, n *Node, method, path, body string, change ...func(*http.Request)) (int, string) {
-	t.Helper()
-	resp := sendRequest(t, n, method, path, body, change...)
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return resp.StatusCode, string(text)
+	r := process.MustSend(t, http.DefaultClient, method, "http://"+n.RESTAddr()+path, body, headers...)
+	return r.Status, r.Body
 }
 
 // mustCall is like call, but the request must get a certain status.
-func mustCall(t *testing.T, n *Node, want int, method, path, body string, change ...func(*http.Request)) string {
+func mustCall(t *testing.T, n *Node, want int, method, path, body string, headers ...string) string {
 	t.Helper()
-	status, text := call(t, n, method, path, body, change...)
+	status, text := call(t, n, method, path, body, headers...)
 	if status != want {
 		t.Fatalf("%s %s: %d, want %d: %s", method, path, status, want, text)
 	}
@@ -191,4 +169,22 @@ func threeNodesOf(t *testing.T, authority *accesstest.Authority) []*Node {
 		}
 	}
 	return nodes
+}
+
+// putFirstEntry registers a cluster with one ServiceEntry.
+func putFirstEntry(t *testing.T, n *Node, name string) {
+	t.Helper()
+	putCluster(t, n)
+	putGroup(t, n)
+	putEntry(t, n, name)
+}
+
+// startWithEntry starts a node whose cluster has one ServiceEntry, and an istiod that has got it.
+func startWithEntry(t *testing.T, c Config, name string) (*Node, *entryStream) {
+	t.Helper()
+	n := start(t, c)
+	putFirstEntry(t, n, name)
+	istiod := watchEntries(t, n)
+	istiod.waitFor(name, name)
+	return n, istiod
 }

@@ -34,10 +34,7 @@ func TestTellOrchestrators(t *testing.T) {
 	c.OrchestratorURL, events = startOrchestrator(t)
 	c.EMCOURL, registrations = startOrchestrator(t)
 	c.EMCOEtcd, c.EMCOControllerAddr = "http://127.0.0.1:1", "meshwright.example:9018"
-	n, err := Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := launch(t, c)
 	if event := <-events; !strings.Contains(event, `"READY"`) || !strings.Contains(event, `"istio"`) {
 		t.Errorf("the orchestrator hears %s", event)
 	}
@@ -64,9 +61,7 @@ func TestTellOrchestrators(t *testing.T) {
 		}
 	}
 	mustCall(t, n, 201, "PUT", "/v2/dtc-controllers/limits", `{"metadata":{"name":"limits"},"spec":{"host":"127.0.0.1","port":1}}`)
-	if err := n.Stop(); err != nil {
-		t.Error(err)
-	}
+	mustStop(t, n)
 	select {
 	case event := <-events:
 		if !strings.Contains(event, `"STOPPING"`) || !strings.Contains(event, `"limits"`) {
@@ -87,16 +82,11 @@ func TestTellOrchestratorsNothing(t *testing.T) {
 	var events <-chan string
 	c.OrchestratorURL, events = startOrchestrator(t)
 	c.Join = "127.0.0.1:1"
-	n, err := Start(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := launch(t, c)
 	if status, _ := call(t, n, "GET", "/readyz", ""); status != http.StatusServiceUnavailable {
 		t.Errorf("/readyz of a node without a store: %d", status)
 	}
-	if err := n.Stop(); err != nil {
-		t.Error(err)
-	}
+	mustStop(t, n)
 	if len(events) > 0 {
 		t.Errorf("the orchestrator hears %s", <-events)
 	}

@@ -2,10 +2,7 @@ package node
 
 import (
 	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -23,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/server/relay"
 )
@@ -36,12 +34,7 @@ type edge struct {
 }
 
 func newEdge(t *testing.T, servers *accesstest.Authority) *edge {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &edge{t: t, servers: servers, key: key}
+	return &edge{t: t, servers: servers, key: accesstest.NewKey(t)}
 }
 
 // dial connects to a hub with the certificate that the relay has.
@@ -51,12 +44,7 @@ func (e *edge) dial(n *Node) *grpc.ClientConn {
 	if len(e.certificate) > 0 {
 		config.Certificates = []tls.Certificate{{Certificate: e.certificate, PrivateKey: e.key}}
 	}
-	conn, err := grpc.NewClient("passthrough:///"+n.XDSTLSAddr(), grpc.WithTransportCredentials(credentials.NewTLS(config)))
-	if err != nil {
-		e.t.Fatal(err)
-	}
-	e.t.Cleanup(func() { _ = conn.Close() })
-	return conn
+	return grpctest.Dial(e.t, n.XDSTLSAddr(), grpc.WithTransportCredentials(credentials.NewTLS(config)))
 }
 
 // join exchanges a token for a certificate, and returns the status of the answer.
@@ -68,10 +56,7 @@ func (e *edge) join(n *Node, token string) string {
 // prepareJoin returns a function that joins, and may run in any goroutine.
 func (e *edge) prepareJoin(n *Node, token string) func() string {
 	e.t.Helper()
-	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, e.key)
-	if err != nil {
-		e.t.Fatal(err)
-	}
+	request := accesstest.CertificateRequest(e.t, e.key)
 	client := relaypb.NewEnrollmentClient(e.dial(n))
 	return func() string {
 		issued, err := client.Join(e.t.Context(), &relaypb.JoinRequest{Token: token, CertificateRequest: request})

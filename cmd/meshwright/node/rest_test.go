@@ -2,55 +2,36 @@ package node
 
 import (
 	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/x509"
 	"encoding/base64"
-	"encoding/pem"
-	"io"
 	"net"
 	"net/http"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestSignedBundle checks the signature of each format of a bundle, with OpenSSL and cosign
 // if they are installed.
 func TestSignedBundle(t *testing.T) {
-	public, private, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := t.TempDir()
-	write := func(name string, content []byte) string {
-		path := filepath.Join(dir, name)
-		testfile.Write(t, path, content)
-		return path
-	}
-	privateDER, err1 := x509.MarshalPKCS8PrivateKey(private)
-	publicDER, err2 := x509.MarshalPKIXPublicKey(public)
-	if err1 != nil || err2 != nil {
-		t.Fatal(err1, err2)
-	}
+	key, keyFile, publicFile := accesstest.NewSigningKey(t)
+	public := key.Public().(ed25519.PublicKey)
 	c := testConfig(t)
-	c.SigningKeyFile = write("key", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: privateDER}))
-	publicFile := write("key.pub", pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: publicDER}))
+	c.SigningKeyFile = keyFile
 	n := start(t, c)
 	putCluster(t, n)
 	for _, format := range []string{"application/json", "application/yaml", "application/gzip"} {
-		resp := sendRequest(t, n, "GET", clusterURL+"/bundle", "", func(r *http.Request) { r.Header.Set("Accept", format) })
-		body, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if err != nil || resp.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %s, %v", format, resp.Status, err)
+		resp := process.MustSend(t, http.DefaultClient, "GET", "http://"+n.RESTAddr()+clusterURL+"/bundle", "", "Accept: "+format)
+		if resp.Status != http.StatusOK {
+			t.Fatalf("%s: %d %s", format, resp.Status, resp.Body)
 		}
 		signature, err := base64.StdEncoding.DecodeString(resp.Header.Get("Meshwright-Signature"))
-		if err != nil || !ed25519.Verify(public, body, signature) {
+		if err != nil || !ed25519.Verify(public, []byte(resp.Body), signature) {
 			t.Errorf("%s: the signature %q is invalid", format, resp.Header.Get("Meshwright-Signature"))
 		}
 		h := resp.Header
@@ -62,7 +43,7 @@ func TestSignedBundle(t *testing.T) {
 			continue
 		}
 		out, err := exec.CommandContext(t.Context(), "openssl", "pkeyutl", "-verify", "-pubin", "-inkey", publicFile, "-rawin",
-			"-in", write("bundle", body), "-sigfile", write("bundle.sig", signature)).CombinedOutput()
+			"-in", testfile.Temp(t, resp.Body), "-sigfile", testfile.Temp(t, string(signature))).CombinedOutput()
 		if err != nil {
 			t.Errorf("%s: openssl: %v: %s", format, err, out)
 		}
@@ -99,7 +80,7 @@ func TestDNSRebinding(t *testing.T) {
 			"127.0.0.1:" + port: true, "[::1]": true, "LocalHost:" + port: true, "192.0.2.1": true,
 			"page.example:" + port: false, "localhost.page.example": false,
 		} {
-			status, _ := call(t, n, "GET", "/v2/status", "", func(r *http.Request) { r.Host = host })
+			status, _ := call(t, n, "GET", "/v2/status", "", "Host: "+host)
 			if answered := status == http.StatusOK; answered != (here || insecure) {
 				t.Errorf("insecure %t: a request for %s is answered with %d", insecure, host, status)
 			}

@@ -2,10 +2,7 @@ package node
 
 import (
 	"bufio"
-	"bytes"
-	"crypto/rand"
-	"encoding/base64"
-	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -48,17 +45,15 @@ func TestRemovedNodeStops(t *testing.T) {
 // TestRestoreWithClients restores a backup while an istiod and a watcher are
 // connected. Both stay connected and get the differences.
 func TestRestoreWithClients(t *testing.T) {
-	n := start(t, testConfig(t))
-	putCluster(t, n)
-	putGroup(t, n)
-	putEntry(t, n, "one")
-	edge := watchEntries(t, n)
-	edge.waitFor("one", "one")
+	n, edge := startWithEntry(t, testConfig(t), "one")
 	backup := mustCall(t, n, 200, "GET", "/v2/backup", "")
 	putEntry(t, n, "two")
 	edge.waitFor("one", "one", "two")
 
-	resp := sendRequest(t, n, "GET", "/v2/watch", "")
+	resp, err := http.Get("http://" + n.RESTAddr() + "/v2/watch")
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer resp.Body.Close()
 	mustCall(t, n, 200, "POST", "/v2/backup?store="+n.store.Set().StoreID(), backup)
 	edge.waitFor("one", "one")
@@ -79,26 +74,6 @@ func TestRestoreWithClients(t *testing.T) {
 	}
 }
 
-// findText lists the files below a directory that contain one of the texts.
-func findText(t *testing.T, dir string, texts ...string) []string {
-	t.Helper()
-	var out []string
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		data, err := os.ReadFile(path)
-		if slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(data, []byte(text)) }) {
-			out = append(out, filepath.Base(path))
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
-}
-
 // TestPrivateKeyIsEncrypted writes a private key by REST, and looks for it in the data
 // directory, backups and log. Without an EncryptionKeyFile it must be there: this shows
 // that the search finds keys.
@@ -107,11 +82,7 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 	text := testfile.Read(t, privateKeyFile)
 	certificate, key := inBase64(t, certFile), inBase64(t, privateKeyFile)
 	secrets := []string{key[100:140], strings.Split(text, "\n")[1]} // as it is sent, and as it is in the file
-	secret := make([]byte, 32)
-	rand.Read(secret)
-	keyFile := filepath.Join(t.TempDir(), "encryption-keys")
-	encryptionKey := base64.StdEncoding.EncodeToString(secret)
-	testfile.Write(t, keyFile, encryptionKey)
+	encryptionKey := accesstest.NewEncryptionKey()
 	for _, isEncrypted := range []bool{false, true} {
 		c := testConfig(t)
 		log := &process.Log{}
@@ -119,7 +90,7 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 		c.BackupDir = filepath.Join(c.DataDir, "backups")
 		c.BackupInterval = time.Second
 		if isEncrypted {
-			c.EncryptionKeyFile = keyFile
+			c.EncryptionKeyFile = accesstest.KeyringFile(t, encryptionKey)
 		}
 		n := start(t, c)
 		putGroup(t, n)
@@ -128,7 +99,7 @@ func TestPrivateKeyIsEncrypted(t *testing.T) {
 		testfile.Write(t, filepath.Join(c.DataDir, "downloaded"), mustCall(t, n, 200, "GET", "/v2/backup", ""))
 		waitForBackup(t, c.BackupDir)
 		mustStop(t, n)
-		found := findText(t, c.DataDir, secrets...)
+		found := testfile.Containing(t, c.DataDir, secrets...)
 		if isEncrypted && len(found) > 0 || !isEncrypted && (!slices.Contains(found, "raft.db") || !slices.Contains(found, "downloaded")) {
 			t.Errorf("encrypted %t: the private key can be read in %v", isEncrypted, found)
 		}

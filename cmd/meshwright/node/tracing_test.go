@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"net"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
@@ -62,27 +61,15 @@ func (c *traces) chains(traceID, parent string) []string {
 // startCollector starts an OTLP collector and returns its URL.
 func startCollector(t *testing.T) (*traces, string) {
 	t.Helper()
-	lis, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := &traces{}
-	srv := grpc.NewServer()
-	collector.RegisterTraceServiceServer(srv, got)
-	var serving sync.WaitGroup
-	serving.Go(func() {
-		if err := srv.Serve(lis); err != nil {
-			t.Error(err)
-		}
-	})
-	t.Cleanup(func() { srv.Stop(); serving.Wait() })
-	return got, "http://" + lis.Addr().String()
+	got, server := &traces{}, grpc.NewServer()
+	collector.RegisterTraceServiceServer(server, got)
+	return got, "http://" + grpctest.Serve(t, server)
 }
 
 // putTraced stores a ServiceEntry as part of a trace of the caller.
 func putTraced(t *testing.T, n *Node, name, traceParent string) {
 	t.Helper()
-	mustCall(t, n, 201, "PUT", tgURL+"/istio-resources/"+name, entryBody(name), func(r *http.Request) { r.Header.Set("Traceparent", traceParent) })
+	mustCall(t, n, 201, "PUT", tgURL+"/istio-resources/"+name, entryBody(name), "Traceparent: "+traceParent)
 }
 
 // TestTraces checks that one trace shows a write from the request of a caller to the
@@ -91,12 +78,7 @@ func TestTraces(t *testing.T) {
 	got, endpoint := startCollector(t)
 	c, log := testConfig(t), &process.Log{}
 	c.OTLPEndpoint, c.LogOutput = endpoint, log
-	n := start(t, c)
-	putCluster(t, n)
-	putGroup(t, n)
-	putEntry(t, n, "one")
-	edge := watchEntries(t, n)
-	edge.waitFor("one", "one")
+	n, edge := startWithEntry(t, c, "one")
 
 	const traced, untraced, caller = "0af7651916cd43dd8448eb211c80319c", "1af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 	putTraced(t, n, "two", "00-"+traced+"-"+caller+"-01")

@@ -7,14 +7,6 @@ import (
 	"testing"
 )
 
-// putFirstEntry registers a cluster with one ServiceEntry.
-func putFirstEntry(t *testing.T, n *Node, name string) {
-	t.Helper()
-	putCluster(t, n)
-	putGroup(t, n)
-	putEntry(t, n, name)
-}
-
 // TestLeaderChangeDuringPush stops the leader while edges of all nodes get new objects. No response may lack
 // an object of an earlier one, and an edge that moves to another node gets all that was acknowledged.
 func TestLeaderChangeDuringPush(t *testing.T) {
@@ -32,9 +24,7 @@ func TestLeaderChangeDuringPush(t *testing.T) {
 	for i := 1; i < 20; i++ {
 		written = append(written, fmt.Sprintf("e%02d", i))
 		if putEntry(t, survivor, written[i]); i == 10 { // no edge has read or acknowledged these yet
-			if err := nodes[leader].Stop(); err != nil {
-				t.Fatal(err)
-			}
+			mustStop(t, nodes[leader])
 			edges[leader], had[leader] = watchEntries(t, nodes[(leader+2)%3]), len(written)
 		}
 	}
@@ -51,10 +41,7 @@ func TestLeaderChangeDuringPush(t *testing.T) {
 
 // TestInvalidObjectReachesNoEdge replaces an object with one that istiod would drop.
 func TestInvalidObjectReachesNoEdge(t *testing.T) {
-	n := start(t, testConfig(t))
-	putFirstEntry(t, n, "a")
-	e := watchEntries(t, n)
-	e.next()
+	n, e := startWithEntry(t, testConfig(t), "a")
 	invalid := strings.Replace(entryBody("a"), `"hosts":[`, `"hosts":["not a host",`, 1)
 	if status, answer := call(t, n, "PUT", tgURL+"/istio-resources/a", invalid); !strings.Contains(answer, "refused by Istio") {
 		t.Fatalf("%d %s", status, answer)

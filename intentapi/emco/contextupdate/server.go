@@ -115,8 +115,7 @@ func (s *Server) finish(ctx context.Context, method, id, text string, err error)
 	}
 	text = err.Error()
 	result := "refused"
-	var p *problem.Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*problem.Problem](err); ok {
 		text = describe(p)
 		if failure = callerStatus(p); failure != nil {
 			result = "failed"

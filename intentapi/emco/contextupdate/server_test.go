@@ -24,6 +24,8 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/intentapi/emco/emcotest"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -64,33 +66,15 @@ func startFleet(t *testing.T, configure func(*node.Config)) *fleet {
 // orchestrator returns an orchestrator that connects to the node.
 func (f *fleet) orchestrator(transport credentials.TransportCredentials) *emcotest.Orchestrator {
 	f.t.Helper()
-	conn, err := grpc.NewClient(f.node.RESTAddr(), grpc.WithTransportCredentials(transport))
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	f.t.Cleanup(func() { conn.Close() })
-	return emcotest.New(f.etcd, conn)
+	return emcotest.New(f.etcd, grpctest.Dial(f.t, f.node.RESTAddr(), grpc.WithTransportCredentials(transport)))
 }
 
 // call sends a request until the node is ready, and returns the answer.
 func (f *fleet) call(method, path, body string) (int, string) {
 	f.t.Helper()
 	for {
-		req, err := http.NewRequestWithContext(f.t.Context(), method, f.scheme+f.node.RESTAddr()+path, strings.NewReader(body))
-		if err != nil {
-			f.t.Fatal(err)
-		}
-		resp, err := f.client.Do(req)
-		if err != nil {
-			f.t.Fatal(err)
-		}
-		text, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		if err != nil {
-			f.t.Fatal(err)
-		}
-		if resp.StatusCode != http.StatusServiceUnavailable {
-			return resp.StatusCode, string(text)
+		if r := process.MustSend(f.t, f.client, method, f.scheme+f.node.RESTAddr()+path, body); r.Status != http.StatusServiceUnavailable {
+			return r.Status, r.Body
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"net"
 	"os"
 	"os/exec"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
@@ -94,15 +94,9 @@ type keyValues struct {
 
 func startStandIn(t testing.TB) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
 	server := grpc.NewServer()
 	etcdserverpb.RegisterKVServer(server, &keyValues{})
-	go func() { _ = server.Serve(listener) }() // returns when the server stops
-	t.Cleanup(server.Stop)
-	return "http://" + listener.Addr().String()
+	return "http://" + grpctest.Serve(t, server)
 }
 
 // selectPairs returns the index of the first key of a range, and that after its last.

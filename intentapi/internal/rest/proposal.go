@@ -26,8 +26,7 @@ func (r *Request) Propose(command state.Command) (state.Result, error) {
 // error. An error that does not say that nothing was changed becomes
 // [intent.ErrUnknownOutcome].
 func (r *Request) RecordOutcome(ops []intent.Op, revision intent.Revision, err error) error {
-	var refusal *intent.Error
-	if errors.As(err, &refusal) || errors.Is(err, intent.ErrUnavailable) || errors.Is(err, intent.ErrTooLarge) {
+	if _, ok := errors.AsType[*intent.Error](err); ok || errors.Is(err, intent.ErrUnavailable) || errors.Is(err, intent.ErrTooLarge) {
 		return err
 	}
 	r.hasWritten, r.written, r.writtenRevision = true, ops, revision

@@ -1,20 +1,13 @@
 package accesstest
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
-	"math/big"
 	"net"
 	"net/url"
-	"path/filepath"
 	"testing"
 	"time"
-
-	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // Authority is a certificate authority for servers and clients on this machine.
@@ -29,9 +22,9 @@ type Authority struct {
 // NewAuthority returns an authority with a new key.
 func NewAuthority(t testing.TB) *Authority {
 	t.Helper()
-	a := &Authority{t: t, CAFile: filepath.Join(t.TempDir(), "ca.pem"), Pool: x509.NewCertPool()}
+	a := &Authority{t: t, Pool: x509.NewCertPool()}
 	a.pair = a.sign(&x509.Certificate{IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign})
-	a.write(a.CAFile, "CERTIFICATE", a.pair.Certificate[0])
+	a.CAFile = writePEM(t, "ca.pem", "CERTIFICATE", a.pair.Certificate[0])
 	a.Pool.AddCert(a.pair.Leaf)
 	return a
 }
@@ -51,15 +44,19 @@ func (a *Authority) EdgeCertificate(cluster string) tls.Certificate {
 	return a.ClientCertificate(&x509.Certificate{URIs: []*url.URL{{Scheme: "spiffe", Host: "mesh.example", Path: "/edge/" + cluster}}})
 }
 
-// ServerFiles writes a server certificate for this machine and some more names, and
-// its key.
-func (a *Authority) ServerFiles(names ...string) (certFile, keyFile string) {
+// ServerCertificate signs a server certificate for this machine and some more names.
+func (a *Authority) ServerCertificate(names ...string) tls.Certificate {
 	a.t.Helper()
-	pair := a.sign(&x509.Certificate{
+	return a.sign(&x509.Certificate{
 		DNSNames: append(names, "localhost"), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	})
-	return a.WriteFiles(pair)
+}
+
+// ServerFiles writes a new [Authority.ServerCertificate] and its key.
+func (a *Authority) ServerFiles(names ...string) (certFile, keyFile string) {
+	a.t.Helper()
+	return a.WriteFiles(a.ServerCertificate(names...))
 }
 
 // WriteFiles writes a certificate and its key.
@@ -69,29 +66,14 @@ func (a *Authority) WriteFiles(pair tls.Certificate) (certFile, keyFile string) 
 	if err != nil {
 		a.t.Fatal(err)
 	}
-	dir := a.t.TempDir()
-	certFile, keyFile = filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
-	a.write(certFile, "CERTIFICATE", pair.Certificate[0])
-	a.write(keyFile, "PRIVATE KEY", key)
-	return certFile, keyFile
-}
-
-func (a *Authority) write(file, kind string, der []byte) {
-	a.t.Helper()
-	testfile.Write(a.t, file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
+	return writePEM(a.t, "cert.pem", "CERTIFICATE", pair.Certificate[0]), writePEM(a.t, "key.pem", "PRIVATE KEY", key)
 }
 
 // sign signs a certificate with a new key. The first certificate, the authority's
 // own, signs itself.
 func (a *Authority) sign(template *x509.Certificate) tls.Certificate {
 	a.t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	if template.SerialNumber, err = rand.Int(rand.Reader, big.NewInt(1<<62)); err != nil {
-		a.t.Fatal(err)
-	}
+	key := NewKey(a.t) // x509 chooses a random serial number.
 	if template.NotAfter.IsZero() {
 		template.NotBefore, template.NotAfter = time.Now().Add(-time.Minute), time.Now().Add(time.Hour)
 	}

@@ -1,9 +1,6 @@
 package accesstest
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -66,10 +63,7 @@ func (i *Issuer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // Rotate replaces the key with a new one.
 func (i *Issuer) Rotate() {
 	i.t.Helper()
-	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		i.t.Fatal(err)
-	}
+	private := NewKey(i.t)
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.key = jose.JSONWebKey{Key: private, KeyID: fmt.Sprintf("key-%x", private.X.Bytes()[:4]), Algorithm: string(jose.ES256)}

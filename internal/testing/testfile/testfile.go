@@ -2,8 +2,12 @@
 package testfile
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -17,10 +21,10 @@ func Read(t testing.TB, path string) string {
 	return string(content)
 }
 
-// Write creates or overwrites a file, and returns its path.
+// Write creates or overwrites a file, with its missing folders, and returns its path.
 func Write[T string | []byte](t testing.TB, path string, content T) string {
 	t.Helper()
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(content), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	return path
@@ -30,4 +34,42 @@ func Write[T string | []byte](t testing.TB, path string, content T) string {
 func Temp(t testing.TB, content string) string {
 	t.Helper()
 	return Write(t, filepath.Join(t.TempDir(), "file.yaml"), content)
+}
+
+// Remove removes a file, or a folder with its content. The test fails if there is none.
+func Remove(t testing.TB, path string) {
+	t.Helper()
+	_, err := os.Lstat(path)
+	if err := errors.Join(err, os.RemoveAll(path)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Glob returns the paths that match a pattern. The test fails if there are none.
+func Glob(t testing.TB, pattern string) []string {
+	t.Helper()
+	paths, err := filepath.Glob(pattern)
+	if len(paths) == 0 {
+		t.Fatalf("no file matches %s: %v", pattern, err)
+	}
+	return paths
+}
+
+// Containing returns the base names of the files below a folder that contain one of the texts.
+func Containing(t testing.TB, dir string, texts ...string) (names []string) {
+	t.Helper()
+	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		content := Read(t, path)
+		if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(content, text) }) {
+			names = append(names, entry.Name())
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return names
 }

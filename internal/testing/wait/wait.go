@@ -2,6 +2,8 @@
 package wait
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -35,6 +37,17 @@ func True(t testing.TB, condition string, holds func() bool) {
 func Within(t testing.TB, limit time.Duration, subject string, check func() error) {
 	t.Helper()
 	Every(t, interval, limit, subject, check)
+}
+
+// ForText waits, within a limit, until the result of read contains a text.
+func ForText(t testing.TB, limit time.Duration, text string, read func() string) {
+	t.Helper()
+	Within(t, limit, "the text "+text, func() error {
+		if got := read(); !strings.Contains(got, text) {
+			return fmt.Errorf("there is only %s", got)
+		}
+		return nil
+	})
 }
 
 // Every is like Within, with a pause between two checks. It is for checks that cost much.

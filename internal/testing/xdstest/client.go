@@ -9,21 +9,17 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/structpb"
+	mcp "istio.io/api/mcp/v1alpha1"
+
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
 )
 
 // Dial returns a client of the server at an address, until the test ends. It uses plaintext
 // unless an option says otherwise.
 func Dial(t testing.TB, addr string, options ...grpc.DialOption) discovery.AggregatedDiscoveryServiceClient {
 	t.Helper()
-	options = append([]grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials())}, options...)
-	conn, err := grpc.NewClient("passthrough:///"+addr, options...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	return discovery.NewAggregatedDiscoveryServiceClient(conn)
+	return discovery.NewAggregatedDiscoveryServiceClient(grpctest.Dial(t, addr, options...))
 }
 
 // Istiod is a client of the state-of-the-world protocol that behaves like a stock istiod.
@@ -55,6 +51,20 @@ func (i *Istiod) Ask(typeURLs ...string) {
 func (i *Istiod) Ack(r *discovery.DiscoveryResponse) {
 	i.t.Helper()
 	i.Send(&discovery.DiscoveryRequest{TypeUrl: r.TypeUrl, VersionInfo: r.VersionInfo, ResponseNonce: r.Nonce})
+}
+
+// Names returns the resources of a response by namespace/name.
+func Names(t testing.TB, r *discovery.DiscoveryResponse) []string {
+	t.Helper()
+	names := []string{}
+	for _, entry := range r.Resources {
+		var m mcp.Resource
+		if err := entry.UnmarshalTo(&m); err != nil {
+			t.Fatal(err)
+		}
+		names = append(names, m.Metadata.Name)
+	}
+	return names
 }
 
 // Delta is a client of the delta protocol.

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/raftstore/internal/logstore/logstoretest"
 )
 
 // newWatchdog returns a watchdog on a log, and the errors that failed it.
@@ -28,42 +29,8 @@ func newWatchdog(t *testing.T, under func(Store) Store) (*DiskWatchdog, *[]error
 	return w, &failures
 }
 
-// faulty is a log store whose writes fail as broken says.
-type faulty struct {
-	Store
-	broken func() error
-}
-
-func (f *faulty) StoreLogs(logs []*raft.Log) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.StoreLogs(logs)
-}
-
-func (f *faulty) DeleteRange(lo, hi uint64) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.DeleteRange(lo, hi)
-}
-
-func (f *faulty) Set(key, value []byte) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.Set(key, value)
-}
-
-func (f *faulty) SetUint64(key []byte, value uint64) error {
-	if err := f.broken(); err != nil {
-		return err
-	}
-	return f.Store.SetUint64(key, value)
-}
-
 func breaks(broken func() error) func(Store) Store {
-	return func(log Store) Store { return &faulty{log, broken} }
+	return func(log Store) Store { return logstoretest.WithFaults(log, broken) }
 }
 
 func TestWatchdogNeverRetries(t *testing.T) {

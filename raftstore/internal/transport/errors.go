@@ -34,8 +34,7 @@ var errorStatus = []struct {
 
 // Reply writes the response to [Transport.Call]: a value as JSON, or the error.
 func Reply(w http.ResponseWriter, response any, err error) {
-	var refusal *intent.Error
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*intent.Error](err); ok {
 		w.WriteHeader(http.StatusConflict)
 		response = refusal
 	} else if err != nil {

@@ -144,10 +144,7 @@ func TestTooManyHosts(t *testing.T) {
 // TestGeneratedObjects checks that nothing is found in generated objects, only in the Istio
 // resources among them.
 func TestGeneratedObjects(t *testing.T) {
-	files, err := filepath.Glob("../../generate/testdata/*/out.*.yaml")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no files: %v", err)
-	}
+	files := testfile.Glob(t, "../../generate/testdata/*/out.*.yaml")
 	for _, file := range files {
 		for _, f := range Analyze(readStream(t, testfile.Read(t, file)), false) {
 			if f.Name == "" || strings.HasPrefix(f.Name, intent.GeneratedPrefix) {
