@@ -167,7 +167,8 @@ func (p *Pod) SetReady(t testing.TB, isReady bool) {
 		status = "True"
 	}
 	p.Cluster.mustRequest(t, http.MethodPatch, p.path()+"/status", fmt.Sprintf(
-		"{apiVersion: v1, kind: Pod, status: {phase: Running, podIP: %s, podIPs: [{ip: %[1]s}], conditions: [{type: Ready, status: %q}]}}", p.IP, status))
+		`{apiVersion: v1, kind: Pod, status: {phase: Running, podIP: %s, podIPs: [{ip: %[1]s}], conditions: [{type: Ready, status: %q}],`+
+			` containerStatuses: [{name: app, ready: %t, state: {running: {}}}]}}`, p.IP, status, isReady))
 }
 
 // Delete kills the pod's proxy, and deletes the pod at once.

@@ -21,27 +21,9 @@ func TestSymptoms(t *testing.T) {
 	b.Service(t, "local")
 	local := b.Pod(t, mesh.PodConfig{App: "local"})
 	caller := b.Pod(t, mesh.PodConfig{App: "caller"})
-	const group = "/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/prod"
-	intents := `anchor: ` + group + `
-spec:
-  namespace: ${NS}
-  placements:
-    - { app: remote, clusters: [{ clusterProvider: edge, cluster: a }] }
-    - { app: local, clusters: [{ clusterProvider: edge, cluster: b }] }
-    - { app: caller, clusters: [{ clusterProvider: edge, cluster: b }] }
----
-anchor: ` + group + `/traffic-group-intents/web
-spec: {}`
-	for _, app := range []string{"remote", "local"} {
-		intents += fmt.Sprintf(`
----
-anchor: %s/traffic-group-intents/web/inbound-intents/%s
-spec: { app: %[2]s, appLabel: app=%[2]s, serviceName: %[2]s, port: 8080, protocol: HTTP }
----
-anchor: %[1]s/traffic-group-intents/web/inbound-intents/%[2]s/clients/caller
-spec: { app: caller, appLabel: app=caller, serviceAccount: caller, namespaces: [], cidrs: [] }`, group, app)
-	}
-	m.Apply(t, intents)
+	m.Apply(t, groupDoc("", "remote a", "local b", "caller b")+
+		inboundDoc("remote", "remote", "port: 8080, protocol: HTTP")+clientDoc("remote", "caller")+
+		inboundDoc("local", "local", "port: 8080, protocol: HTTP")+clientDoc("local", "caller"))
 	remoteHost := mesh.Expand(t, "remote.${NS}.mesh.internal")
 	remoteURL, localURL := "http://"+remoteHost+":8080/", mesh.Expand(t, "http://local.${NS}.svc.cluster.local:8080/")
 	caller.Expect(t, http.StatusOK, "GET", remoteURL)
