@@ -43,7 +43,7 @@ func randomOp(t *testing.T, rt *rapid.T, set *state.Set) []intent.Op {
 	group, in := fleettest.GroupPath(n), fleettest.InboundPath(n%2, n)
 	switch rapid.IntRange(0, 20).Draw(rt, "op") {
 	case 20:
-		keys := &intent.KeySetSpec{URI: jwksURI, JWKS: drawOne(rt, "keys", "", `{"keys":[{"kty":"OKP"}]}`), Failure: drawOne(rt, "failure", "", "it is away")}
+		keys := &intent.KeySetSpec{URI: jwksURI, JWKS: drawOne(rt, "keys", "", `{"keys":[{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`), Failure: drawOne(rt, "failure", "", "it is away")}
 		return []intent.Op{fleettest.PutOp(t, intent.KeySetPath(jwksURI), keys)}
 	case 0, 1:
 		return []intent.Op{randomCluster(t, rt, i)}
@@ -291,6 +291,9 @@ func setExposure(rt *rapid.T, in *intent.InboundSpec) {
 		certs := *fleettest.KeyPair()
 		certs.CACertificate = certs.ServiceCertificate
 		in.External = &intent.External{ExternalCerts: &certs}
+	}
+	if prefix := drawOne(rt, "path prefix", "", "/a", "/a/b"); prefix != "" && in.HTTPExposure() != nil {
+		in.External = &intent.External{ExternalCerts: in.Certificates(), PathPrefix: prefix}
 	}
 }
 

@@ -46,17 +46,21 @@ func (d clusterDelta) objectChanges() (types [resource.TypeCount][]objectChange)
 		namespace, name string
 	}
 	nameOf := func(o *resource.Resource) name { return name{o.Type.ID, o.Namespace, o.Name} }
+	gone := map[name]*resource.Resource{} // of all units, because a shared object can move to another
 	for _, c := range d {
-		gone := map[name]*resource.Resource{}
 		for _, o := range c.old.orNothing().objects {
 			gone[nameOf(o)] = o
 		}
+	}
+	for _, c := range d {
 		for _, o := range c.new.orNothing().objects {
 			if old := gone[nameOf(o)]; !sameObject(old, o) {
 				types[o.Type.ID] = append(types[o.Type.ID], objectChange{old, o})
 			}
 			delete(gone, nameOf(o))
 		}
+	}
+	for _, c := range d {
 		for _, o := range c.old.orNothing().objects {
 			if gone[nameOf(o)] != nil {
 				types[o.Type.ID] = append(types[o.Type.ID], objectChange{old: o})

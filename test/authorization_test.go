@@ -319,7 +319,7 @@ func TestAddressesBehindGateways(t *testing.T) {
 	putCluster(t, h, 1, `network: shop-1, gateways: [
   {name: eastwestgateway, role: eastwest, namespace: gateways, addresses: [192.0.2.10]},
   {name: ingressgateway, role: ingress, namespace: gateways, addresses: [192.0.2.11]}]`)
-	placeApps(t, h, nil)
+	placeApps(t, h, map[string]string{"batch": edge1})
 	h.Put(t, catalog, `
 metadata: {name: catalog}
 spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP, ports: [{name: tcp-feed, port: 9000, protocol: TCP}]}`)

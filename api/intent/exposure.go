@@ -1,5 +1,21 @@
 package intent
 
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// External tells how clients outside the mesh reach a service.
+type External struct {
+	ExternalCerts *Certificates `json:"externalCerts,omitempty"`
+	PathPrefix    string        `json:"pathPrefix,omitempty" max:"256"` // whole segments; the default is every path
+	HTTPSRedirect bool          `json:"httpsRedirect,omitempty"`
+}
+
 // IngressPort tells at which port of an ingress gateway a service is reached,
 // and so how the gateway distinguishes it from others.
 type IngressPort string
@@ -93,4 +109,80 @@ func (s *InboundSpec) Certificates() *Certificates {
 		return nil
 	}
 	return s.External.ExternalCerts
+}
+
+// HTTPExposure returns the one exposure whose requests the gateways route, or nil.
+func (s *InboundSpec) HTTPExposure() *Exposure {
+	exposures, _ := s.Exposures()
+	if i := slices.IndexFunc(exposures, func(e Exposure) bool { return e.Port.Protocol.IsHTTP() }); i >= 0 {
+		return &exposures[i]
+	}
+	return nil
+}
+
+// PathPrefix returns the part of the external host that leads to the service. It has no
+// slash at its end, and so is "" for the whole host.
+func (s *InboundSpec) PathPrefix() string {
+	if s.External == nil {
+		return ""
+	}
+	return s.External.PathPrefix
+}
+
+// RedirectsToHTTPS reports whether gateways answer plain HTTP for the external host with a redirect.
+func (s *InboundSpec) RedirectsToHTTPS() bool {
+	return s.ExternalSupport && s.External != nil && s.External.HTTPSRedirect
+}
+
+// NeedsOutsideToken reports whether callers outside the mesh need a token by default.
+func (s *InboundSpec) NeedsOutsideToken() bool {
+	return s.ExternalSupport && len(s.JWT) > 0 && s.Authorization != AuthorizeOpen
+}
+
+// IsWithinWildcard reports whether wildcard has the form *.example.com and covers host, which is
+// another name.
+func IsWithinWildcard(host, wildcard string) bool {
+	suffix, isWildcard := strings.CutPrefix(wildcard, "*")
+	return isWildcard && host != wildcard && strings.HasSuffix(host, suffix)
+}
+
+func (s *InboundSpec) validateExternalName(v *field.Violations) {
+	domain, isWildcard := strings.CutPrefix(s.ExternalName, "*.")
+	if !isWildcard {
+		if domain != "" {
+			v.Check(field.CheckHost(domain))
+		}
+		return
+	}
+	if v.Check(field.CheckHost(domain)); !strings.Contains(domain, ".") {
+		v.Add("%q covers a whole top-level domain: name a domain, as in *.example.com", field.Clip(s.ExternalName))
+	}
+	exposures, _ := s.Exposures()
+	for _, e := range exposures {
+		if e.IngressPort == IngressHTTPS && !e.Port.Protocol.IsHTTP() {
+			v.Add("a wildcard needs HTTP, and port %d is %s: give a full host name", e.Port.Port, e.Port.Protocol)
+		}
+	}
+}
+
+var pathPrefixRE = regexp.MustCompile(`^(/[-A-Za-z0-9._~]+)+$`)
+
+func (s *InboundSpec) validateExternal(v *field.Violations) {
+	x := s.External
+	if x.ExternalCerts != nil {
+		x.ExternalCerts.validateServer(v.In("externalCerts"))
+	}
+	if x.PathPrefix != "" && (!pathPrefixRE.MatchString(x.PathPrefix) || path.Clean(x.PathPrefix) != x.PathPrefix) {
+		v.In("pathPrefix").Add("%q is not a path such as /api/v1: its segments may have letters, digits and -._~", field.Clip(x.PathPrefix))
+	}
+	if !s.ExternalSupport {
+		return
+	}
+	e := s.HTTPExposure()
+	if x.PathPrefix != "" && e == nil {
+		v.In("pathPrefix").Add("needs an exposed HTTP port: gateways see no paths in other protocols")
+	}
+	if x.HTTPSRedirect && (e == nil || !e.IsTerminated()) {
+		v.In("httpsRedirect").Add("needs an exposed HTTP port and externalCerts, with which the gateways serve HTTPS")
+	}
 }

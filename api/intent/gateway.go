@@ -29,6 +29,22 @@ type Gateway struct {
 	Selector  map[string]string `json:"selector,omitempty"`  // default: the label that Istio's charts give its pods
 	Addresses []string          `json:"addresses,omitempty"` // IPs, or one host name
 	Ports     *GatewayPorts     `json:"ports,omitempty"`
+	TCPPorts  []PortMapping     `json:"tcpPorts,omitempty"`
+}
+
+// A PortMapping is a plain TCP port of a gateway's Service, with the port of the gateway's pods.
+// Policies know a connection only by the latter.
+type PortMapping struct {
+	Port       int `json:"port"`
+	TargetPort int `json:"targetPort"`
+}
+
+// TargetPort returns the port of the gateway's pods for a plain TCP port, or 0 if it is unknown.
+func (g *Gateway) TargetPort(port int) int {
+	if i := slices.IndexFunc(g.TCPPorts, func(m PortMapping) bool { return m.Port == port }); i >= 0 {
+		return g.TCPPorts[i].TargetPort
+	}
+	return 0
 }
 
 // GatewayPorts are the ports at which a gateway's addresses are reached from
@@ -85,6 +101,14 @@ func (g *Gateway) validate(v *field.Violations) {
 	}
 	if hosts > 0 && len(g.Addresses) > 1 {
 		v.In("addresses").Add("give either IP addresses or exactly one host name")
+	}
+	for i, m := range g.TCPPorts {
+		at := v.In("tcpPorts").At(i)
+		at.In("port").Check(field.CheckPort(m.Port))
+		at.In("targetPort").Check(field.CheckPort(m.TargetPort))
+		if first := slices.IndexFunc(g.TCPPorts, func(other PortMapping) bool { return other.Port == m.Port }); first < i {
+			at.In("port").Add("%d is already at index %d", m.Port, first)
+		}
 	}
 	if g.Ports == nil {
 		return

@@ -57,11 +57,6 @@ type Management struct {
 	TLSType      string `json:"tlsType,omitempty"`      // MUTUAL, SIMPLE, NONE
 }
 
-// External tells how clients outside the mesh reach a service.
-type External struct {
-	ExternalCerts *Certificates `json:"externalCerts,omitempty"`
-}
-
 // JWTRule is an issuer of end-user tokens that the service accepts.
 type JWTRule struct {
 	Issuer               string   `json:"issuer"`
@@ -120,6 +115,9 @@ func (s *InboundSpec) normalize() {
 	}
 	s.GlobalName = strings.ToLower(s.GlobalName)
 	s.ExternalName = strings.ToLower(s.ExternalName)
+	if s.External != nil {
+		s.External.PathPrefix = strings.TrimSuffix(s.External.PathPrefix, "/")
+	}
 	s.ServiceMesh = cmp.Or(strings.ToLower(s.ServiceMesh), "istio")
 	s.Istio.moveTo(s)
 	if m := s.Management; m != nil {
@@ -143,17 +141,15 @@ func (s *InboundSpec) validate(v *field.Violations) {
 	if s.GlobalName != "" {
 		v.In("globalName").Check(field.CheckFullHost(s.GlobalName))
 	}
-	if s.ExternalName != "" {
-		v.In("externalName").Check(field.CheckHost(s.ExternalName))
-	}
+	s.validateExternalName(v.In("externalName"))
 	v.In("serviceMesh").OneOf(s.ServiceMesh, "istio", "none")
 	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAccessPoints, AuthorizeOpen)
 	if m := s.Management; m != nil {
 		v.In("management").In("sidecarProxy").OneOf(m.SidecarProxy, "", "yes", "no")
 		v.In("management").In("tlsType").OneOf(m.TLSType, "", TLSMutual, TLSSimple, TLSNone)
 	}
-	if s.External != nil && s.External.ExternalCerts != nil {
-		s.External.ExternalCerts.validateServer(v.In("external").In("externalCerts"))
+	if s.External != nil {
+		s.validateExternal(v.In("external"))
 	}
 	s.TrafficPolicy.Validate(v.In("trafficPolicy"))
 	v.In("jwt").Check(field.CheckNotEmptied(s.JWT))

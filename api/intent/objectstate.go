@@ -47,7 +47,7 @@ func (s *ObjectState) Validate(p Path) error {
 		isLegal := false
 		switch p.Kind() {
 		case KindInbound:
-			isLegal = name == "clients" || name == "access-points"
+			isLegal = name == "clients" || name == "cidrs" || name == "access-points"
 		case KindClient:
 			isLegal = name == "access-points"
 		case KindGroup:

@@ -87,6 +87,12 @@ func (p ServicePort) leadsToSamePort(other ServicePort) bool {
 	return p.PodPort() == other.PodPort() && (p.Protocol == "UDP") == (other.Protocol == "UDP")
 }
 
+// HaveCommonPort reports whether two inbounds of the same pods lead to the same port of them.
+func HaveCommonPort(a, b *Object) bool {
+	theirs := b.Spec.(*InboundSpec).AllPorts()
+	return slices.ContainsFunc(a.Spec.(*InboundSpec).AllPorts(), func(p ServicePort) bool { return slices.ContainsFunc(theirs, p.leadsToSamePort) })
+}
+
 // PodPort returns the port of the pods to which the port leads. Without a TargetPort it
 // assumes the same number.
 func (p ServicePort) PodPort() int { return cmp.Or(p.TargetPort, p.Port) }

@@ -808,6 +808,18 @@ components:
             tls: { type: integer, minimum: 1, maximum: 65535, default: 15443 }
             http: { type: integer, minimum: 1, maximum: 65535, default: 80 }
             https: { type: integer, minimum: 1, maximum: 65535, default: 443 }
+        tcpPorts:
+          type: array
+          description: >-
+            The plain TCP ports of an ingress gateway's Service. A port that only some `cidrs` may call is exposed
+            only if it is listed here, because a policy knows it by the port of the gateway's pods.
+          items:
+            type: object
+            required: [port, targetPort]
+            additionalProperties: false
+            properties:
+              port: { type: integer, minimum: 1, maximum: 65535 }
+              targetPort: { type: integer, minimum: 1, maximum: 65535 }
     KeyValue:
       type: object
       description: >-
@@ -1058,17 +1070,20 @@ components:
 
             At a gateway's `http` and `https` ports, a name leads to one port of the service: the first one that these
             ports can serve. The status names the ports that can't be reached. Two services on one cluster can't have
-            the same name at the same gateway port, or the same TCP port (409).
+            the same name and `external.pathPrefix` at the same gateway port, or the same TCP port (409).
 
-            If `authorization` limits who may call, the namespaces of the gateways may still call the exposed ports,
-            with a token if there is a `jwt`. If the record of a cluster has `dns`, the name is published
+            Unless `authorization` is open, callers need a token if there is a `jwt`, and once a client has `cidrs`
+            they must be such a client. Its access points then say which requests need a token.
+
+            If the record of a cluster has `dns`, the name is published
             there: by the server itself if the provider is rfc2136, else by the cluster's external-dns, which gets a
             DNSEndpoint in the bundle. Then clusters that share a zone have different set identifiers.
         externalName:
           type: string
           description: >-
             The host name that clients outside the mesh use. The default is the global name. It has no effect without
-            externalSupport.
+            externalSupport. An HTTP service may have a wildcard such as `*.example.com`, which gets the hosts that no
+            other intent names. Two wildcards on one cluster can't overlap (409).
         serviceMesh: { type: string, enum: [istio, none], default: istio, description: 'With none, the cluster gets only Kubernetes objects, in its bundle. See InboundSpec.' }
         management:
           type: object
@@ -1081,6 +1096,13 @@ components:
           additionalProperties: false
           description: 'How clients outside the mesh reach the service. It has no effect without externalSupport.'
           properties:
+            pathPrefix:
+              type: string
+              description: >-
+                The segments with which the paths of the service begin, such as `/api`. Intents of one project can
+                divide a host in this way if they agree on the other fields of `external`. The longest prefix wins,
+                and the service gets the whole path. The default is every path.
+            httpsRedirect: { type: boolean, default: false, description: 'Answer plain HTTP for the host with a 301 to HTTPS. It needs externalCerts.' }
             externalCerts:
               type: object
               additionalProperties: false
@@ -1131,7 +1153,8 @@ components:
           description: >-
             The issuers of end-user tokens that the service accepts. The service needs an HTTP port. A call with the
             token of another issuer is refused. A call without a token is not: only access points with `users` require
-            one. The keys come from `jwks`, which may have only public keys, or from `jwksUri`. The server fetches those
+            one, and callers outside the mesh need one, see externalSupport.
+            The keys come from `jwks`, which may have only public keys, or from `jwksUri`. The server fetches those
             regularly and delivers them with the configuration. If it can't, the status has a problem and the last good
             keys stay. Each istiod itself fetches from the name of a Kubernetes Service, NAME.NAMESPACE.svc.
           items:
@@ -1237,7 +1260,13 @@ components:
                 The namespaces from which the client calls. An empty list means the namespace of its group. A list
                 that has namespaces can't be emptied, because that could allow another namespace (409): write the
                 namespace of the group instead.
-            cidrs: { $ref: '#/components/schemas/Strings' }
+            cidrs:
+              type: array
+              items: { type: string }
+              description: >-
+                The addresses from which the client calls, directly or through an ingress gateway. Once a client of an
+                exposed service has any, other callers outside the mesh are refused, even after it is deleted. A client
+                with only cidrs, whose app is placed on no cluster, runs outside the mesh.
             serviceAccount: { type: string, description: 'The client''s identity. Without it, the client is identified by its namespace.' }
             group:
               type: object

@@ -74,6 +74,9 @@ func (b *FleetBuilder) addGateway(s *intent.ClusterSpec, role intent.GatewayRole
 		Name: fmt.Sprint(role, "-", n), Role: role, Namespace: b.one("gateway namespace", "", "ns0", "gateways"),
 		Ports: &intent.GatewayPorts{TLS: tls, HTTP: 80, HTTPS: tls},
 	}
+	if role == intent.Ingress && b.bool("tcpPorts") {
+		g.TCPPorts = []intent.PortMapping{{Port: 81, TargetPort: 8081}, {Port: 82, TargetPort: 82}}
+	}
 	if b.bool("selector") {
 		g.Selector = map[string]string{"app": g.Name}
 	}
@@ -218,6 +221,14 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"credentialName", 15, func(b *FleetBuilder, s *intent.InboundSpec) {
 		s.ExternalSupport, s.ExternalName = true, b.unique()+".example.com"
 		s.External = &intent.External{ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
+	}},
+	{"pathPrefix", 20, func(b *FleetBuilder, s *intent.InboundSpec) {
+		s.ExternalSupport, s.ExternalName = true, b.one("divided host", "www.example.com", "*.example.com")
+		s.External = &intent.External{PathPrefix: b.one("parent path", "", "/u1") + "/" + b.unique()}
+	}},
+	{"httpsRedirect", 15, func(b *FleetBuilder, s *intent.InboundSpec) {
+		s.ExternalSupport, s.ExternalName = true, "secure.example.com"
+		s.External = &intent.External{PathPrefix: "/" + b.unique(), HTTPSRedirect: true, ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
 	}},
 	{"no mesh", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ServiceMesh = "none" }},
 	{"no mesh, UDP", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ServiceMesh, s.Protocol, s.Ports = "none", "UDP", nil }},

@@ -26,6 +26,23 @@ func (s *Set) ClientNamespaces(client *intent.Object) []string {
 	return nil
 }
 
+// IsOutsideClient reports whether a client runs outside the mesh, and so is identified by its
+// CIDRs alone: it names no namespace, and its app is placed on no cluster.
+func (s *Set) IsOutsideClient(client *intent.Object) bool {
+	spec := client.Spec.(*intent.ClientSpec)
+	return len(spec.Namespaces) == 0 && len(spec.CIDRs) > 0 && len(s.ClientClusters(client)) == 0
+}
+
+// ClientsWithCIDRs returns the clients of an inbound that have CIDRs, in path order.
+func (s *Set) ClientsWithCIDRs(inbound intent.Path) (out []*intent.Object) {
+	for client := range s.List(intent.KindClient, inbound) {
+		if len(client.Spec.(*intent.ClientSpec).CIDRs) > 0 {
+			out = append(out, client)
+		}
+	}
+	return out
+}
+
 // ClientsInNamespace returns the clients, of any group, that call from a
 // namespace on a cluster, in path order.
 func (s *Set) ClientsInNamespace(namespace string, cluster intent.Path) []*intent.Object {

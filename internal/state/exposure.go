@@ -1,10 +1,13 @@
 package state
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"iter"
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -30,7 +33,42 @@ func (s *Set) InboundsWithExternalHost(host string) iter.Seq[*intent.Object] {
 	return s.objectsAt(s.lookup(byExternal, host))
 }
 
-// checkExternal requires that, on each cluster, an external name leads to one
+// InboundsOfHost returns the inbounds of a project among which gateways divide the requests
+// for an inbound's external host, and that inbound itself, in path order. It returns none
+// if the inbound exposes no HTTP port.
+func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
+	for other := range s.InboundsWithExternalHost(s.ExternalHost(inbound)) {
+		if canDivideHost(inbound, other) {
+			out = append(out, other)
+		}
+	}
+	return out
+}
+
+// canDivideHost reports whether two inbounds with the same external host may each have some of
+// its paths. Pages of one host share cookies, so another project can't have any.
+func canDivideHost(a, b *intent.Object) bool {
+	one, other := a.Spec.(*intent.InboundSpec).HTTPExposure(), b.Spec.(*intent.InboundSpec).HTTPExposure()
+	return one != nil && other != nil && one.IngressPort == other.IngressPort && a.Path.Project() == b.Path.Project()
+}
+
+// InboundsWithCertificateOf yields the inbounds for which gateways serve HTTPS with the same
+// certificates as for an inbound, and that inbound itself, in path order.
+func (s *Set) InboundsWithCertificateOf(inbound *intent.Object) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.lookup(byCertificate, certificateKey(inbound.Spec.(*intent.InboundSpec))))
+}
+
+// certificateKey identifies the certificates with which gateways serve HTTPS for an inbound. It
+// is "" if they don't.
+func certificateKey(spec *intent.InboundSpec) string {
+	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
+		return ""
+	}
+	c := spec.Certificates()
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(c.CredentialName+"\x00"+c.ServiceCertificate+"\x00"+c.CACertificate)))
+}
+
+// checkExternal requires that, on each cluster, an external name and path lead to one
 // inbound at each port of the ingress gateways, and that no two inbounds use
 // the same plain TCP port.
 func (tx *txn) checkExternal(in *intent.Object, v *field.Violations) {
@@ -43,33 +81,66 @@ func (tx *txn) checkExternal(in *intent.Object, v *field.Violations) {
 			tx.checkExternalName(in, &e, clusters, v)
 		}
 	}
+	tx.checkWildcard(in, clusters, v)
+}
+
+// checkWildcard refuses wildcards of which one covers the other. A gateway's server leaves out
+// the hosts that its wildcard covers, and the narrower wildcard would take their connections.
+func (tx *txn) checkWildcard(in *intent.Object, clusters []intent.Path, v *field.Violations) {
+	host := tx.next.ExternalHost(in)
+	if !strings.HasPrefix(host, "*") {
+		return
+	}
+	for other := range tx.next.objectsAt(tx.next.lookupPrefix(byExternal, "*")) {
+		theirs := tx.next.ExternalHost(other)
+		if !intent.IsWithinWildcard(host, theirs) && !intent.IsWithinWildcard(theirs, host) {
+			continue
+		}
+		if shared := firstCommon(clusters, tx.next.ServerClusters(other)); shared != "" {
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: give one of them a full host name", host, theirs, other.Path, shared.ClusterName())
+		}
+	}
 }
 
 // checkExternalName is like checkExternal, but checks only a port at which
 // services are distinguished by name.
 func (tx *txn) checkExternalName(in *intent.Object, e *intent.Exposure, clusters []intent.Path, v *field.Violations) {
-	host := tx.next.ExternalHost(in)
-	for p := range tx.next.lookup(byExternal, host) {
-		other := tx.next.Get(p)
-		if p == in.Path {
+	host, spec := tx.next.ExternalHost(in), in.Spec.(*intent.InboundSpec)
+	for other := range tx.next.InboundsWithExternalHost(host) {
+		if other.Path == in.Path {
 			continue
 		}
-		isSameService := intent.IsSameService(in, other)
-		if !isSameService {
+		theirs, isSameService := other.Spec.(*intent.InboundSpec), intent.IsSameService(in, other)
+		isDivided := canDivideHost(in, other) && spec.PathPrefix() != theirs.PathPrefix()
+		if !isSameService && !isDivided {
 			tx.checkPublished(host, clusters, other, v)
 		}
 		shared := firstCommon(clusters, tx.next.ServerClusters(other))
-		if shared == "" {
-			continue
+		claimed := func(port intent.IngressPort, remedy string) {
+			v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, shared.ClusterName(), other.Path, remedy)
 		}
-		if isSameService && tx.next.HasSameExposure(in, other, e) {
-			continue
-		}
-		theirs, _ := other.Spec.(*intent.InboundSpec).Exposures()
-		if slices.ContainsFunc(theirs, func(t intent.Exposure) bool { return t.IngressPort == e.IngressPort }) {
-			v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: choose another externalName", host, e.IngressPort, shared.ClusterName(), p)
+		isHTTP := e.Port.Protocol.IsHTTP()
+		switch {
+		case shared == "" || isSameService && tx.next.HasSameExposure(in, other, e):
+		case isDivided && isHTTP:
+			if certificateKey(spec) != certificateKey(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
+				v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", other.Path, host, shared.ClusterName())
+			}
+		case isHTTP && canDivideHost(in, other):
+			claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
+		case claimsPort(theirs, e.IngressPort):
+			claimed(e.IngressPort, "choose another externalName")
+		case isHTTP && spec.RedirectsToHTTPS() && claimsPort(theirs, intent.IngressHTTP):
+			claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
 		}
 	}
+}
+
+// claimsPort reports whether gateways answer for an inbound's external host at one of their ports.
+func claimsPort(spec *intent.InboundSpec, port intent.IngressPort) bool {
+	exposures, _ := spec.Exposures()
+	return port == intent.IngressHTTP && spec.RedirectsToHTTPS() ||
+		slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort == port })
 }
 
 // checkExternalPort is like checkExternal, but checks only a plain TCP port.
@@ -172,8 +243,12 @@ func isSameZone(z *intent.DNSZone, other *intent.DNSZone) bool {
 // HasSameExposure reports whether two inbounds of one service expose the same port of it
 // to callers outside the mesh, in the same way.
 func (s *Set) HasSameExposure(a, b *intent.Object, e *intent.Exposure) bool {
-	exposures, _ := b.Spec.(*intent.InboundSpec).Exposures()
-	return s.ExternalHost(a) == s.ExternalHost(b) && reflect.DeepEqual(a.Spec.(*intent.InboundSpec).Certificates(), b.Spec.(*intent.InboundSpec).Certificates()) &&
+	one, other := a.Spec.(*intent.InboundSpec), b.Spec.(*intent.InboundSpec)
+	if e.Port.Protocol.IsHTTP() && (one.PathPrefix() != other.PathPrefix() || one.RedirectsToHTTPS() != other.RedirectsToHTTPS()) {
+		return false
+	}
+	exposures, _ := other.Exposures()
+	return s.ExternalHost(a) == s.ExternalHost(b) && reflect.DeepEqual(one.Certificates(), other.Certificates()) &&
 		slices.ContainsFunc(exposures, func(theirs intent.Exposure) bool {
 			return theirs.IngressPort == e.IngressPort && theirs.Port.Port == e.Port.Port
 		})

@@ -38,6 +38,7 @@ const (
 	byNamedHost       indexClass = "namedhost"     // see namedHosts → Istio resource
 	byExternal        indexClass = "external"      // external name → inbound
 	byExternalPort    indexClass = "externalport"  // exposed plain TCP port → inbound
+	byCertificate     indexClass = "certificate"   // see certificateKey → inbound
 	byNamespace       indexClass = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
 	byLogicalCloud    indexClass = "cloud"         // logical cloud → group that names it
 	bySidecarScope    indexClass = "scope"         // namespace → group that asks for its sidecarScope
@@ -161,6 +162,9 @@ func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add fun
 		if rule.HasKeySet() {
 			add(byKeySet, rule.JWKSURI)
 		}
+	}
+	if key := certificateKey(spec); key != "" {
+		add(byCertificate, key)
 	}
 	exposures, _ := spec.Exposures()
 	for _, e := range exposures {

@@ -155,7 +155,7 @@ func checkRuleInvariants(t testingT, s *Set, p intent.Path, r *intent.RoutingRul
 	}
 }
 
-// checkExternals checks that no two inbounds use the same name or port of a cluster's
+// checkExternals checks that no two inbounds use the same name and path, or port, of a cluster's
 // ingress gateways.
 func checkExternals(t testingT, s *Set) {
 	t.Helper()
@@ -165,6 +165,9 @@ func checkExternals(t testingT, s *Set) {
 		for _, c := range s.ServerClusters(in) {
 			for _, e := range exposures {
 				claim := fmt.Sprint(c, e.IngressPort, s.ExternalHost(in))
+				if e.Port.Protocol.IsHTTP() {
+					claim += in.Spec.(*intent.InboundSpec).PathPrefix()
+				}
 				if e.IngressPort == intent.IngressServicePort {
 					claim = fmt.Sprint(c, e.Port.Port)
 				}

@@ -14,7 +14,7 @@ func (s *Set) restrictionsOf(p intent.Path) []intent.Path {
 	names := []intent.Path{}
 	switch p.Kind() {
 	case intent.KindInbound:
-		names = append(names, accessPointsOf(p), clientsOf(p))
+		names = append(names, accessPointsOf(p), cidrsOf(p), clientsOf(p))
 	case intent.KindClient:
 		names = append(names, accessPointsOf(p))
 	case intent.KindGroup:
@@ -28,6 +28,9 @@ func (s *Set) restrictionsOf(p intent.Path) []intent.Path {
 
 // clientsOf names the restriction to the declared clients of an inbound.
 func clientsOf(inbound intent.Path) intent.Path { return inbound + "/clients" }
+
+// cidrsOf names the restriction of callers outside the mesh to the CIDRs of an inbound's clients.
+func cidrsOf(inbound intent.Path) intent.Path { return inbound + "/cidrs" }
 
 // accessPointsOf names the restriction of a client to its ALLOW access points.
 // With the path of an inbound, it names the restriction by the access points of
@@ -82,6 +85,16 @@ func (s *Set) restrictsService(inbound *intent.Object) bool {
 	return s.isRestricted(by)
 }
 
+// RestrictsAddresses reports whether callers outside the mesh must be among the clients of an
+// inbound that have CIDRs. Otherwise they may call an exposed port from every address.
+func (s *Set) RestrictsAddresses(inbound *intent.Object) bool {
+	return s.hasHadCIDRs(inbound.Path) && s.RestrictsCallers(inbound)
+}
+
+func (s *Set) hasHadCIDRs(inbound intent.Path) bool {
+	return len(s.ClientsWithCIDRs(inbound)) > 0 || s.isRestricted(cidrsOf(inbound))
+}
+
 // RestrictsClient reports whether a client is limited to the calls that its ALLOW access
 // points name. It matters only if the inbound restricts its callers.
 func (s *Set) RestrictsClient(client *intent.Object) bool {
@@ -120,6 +133,9 @@ func (tx *txn) keepRestrictions(old, o *intent.Object) {
 			tx.addRestriction(accessPointsOf(p.Inbound()))
 		}
 	case *intent.ClientSpec:
+		if len(spec.CIDRs) > 0 && (o == nil || len(o.Spec.(*intent.ClientSpec).CIDRs) == 0) && tx.base.isExposed(p.Inbound()) {
+			tx.addRestriction(cidrsOf(p.Inbound()))
+		}
 		if o == nil {
 			tx.removeRestriction(accessPointsOf(p))
 			tx.addRestriction(clientsOf(p.Inbound()))
@@ -128,6 +144,7 @@ func (tx *txn) keepRestrictions(old, o *intent.Object) {
 		tx.passOnRestriction(old, o)
 		if o == nil {
 			tx.removeRestriction(accessPointsOf(p))
+			tx.removeRestriction(cidrsOf(p))
 			tx.removeRestriction(clientsOf(p))
 		}
 	case *intent.GroupSpec:
@@ -149,8 +166,17 @@ func (tx *txn) passOnRestriction(old, o *intent.Object) {
 		if other.Path != old.Path {
 			tx.addRestriction(clientsOf(other.Path))
 			tx.addRestriction(accessPointsOf(other.Path))
+			if other.Spec.(*intent.InboundSpec).ExternalSupport && tx.next.hasHadCIDRs(old.Path) && intent.HaveCommonPort(old, other) {
+				tx.addRestriction(cidrsOf(other.Path))
+			}
 		}
 	}
+}
+
+// isExposed reports whether an inbound exists, and any inbound of its service has externalSupport.
+func (s *Set) isExposed(inbound intent.Path) bool {
+	o := s.Get(inbound)
+	return o != nil && slices.ContainsFunc(s.InboundsOfService(o), func(in *intent.Object) bool { return in.Spec.(*intent.InboundSpec).ExternalSupport })
 }
 
 // restrictionsBelow returns the kept restrictions whose names begin with a
@@ -230,7 +256,7 @@ func (tx *txn) checkEmptied(old, o *intent.Object) error {
 		tx.checkEmptiedClient(at, old, &placed)
 	case *intent.InboundSpec:
 		was := old.Spec.(*intent.InboundSpec)
-		if len(was.JWT) > 0 && len(spec.JWT) == 0 && was.ExternalSupport && spec.ExternalSupport && spec.Authorization != intent.AuthorizeOpen && tx.next.RestrictsCallers(old) {
+		if was.NeedsOutsideToken() && len(spec.JWT) == 0 && spec.ExternalSupport && spec.Authorization != intent.AuthorizeOpen {
 			at.In("jwt").Add("can't be emptied while clients outside the mesh need its tokens: remove externalSupport first")
 		}
 	}
@@ -264,8 +290,7 @@ func (tx *txn) checkEmptiedClient(v *field.Violations, old, o *intent.Object) {
 // client that is on no cluster and has only CIDRs is identified by those
 // instead.
 func (s *Set) identityNamespaces(client *intent.Object) []string {
-	spec := client.Spec.(*intent.ClientSpec)
-	if len(spec.Namespaces) == 0 && len(spec.CIDRs) > 0 && len(s.ClientClusters(client)) == 0 {
+	if s.IsOutsideClient(client) {
 		return nil
 	}
 	return s.ClientNamespaces(client)

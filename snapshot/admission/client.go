@@ -11,7 +11,7 @@ import (
 func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	var out []plan.Problem
 	for o := range set.List(intent.KindClient, inbound.Path) {
-		if len(set.ClientClusters(o)) == 0 {
+		if len(set.ClientClusters(o)) == 0 && !set.IsOutsideClient(o) {
 			app := o.Spec.(*intent.ClientSpec).App
 			out = append(out, plan.NewProblem(o.Path, "its app %s is placed on no registered cluster, so nothing is generated for it: place it in its deployment intent group", app))
 		}
@@ -72,6 +72,8 @@ func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Proble
 	}
 	if hasNoClient(set, inbound) {
 		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client is declared any more, so nobody may call it: declare one, or set its authorization to open"})
+	} else if set.RestrictsAddresses(inbound) && inbound.Spec.(*intent.InboundSpec).ExternalSupport && len(set.ClientsWithCIDRs(inbound.Path)) == 0 {
+		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client has cidrs any more, so nobody outside the mesh may call it: declare one, with 0.0.0.0/0 and ::/0 for everybody"})
 	}
 	return out
 }

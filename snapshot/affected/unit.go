@@ -23,6 +23,7 @@ func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, t
 		f.addRelatedUnits(old, next)
 	}
 	f.addMirroringInbounds(old, next)
+	f.addIngressNeighbors(old, next)
 	f.addWaypointGroups(old, next)
 	f.addClaimingResults(old, next)
 	return slices.Sorted(maps.Keys(f.units)), f.touched

@@ -27,7 +27,7 @@ func addPeerAuthentication(in *plan.Inbound, out output) {
 
 // addRequestAuthentication adds the policy that says whose end-user tokens the pods
 // accept. It refuses a call with any other token. A call without a token passes: only
-// access points with users require one.
+// AuthorizationPolicies require one.
 func addRequestAuthentication(in *plan.Inbound, out output) {
 	if len(in.Access.JWT) > 0 {
 		spec := &security.RequestAuthentication{Selector: workloadSelector(in.Pods.Labels), JwtRules: jwtRules(in.Access.JWT)}

@@ -105,6 +105,9 @@ func TestDeletions(t *testing.T) {
 		{"namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = []string{} })), "/spec/namespaces"},
 		{"one of the namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = s.Namespaces[:1] })), narrower},
 		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), "/spec/cidrs"},
+		{"the last client with cidrs", remove(auditor, office), narrower},
+		{"the last cidrs", append(remove(office), client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
+		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *intent.InboundSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
 		{"cidrs of a client with namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 
 		{"jwt as an empty list", one(inbound(func(s *intent.InboundSpec) { s.JWT = []intent.JWTRule{} })), "/spec/jwt"},
@@ -221,7 +224,7 @@ func admittedCalls(t *testing.T, set *state.Set) []string {
 	for _, domain := range []string{"one.example", "two.example"} {
 		for _, who := range []string{
 			"bank/teller/10.1.0.1", "bank/x/10.1.0.1", "desk/clerk/10.1.0.1", "branch/auditor/10.1.0.1", "audit/a/10.1.0.1", "control/c/10.1.0.1",
-			"istio-system/gateway/10.1.0.1", "else/x/10.1.0.1", "else/x/10.7.0.1", "else/x/10.9.0.1",
+			"istio-system/gateway/10.1.0.1", "istio-system/gateway/10.7.0.1", "else/x/10.1.0.1", "else/x/10.7.0.1", "else/x/10.9.0.1",
 		} {
 			for _, token := range []string{"", "staff/ann", "staff/bob", "public/eve"} {
 				for _, request := range []string{"GET /read", "POST /read", "GET /write", "GET /admin"} {
@@ -271,6 +274,8 @@ func (c call) meets(t *testing.T, w *security.Condition) bool {
 	switch {
 	case w.Key == "source.principal":
 		return oneOf(w.Values, c.principal())
+	case w.Key == "remote.ip": // the gateway's calls are from callers at its address
+		return slices.ContainsFunc(w.Values, func(block string) bool { return netip.MustParsePrefix(block).Contains(netip.MustParseAddr(c.address)) })
 	case w.Key == "connection.sni": // of a call inside the cluster
 		return len(w.Values) == 0
 	case strings.HasPrefix(w.Key, "request."):

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -42,6 +43,9 @@ func gatewayAPIRoutes(x *plan.Ingress, out output) (routes []gatewayRoute, ok bo
 				Namespace: x.Namespace, Domain: out.cluster.ServiceDomain(x.Namespace),
 				GatewayPort: l.GatewayPorts(g)[0], TerminatesTLS: l.IsTerminated(),
 			}
+			if l.Port.Protocol.IsHTTP() && x.VirtualHost.IsPartial() {
+				t.PathPrefix = cmp.Or(x.VirtualHost.PathPrefix, "/")
+			}
 			spec := gatewayAPIRoute(x, g, &l, t)
 			if id, _ := routeType(&l); t.Lossy || !supportsRoute(out.cluster.Istio, id) {
 				return nil, false
@@ -50,6 +54,19 @@ func gatewayAPIRoutes(x *plan.Ingress, out output) (routes []gatewayRoute, ok bo
 		}
 	}
 	return routes, true
+}
+
+func canUseGatewayAPI(x *plan.Ingress, out output) bool {
+	_, ok := gatewayAPIRoutes(x, out)
+	return ok
+}
+
+// listenerOwner returns the inbound whose Gateway has a listener.
+func listenerOwner(x *plan.Ingress, l *plan.Listener) intent.Path {
+	if l.Port.Protocol.IsHTTP() {
+		return x.VirtualHost.Server.Owner
+	}
+	return x.Path
 }
 
 // supportsRoute reports whether an Istio release reads a kind of route by default, in the
@@ -74,9 +91,17 @@ func addGatewayAPIIngress(x *plan.Ingress, routes []gatewayRoute, out output) {
 			Addresses:        []gatewayv1.GatewaySpecAddress{{Type: new(gatewayv1.HostnameAddressType), Value: g.Name + out.cluster.ServiceDomain(g.Namespace)}},
 		}
 		for _, l := range x.Listeners {
-			spec.Listeners = append(spec.Listeners, gatewayListener(x, g, &l))
+			if listenerOwner(x, &l) == x.Path {
+				spec.Listeners = append(spec.Listeners, gatewayListener(x, g, &l))
+			}
 		}
-		out.add(resource.KubernetesGateway, g.Namespace, externalRole(g), kubernetes.NewSpec(&gatewayv1.Gateway{Spec: spec}))
+		if x.VirtualHost != nil && x.VirtualHost.RedirectsToHTTPS {
+			spec.Listeners = append(spec.Listeners, gatewayListener(x, g, &redirectListener))
+			out.add(resource.HTTPRoute, g.Namespace, redirectRole(g), redirectRoute(x, g))
+		}
+		if len(spec.Listeners) > 0 {
+			out.add(resource.KubernetesGateway, g.Namespace, externalRole(g), kubernetes.NewSpec(&gatewayv1.Gateway{Spec: spec}))
+		}
 	}
 	var mirrored []string
 	for _, r := range routes {
@@ -138,11 +163,7 @@ func routeType(e *plan.Listener) (resource.TypeID, gatewayv1.ProtocolType) {
 // gatewayAPIRoute returns the route from a listener to the service. Routing rules can
 // be translated only for HTTP.
 func gatewayAPIRoute(x *plan.Ingress, g *intent.Gateway, e *plan.Listener, t *kubernetes.Translation) proto.Message {
-	parents := gatewayv1.CommonRouteSpec{ParentRefs: []gatewayv1.ParentReference{{
-		Name:        gatewayv1.ObjectName(naming.Object(x.Path, externalRole(g))),
-		SectionName: new(gatewayv1.SectionName(listenerName(e))),
-	}}}
-	hosts := []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
+	parents, hosts := routeParents(x, g, e), []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)}
 	switch id, _ := routeType(e); id {
 	case resource.GRPCRoute:
 		rules := t.GRPCRules(e.HTTP)
@@ -156,6 +177,24 @@ func gatewayAPIRoute(x *plan.Ingress, g *intent.Gateway, e *plan.Listener, t *ku
 	}
 	rules := []gatewayv1.TCPRouteRule{{BackendRefs: t.Backends(e.Destinations)}}
 	return kubernetes.NewSpec(&gatewayv1.TCPRoute{Spec: gatewayv1.TCPRouteSpec{CommonRouteSpec: parents, Rules: rules}})
+}
+
+// redirectRoute returns the route that redirects plain HTTP to HTTPS.
+func redirectRoute(x *plan.Ingress, g *intent.Gateway) proto.Message {
+	redirect := &gatewayv1.HTTPRequestRedirectFilter{Scheme: new("https"), Port: new(gatewayv1.PortNumber(g.Ports.HTTPS)), StatusCode: new(301)}
+	return kubernetes.NewSpec(&gatewayv1.HTTPRoute{Spec: gatewayv1.HTTPRouteSpec{
+		CommonRouteSpec: routeParents(x, g, &redirectListener),
+		Hostnames:       []gatewayv1.Hostname{gatewayv1.Hostname(x.Host)},
+		Rules:           []gatewayv1.HTTPRouteRule{{Filters: []gatewayv1.HTTPRouteFilter{{Type: gatewayv1.HTTPRouteFilterRequestRedirect, RequestRedirect: redirect}}}},
+	}})
+}
+
+// routeParents attaches a route to a listener of a gateway.
+func routeParents(x *plan.Ingress, g *intent.Gateway, l *plan.Listener) gatewayv1.CommonRouteSpec {
+	return gatewayv1.CommonRouteSpec{ParentRefs: []gatewayv1.ParentReference{{
+		Name:        gatewayv1.ObjectName(naming.Object(listenerOwner(x, l), externalRole(g))),
+		SectionName: new(gatewayv1.SectionName(listenerName(l))),
+	}}}
 }
 
 // addReferenceGrant lets the routes of the gateways refer to the service in its

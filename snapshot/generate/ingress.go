@@ -2,10 +2,19 @@ package generate
 
 import (
 	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
 
 	networking "istio.io/api/networking/v1alpha3"
+	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -13,7 +22,8 @@ import (
 // addIngress adds the objects by which clients outside the mesh reach a service.
 func addIngress(x *plan.Ingress, out output) {
 	addIngressSecrets(x, out)
-	if routes, ok := gatewayAPIRoutes(x, out); ok {
+	addAddressFilters(x, out)
+	if routes, ok := gatewayAPIRoutes(x, out); ok && !slices.ContainsFunc(x.Neighbors, func(n *plan.Ingress) bool { return !canUseGatewayAPI(n, out) }) {
 		addGatewayAPIIngress(x, routes, out)
 	} else {
 		addIstioIngress(x, out)
@@ -29,27 +39,103 @@ func addIngress(x *plan.Ingress, out output) {
 // host over. With exportTo ".", no other namespace sees our VirtualService.
 func addIstioIngress(x *plan.Ingress, out output) {
 	for _, g := range x.Gateways {
-		role := externalRole(g)
-		gateway := &networking.Gateway{Selector: g.Selector}
-		for _, e := range x.Listeners {
-			for i, port := range e.GatewayPorts(g) {
-				gateway.Servers = append(gateway.Servers, gatewayServer(x, &e, port, serverPortName(listenerName(&e), i)))
+		role, route := externalRole(g), ingressRoutes(x, g)
+		gateways, origins := map[string]*networking.Gateway{}, map[string][]intent.Path{} // by name
+		for _, l := range x.Listeners {
+			name, hosts := out.name(role), []string{x.Host}
+			if l.Port.Protocol.IsHTTP() {
+				name, hosts = sharedGatewayName(x, &l, role), x.VirtualHost.Server.Hosts
+				origins[name] = x.VirtualHost.Server.Inbounds
 			}
+			if route.Gateways = append(route.Gateways, g.Namespace+"/"+name); len(hosts) == 0 {
+				continue // another inbound generates the server
+			}
+			if gateways[name] == nil {
+				gateways[name] = &networking.Gateway{Selector: g.Selector}
+			}
+			gateways[name].Servers = append(gateways[name].Servers, gatewayServers(x, g, &l, hosts)...)
 		}
-		route := ingressRoutes(x, g)
-		route.Hosts, route.ExportTo = []string{x.Host}, []string{"."}
-		route.Gateways = []string{g.Namespace + "/" + out.name(role)}
-		out.add(resource.Gateway, g.Namespace, role, gateway)
+		for name, gateway := range gateways { // Configs sorts them
+			out.addNamed(resource.Gateway, g.Namespace, name, gateway, origins[name]...)
+		}
+		route.Hosts, route.ExportTo, route.Gateways = []string{x.Host}, []string{"."}, sorted.Unique(route.Gateways)
 		out.add(resource.VirtualService, g.Namespace, role, route, x.RoutingRules...)
+		if x.VirtualHost != nil && x.VirtualHost.RedirectsToHTTPS {
+			addIstioRedirect(x, g, out)
+		}
 	}
 }
 
-// gatewayServer returns the server with which a gateway offers an exposure at a port.
-func gatewayServer(x *plan.Ingress, e *plan.Listener, port int, name string) *networking.Server {
-	server := &networking.Server{
-		Port:  &networking.Port{Number: uint32(port), Name: name, Protocol: "TCP"},
-		Hosts: []string{"./" + x.Host},
+// sharedGatewayName returns the name of the Gateway with the server of an HTTP listener. Open
+// connections lose their routes when the name of an HTTPS server changes, so it follows the Secret:
+// that of a credentialName outlives the inbounds, and a generated one belongs to the server's owner.
+func sharedGatewayName(x *plan.Ingress, l *plan.Listener, role naming.Role) string {
+	if l.IsTerminated() && !strings.HasPrefix(x.Credential, naming.Prefix) {
+		return naming.ForSecret(x.Credential, role)
 	}
+	return naming.Object(x.VirtualHost.Server.Owner, role)
+}
+
+// redirectListener is the listener that redirects plain HTTP to HTTPS.
+var redirectListener = plan.Listener{Exposure: intent.Exposure{Port: intent.ServicePort{Protocol: "HTTP"}, IngressPort: intent.IngressHTTP}}
+
+// addIstioRedirect adds a Gateway whose only route is the redirect to HTTPS. A server with Istio's
+// httpsRedirect would have the service's routes, and can't name another port than 443.
+func addIstioRedirect(x *plan.Ingress, g *intent.Gateway, out output) {
+	role, hosts := redirectRole(g), []string{x.Host}
+	redirect := &networking.HTTPRedirect{Scheme: "https", RedirectPort: &networking.HTTPRedirect_Port{Port: uint32(g.Ports.HTTPS)}}
+	out.add(resource.Gateway, g.Namespace, role, &networking.Gateway{Selector: g.Selector, Servers: gatewayServers(x, g, &redirectListener, hosts)})
+	out.add(resource.VirtualService, g.Namespace, role, &networking.VirtualService{
+		Hosts: hosts, ExportTo: []string{"."}, Gateways: []string{g.Namespace + "/" + out.name(role)},
+		Http: []*networking.HTTPRoute{{Redirect: redirect}},
+	})
+}
+
+// addAddressFilters adds a policy to each gateway that refuses connections from other addresses
+// than those of the listeners' filters. An ALLOW policy would close the gateway for other services.
+func addAddressFilters(x *plan.Ingress, out output) {
+	for _, g := range x.Gateways {
+		spec := &security.AuthorizationPolicy{Selector: workloadSelector(g.Selector), Action: security.AuthorizationPolicy_DENY}
+		var origins []intent.Path
+		for _, l := range x.Listeners {
+			f := l.Addresses
+			if f == nil {
+				continue
+			}
+			when := []*security.Condition{{Key: "connection.sni", Values: []string{x.Host}}}
+			if l.IngressPort == intent.IngressServicePort {
+				when = []*security.Condition{{Key: "destination.port", Values: []string{strconv.Itoa(g.TargetPort(l.Port.Port))}}}
+			}
+			rule := &security.Rule{When: when}
+			if len(f.Allowed) > 0 { // unlike ipBlocks, these take the address from the PROXY protocol
+				rule.From = []*security.Rule_From{{Source: &security.Source{NotRemoteIpBlocks: f.Allowed}}}
+				if len(f.Denied) > 0 {
+					rule.From = append(rule.From, &security.Rule_From{Source: &security.Source{RemoteIpBlocks: f.Denied}})
+				}
+			}
+			spec.Rules, origins = append(spec.Rules, rule), append(origins, f.Origins...)
+		}
+		if len(spec.Rules) > 0 {
+			out.add(resource.AuthorizationPolicy, g.Namespace, externalRole(g), spec, origins...)
+		}
+	}
+}
+
+// gatewayServers returns the servers with which a gateway offers a listener for some hosts.
+func gatewayServers(x *plan.Ingress, g *intent.Gateway, l *plan.Listener, hosts []string) (servers []*networking.Server) {
+	for i, port := range l.GatewayPorts(g) {
+		server := gatewayServer(x, l, port, serverPortName(listenerName(l), i))
+		for _, host := range hosts {
+			server.Hosts = append(server.Hosts, "./"+host)
+		}
+		servers = append(servers, server)
+	}
+	return servers
+}
+
+// gatewayServer returns the server, without hosts, with which a gateway offers an exposure at a port.
+func gatewayServer(x *plan.Ingress, e *plan.Listener, port int, name string) *networking.Server {
+	server := &networking.Server{Port: &networking.Port{Number: uint32(port), Name: name, Protocol: "TCP"}}
 	switch {
 	case e.IngressPort == intent.IngressHTTP:
 		server.Port.Protocol = "HTTP" // this includes HTTP/2, and so gRPC
@@ -83,7 +169,7 @@ func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualServic
 	for _, e := range x.Listeners {
 		switch {
 		case e.Port.Protocol.IsHTTP(): // there is only one such port, see [intent.InboundSpec.Exposures]
-			spec.Http = append(spec.Http, httpRoutes(e.HTTP)...)
+			spec.Http = virtualHostRoutes(x.VirtualHost, &e)
 		case e.IsPassthrough():
 			route := &networking.TLSRoute{Route: routeDestinations(e.Destinations)}
 			for _, at := range e.GatewayPorts(g) {
@@ -99,4 +185,41 @@ func ingressRoutes(x *plan.Ingress, g *intent.Gateway) *networking.VirtualServic
 		}
 	}
 	return spec
+}
+
+// virtualHostRoutes returns the routes of an HTTP listener, limited to the inbound's paths. The limit
+// is on the header :path, because the routing rules need uri for their own matches and rewrites.
+func virtualHostRoutes(h *plan.VirtualHost, l *plan.Listener) []*networking.HTTPRoute {
+	routes := httpRoutes(l.HTTP)
+	if l.IsClosed {
+		routes = []*networking.HTTPRoute{{DirectResponse: &networking.HTTPDirectResponse{Status: 403}}}
+	}
+	if !h.IsPartial() {
+		return routes
+	}
+	for _, route := range routes {
+		if len(route.Match) == 0 {
+			route.Match = []*networking.HTTPMatchRequest{{}}
+		}
+		for _, m := range route.Match {
+			if h.PathPrefix != "" {
+				headers := pathHeader(h.PathPrefix)
+				maps.Copy(headers, m.Headers)
+				m.Headers = headers
+			}
+			if len(h.ExceptPrefixes) > 0 {
+				m.WithoutHeaders = pathHeader(h.ExceptPrefixes...)
+			}
+		}
+	}
+	return routes
+}
+
+// pathHeader matches the requests whose path begins with the segments of one of some prefixes.
+func pathHeader(prefixes ...string) map[string]*networking.StringMatch {
+	var quoted []string
+	for _, prefix := range prefixes {
+		quoted = append(quoted, regexp.QuoteMeta(prefix))
+	}
+	return map[string]*networking.StringMatch{":path": stringMatch(routing.StringMatch{Regex: "(" + strings.Join(quoted, "|") + ")([/?].*)?"})}
 }

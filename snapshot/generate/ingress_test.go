@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/testing/protocmp"
 	networking "istio.io/api/networking/v1alpha3"
 	security "istio.io/api/security/v1beta1"
@@ -22,35 +23,42 @@ import (
 )
 
 // checkIngress checks each port that an ingress gateway opens: it has a route, its
-// certificate exists, and no other Gateway opens the same port for the same host.
+// certificate exists, and no other Gateway opens the same port for the same host or
+// certificate.
 func checkIngress(t testing.TB, resources []resource.Config) {
 	t.Helper()
 	claims := map[string]string{}
+	claim := func(gateway string, parts ...any) {
+		key := fmt.Sprint(parts)
+		if claims[key] != "" {
+			t.Errorf("%s and %s both open %s", claims[key], gateway, key)
+		}
+		claims[key] = gateway
+	}
 	for _, r := range resources {
 		spec, ok := r.Spec.(*networking.Gateway)
 		if !ok || r.Origins[0].Inbound() == "" || spec.Servers[0].GetTls().GetMode() == networking.ServerTLSSettings_AUTO_PASSTHROUGH {
 			continue
 		}
-		at := slices.IndexFunc(resources, func(o resource.Config) bool {
-			v, ok := o.Spec.(*networking.VirtualService)
-			return ok && slices.Contains(v.Gateways, r.Namespace+"/"+r.Name)
-		})
-		if at < 0 {
-			t.Errorf("Gateway %s/%s has no VirtualService", r.Namespace, r.Name)
-			continue
+		var bound []*networking.VirtualService
+		for _, o := range resources {
+			if v, ok := o.Spec.(*networking.VirtualService); ok && slices.Contains(v.Gateways, r.Namespace+"/"+r.Name) {
+				bound = append(bound, v)
+			}
 		}
 		for _, server := range spec.Servers {
-			if !hasRoute(resources[at].Spec.(*networking.VirtualService), server) {
-				t.Errorf("Gateway %s/%s: port %s has no route", r.Namespace, r.Name, server.Port.Name)
+			for _, host := range server.Hosts {
+				if !slices.ContainsFunc(bound, func(v *networking.VirtualService) bool { return "./"+v.Hosts[0] == host && hasRoute(v, server) }) {
+					t.Errorf("Gateway %s/%s: port %s has no route for %s", r.Namespace, r.Name, server.Port.Name, host)
+				}
+				if server.Port.Protocol == "TCP" {
+					host = ""
+				}
+				claim(r.Name, r.Namespace, spec.Selector, server.Port.Number, server.Port.Protocol == "HTTP", host)
 			}
-			claim := fmt.Sprint(r.Namespace, spec.Selector, server.Port.Number, server.Port.Protocol == "HTTP")
-			if server.Port.Protocol != "TCP" {
-				claim += server.Hosts[0]
+			if server.Port.Protocol == "HTTPS" {
+				claim(r.Name, r.Namespace, spec.Selector, server.Port.Number, "certificate", server.Tls.CredentialName)
 			}
-			if claims[claim] != "" {
-				t.Errorf("%s and %s both open %s", claims[claim], r.Name, claim)
-			}
-			claims[claim] = r.Name
 			if secret := server.GetTls().GetCredentialName(); strings.HasPrefix(secret, intent.GeneratedPrefix) && !slices.ContainsFunc(resources, func(o resource.Config) bool {
 				return o.Type.ID == resource.Secret && o.Namespace == r.Namespace && o.Name == secret
 			}) {
@@ -63,13 +71,15 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 // hasRoute reports whether a VirtualService has a route for the connections of a Gateway's
 // server.
 func hasRoute(spec *networking.VirtualService, server *networking.Server) bool {
-	if "./"+spec.Hosts[0] != server.Hosts[0] {
-		return false
-	}
 	switch {
 	case strings.HasPrefix(server.Port.Protocol, "HTTP"):
 		last := len(spec.Http) - 1 // the default route
-		return last >= 0 && len(spec.Http[last].Match) == 0
+		return last >= 0 && !slices.ContainsFunc(spec.Http[last].Match, func(m *networking.HTTPMatchRequest) bool {
+			rest := proto.CloneOf(m)
+			delete(rest.Headers, ":path") // the part of a divided host
+			delete(rest.WithoutHeaders, ":path")
+			return proto.Size(rest) > 0
+		})
 	case server.Tls != nil && server.Tls.Mode == networking.ServerTLSSettings_PASSTHROUGH:
 		return slices.ContainsFunc(spec.Tls, func(r *networking.TLSRoute) bool {
 			return slices.ContainsFunc(r.Match, func(m *networking.TLSMatchAttributes) bool {

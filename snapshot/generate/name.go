@@ -32,6 +32,9 @@ const (
 // externalRole returns the role of objects for one ingress gateway.
 func externalRole(g *intent.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
 
+// redirectRole returns the role of the objects with which one ingress gateway redirects to HTTPS.
+func redirectRole(g *intent.Gateway) naming.Role { return naming.Role("redirect-" + g.Name) }
+
 // RetainedPrefix begins the names of copies that keep removed objects, see
 // [RetainedName].
 const RetainedPrefix = naming.Prefix + "retained-"

@@ -59,12 +59,12 @@ var promises = []struct {
 	},
 	{
 		"external clients",
-		[]string{"Gateway/external-istio-ingressgateway", "VirtualService/external-istio-ingressgateway"},
+		[]string{"Gateway ./", "VirtualService/external-istio-ingressgateway"},
 		map[string]string{"HTTP": "external-http", "GRPC": "external-grpc", "TCP": "external-tcp", "TLS": "external-rules-tls"},
 	},
 	{
 		"external clients, with TLS termination",
-		[]string{"Gateway/external-istio-ingressgateway SIMPLE credentialName"},
+		[]string{"Gateway SIMPLE credentialName"},
 		map[string]string{"HTTP": "external-https external-credential", "GRPC": "external-grpc", "TCP": sameAs("HTTP"), "TLS": notApplicable},
 	},
 	{

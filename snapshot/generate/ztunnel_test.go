@@ -70,7 +70,7 @@ func checkZtunnelPolicies(t testing.TB, set *state.Set, inbound, cluster *intent
 	configs, _ := generate.Configs(plan.Build(set, inbound, cluster))
 	isClosed := set.Namespace(inbound.Path) == plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) // which is reported
 	for _, c := range configs {
-		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil {
+		if p, ok := c.Spec.(*security.AuthorizationPolicy); ok && p.Selector != nil && !isGatewayPolicy(p, cluster) {
 			isClosed = isClosed || p.Action == security.AuthorizationPolicy_ALLOW
 			if !ambient.IsL4(p) {
 				t.Errorf("%s on %s: ztunnel can't enforce %s", nameOf(&c), cluster.Path, p)
@@ -80,6 +80,11 @@ func checkZtunnelPolicies(t testing.TB, set *state.Set, inbound, cluster *intent
 	if set.RestrictsCallers(inbound) && !isClosed {
 		t.Errorf("%s on %s: ztunnel lets everybody in", inbound.Path, cluster.Path)
 	}
+}
+
+// isGatewayPolicy reports whether a policy selects an ingress gateway, which is an Envoy in every data plane.
+func isGatewayPolicy(p *security.AuthorizationPolicy, cluster *intent.Object) bool {
+	return slices.ContainsFunc(cluster.Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress), func(g *intent.Gateway) bool { return maps.Equal(g.Selector, p.Selector.MatchLabels) })
 }
 
 // TestGoldenCasesInAmbientMode checks the rules that always hold, Istio's validation among them, for the

@@ -17,7 +17,7 @@ import (
 // matches translates the matches of a route: one for each method.
 func (t *Translation) matches(blocks []plan.RouteMatch) []gatewayv1.HTTPRouteMatch {
 	var out []gatewayv1.HTTPRouteMatch
-	if len(blocks) == 0 && t.usesRegex { // the API server would fill in the prefix "/"
+	if len(blocks) == 0 && (t.usesRegex || t.PathPrefix != "") { // the API server would fill in the prefix "/"
 		blocks = []plan.RouteMatch{{}}
 	}
 	for _, m := range blocks {
@@ -47,9 +47,9 @@ func (t *Translation) path(m routing.StringMatch) *gatewayv1.HTTPPathMatch {
 		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchRegularExpression), Value: &pattern}
 	}
 	if m == (routing.StringMatch{}) || m.Prefix == "/" {
-		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchPathPrefix), Value: new("/")}
+		return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchPathPrefix), Value: new(cmp.Or(t.PathPrefix, "/"))}
 	}
-	t.require(isRoutePath(m.Exact))
+	t.require(isRoutePath(m.Exact) && t.PathPrefix == "") // an exact path could be another service's
 	return &gatewayv1.HTTPPathMatch{Type: new(gatewayv1.PathMatchExact), Value: new(m.Exact)}
 }
 

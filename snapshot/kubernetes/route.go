@@ -32,6 +32,10 @@ type Translation struct {
 	GatewayPort   int  // the port that clients call
 	TerminatesTLS bool // the gateway terminates TLS at that port
 
+	// PathPrefix is set if the routes have only a part of their host. The API itself prefers the longer
+	// prefixes of other routes.
+	PathPrefix string
+
 	IsForWaypoint bool
 	Versions      map[string]string // for a waypoint: the Service that stands for each subset
 	usesRegex     bool              // all paths that are not exact become regular expressions
@@ -86,6 +90,7 @@ func hasStandardActions(r *intent.RoutingRuleSpec) bool {
 // GRPCRules translates routes into the rules of a GRPCRoute. Mirrors are not
 // translated: Istio drops the whole route if the service for the copies does not exist.
 func (t *Translation) GRPCRules(routes []plan.HTTPRoute) []gatewayv1.GRPCRouteRule {
+	t.require(t.PathPrefix == "")
 	var rules []gatewayv1.GRPCRouteRule
 	var matches [][]gatewayv1.HTTPRouteMatch
 	for _, r := range routes {

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -84,7 +83,7 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 	switch a.JWT = planJWT(p, out); {
 	case !p.spec.HasSidecar():
 	case !p.restrictsCallers():
-		a.Policies = openPolicies(p)
+		a.Policies = append(openPolicies(p), tokenPolicies(p, x)...)
 	default:
 		a.Policies = append(clientPolicies(p, out), ingressPolicies(p, x, out)...)
 	}
@@ -117,13 +116,15 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 	hasAllow := false
 	for _, c := range p.clients {
 		callers := clientCallers(p, &c, out)
-		if len(callers.Identities) == 0 && callers.Addresses == nil {
-			continue
-		}
 		add := func(action intent.Action, scopes []Scope, origins []AccessPoint) {
-			if scopes = restrictToOwnPorts(p, action, &c, scopes, out); len(scopes) > 0 {
+			scopes = restrictToOwnPorts(p, action, &c, scopes, out)
+			var rules []AccessRule
+			if len(scopes) > 0 && (len(callers.Identities) > 0 || callers.Addresses != nil) {
+				rules = []AccessRule{{callers, scopes}}
+			}
+			if rules = append(rules, outsideRules(p, &c, action, scopes)...); len(rules) > 0 {
 				hasAllow = hasAllow || action == intent.Allow
-				policies = append(policies, Policy{Kind: ClientPolicy, Owner: c.Path, Action: action, Rules: []AccessRule{{callers, scopes}}, Origins: accessPointPaths(origins)})
+				policies = append(policies, Policy{Kind: ClientPolicy, Owner: c.Path, Action: action, Rules: rules, Origins: accessPointPaths(origins)})
 			}
 		}
 		allow, deny := c.SplitByAction()
@@ -156,12 +157,14 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	domains := trustDomains(p.set, c.clusters(p.set))
 	switch {
 	case len(domains) > 0:
-	case c.ServiceAccount != "":
-		out.problem(c.Path, "its app is placed on no cluster, so its identity has no trust domain and its calls are refused: place app %s", c.Spec.App)
-	case len(c.Spec.CIDRs) > 0 && len(c.Spec.Namespaces) == 0:
-		if p.spec.TLSMode() == intent.TLSMutual {
+	case p.callsOnlyThroughIngress(c):
+		if len(outsidePorts(p.set, p.inbound)) == 0 {
 			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
 		}
+		return Callers{}
+	case p.set.IsOutsideClient(p.set.Get(c.Path)):
+	case c.ServiceAccount != "":
+		out.problem(c.Path, "its app is placed on no cluster, so its identity has no trust domain and its calls are refused: place app %s", c.Spec.App)
 	case p.set.HasLostPlacement(p.set.Get(c.Path)):
 		out.problem(c.Path, "its app %s runs on no cluster any more, so it is allowed nothing by its identity: place the app, or delete the client", c.Spec.App)
 	default:
@@ -169,9 +172,6 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	}
 	callers := Callers{Identities: identities(domains, c.Namespaces, cmp.Or(c.ServiceAccount, AnyAccount))}
 	if len(c.Spec.CIDRs) > 0 {
-		if p.spec.TLSMode() != intent.TLSMutual && p.set.ExternalHost(p.inbound) != "" {
-			out.problem(c.Path, "calls from outside the mesh come from the address of the ingress gateway and, with management.tlsType %s, have no identity: if cidrs contain that address, all of them are accepted", p.spec.TLSMode())
-		}
 		callers.Addresses = clientAddresses(p, c, out)
 	}
 	return callers
@@ -212,42 +212,4 @@ func openPolicies(p *service) []Policy {
 		return nil
 	}
 	return []Policy{{Kind: DefaultPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{Callers{IsEverybody: true}, portScopes(ports)}}, Origins: limited}}
-}
-
-// ingressPolicies let the ingress gateways call the exposed ports. The policy
-// recognizes gateways by their namespace, because a cluster's record does not have
-// their service accounts.
-func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
-	if x == nil {
-		return nil
-	}
-	if p.spec.TLSMode() != intent.TLSMutual {
-		out.problem(p.inbound.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused", p.spec.TLSMode())
-	}
-	users := ingressUsers(p.spec)
-	var ports []string
-	for _, e := range x.Listeners {
-		if len(users) > 0 && !e.Port.Protocol.IsHTTP() {
-			out.problem(p.inbound.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", e.Port.Port)
-			continue
-		}
-		ports = append(ports, strconv.Itoa(e.Port.PodPort()))
-	}
-	if len(ports) == 0 {
-		return nil
-	}
-	gateways := Callers{Identities: identities([]string{p.clusterSpec.TrustDomain}, GatewayNamespaces(x.Gateways), AnyAccount)}
-	scope := Scope{Users: users, Operations: gatewayOperations(p, ports)}
-	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{gateways, []Scope{scope}}}}}
-}
-
-// ingressUsers returns the request principals that may call from outside the mesh:
-// every user of the issuers that the service accepts. It is empty when the service
-// does not accept tokens.
-func ingressUsers(spec *intent.InboundSpec) []string {
-	var out []string
-	for _, rule := range spec.JWT {
-		out = append(out, rule.Issuer+"/*")
-	}
-	return sorted.Unique(out)
 }

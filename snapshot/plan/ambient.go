@@ -203,7 +203,7 @@ func checkAmbient(p *service, out *report) {
 		}
 	}
 	for _, c := range p.clients {
-		if len(c.Spec.CIDRs) > 0 && p.Ambient.IsGlobal {
+		if len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c) && p.Ambient.IsGlobal {
 			out.problem(c.Path, "ambient calls from other clusters come from the address of the east-west gateway: if cidrs contain it, all of them are accepted. Identify the client by its service account")
 		}
 		for _, ap := range c.AccessPoints {

@@ -133,7 +133,11 @@ func newDNSRecords(name string, addresses []string) (records []DNSRecord, omitte
 // sharesZone reports whether another cluster publishes the same name in this
 // cluster's zone.
 func sharesZone(p *service) bool {
-	return slices.ContainsFunc(p.set.ServerClusters(p.inbound), func(path intent.Path) bool {
+	var clusters []intent.Path
+	for _, in := range append(p.set.InboundsOfHost(p.inbound), p.inbound) {
+		clusters = append(clusters, p.set.ServerClusters(in)...)
+	}
+	return slices.ContainsFunc(clusters, func(path intent.Path) bool {
 		other := p.set.Get(path).Spec.(*intent.ClusterSpec)
 		return path != p.cluster.Path && other.DNS != nil && *other.DNS == *p.clusterSpec.DNS &&
 			len(other.GatewaysOf(intent.Ingress)) > 0

@@ -15,7 +15,8 @@
 //	entry.go       the meaning of its global name in each namespace
 //	route.go       routes; destination.go divides their calls, and subset.go selects versions
 //	endpoint.go    this cluster's pods, and the gateways of other clusters
-//	ingress.go     calls from outside the mesh; dns.go publishes their host name
+//	ingress.go     calls from outside the mesh; dns.go publishes their host name, virtualhost.go
+//	               divides its requests, and outsidecaller.go says who may make them
 //	waypoint.go    the policies and routes of a waypoint; ambient.go has the rest of ambient mode
 //	access.go      who may call; scope.go says which calls, and pods.go at which ports
 //	targetport.go  ports of the pods that are unknown; openport.go has those that stay open

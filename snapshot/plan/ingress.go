@@ -16,6 +16,8 @@ type Ingress struct {
 	Gateways  []*intent.Gateway
 	Listeners []Listener
 
+	VirtualHost *VirtualHost // of the listener for HTTP, or nil
+
 	Certificates *intent.Certificates // to deliver as a Secret, or nil
 	Credential   string               // the name of the Secret with the gateways' certificate, or ""
 	IsMutual     bool                 // clients must have a certificate, too
@@ -24,9 +26,13 @@ type Ingress struct {
 	RoutingRules                           []intent.Path
 
 	// AllowsGatewayAPI says that the group asks for the Kubernetes Gateway API, that the cluster
-	// takes bundles, which alone deliver its objects, and that clients need no certificate: no
-	// field for that works in all releases.
+	// takes bundles, which alone deliver its objects, and that the API can express the listeners.
+	// It has no field for client certificates that works in all releases, no server for several
+	// hosts, and no route that refuses.
 	AllowsGatewayAPI bool
+	// Neighbors are the ingresses with the other paths of the host, if this one allows the Gateway
+	// API. They share a Gateway, so either all of them use the API or none does.
+	Neighbors []*Ingress
 
 	DNSRecords []DNSRecord // for the cluster's external-dns to publish
 	SharesZone bool        // other clusters publish the same name in the same zone
@@ -38,10 +44,34 @@ type Listener struct {
 	intent.Exposure
 	HTTP         []HTTPRoute   // on an HTTP port
 	Destinations []Destination // on any other port
+
+	IsClosed  bool           // on an HTTP port: gateways refuse all requests, because the pods can't judge them
+	Addresses *AddressFilter // on any other port: nil if gateways accept every address
 }
 
 // planIngress returns nil if clients outside the mesh can't reach the inbound on this cluster.
 func planIngress(p *service, out *report) *Ingress {
+	x := planIngressRoutes(p, out)
+	if x == nil {
+		return nil
+	}
+	if x.AllowsGatewayAPI && x.VirtualHost != nil {
+		for _, other := range p.localInbounds(p.set.InboundsOfHost(p.inbound)) {
+			if other.Path == p.inbound.Path {
+				continue
+			}
+			if n := planIngressRoutes(newService(p.set, other, p.cluster, nil).ofInbound(), nil); n != nil && n.VirtualHost != nil {
+				x.Neighbors = append(x.Neighbors, n)
+			}
+		}
+	}
+	x.DNSRecords = planDNSRecords(p, x, out)
+	x.SharesZone = len(x.DNSRecords) > 0 && sharesZone(p)
+	return x
+}
+
+// planIngressRoutes is like planIngress, but leaves out the neighbors and the DNS records.
+func planIngressRoutes(p *service, out *report) *Ingress {
 	x := newIngress(p, out)
 	if x == nil {
 		return nil
@@ -55,14 +85,14 @@ func planIngress(p *service, out *report) *Ingress {
 	for i, l := range x.Listeners {
 		if l.Port.Protocol.IsHTTP() {
 			x.Listeners[i].HTTP = httpRoutes(p, from, l.Port, nil)
+			planVirtualHost(p, x, &l.Exposure, out)
 		} else {
 			x.Listeners[i].Destinations = connectionRoutes(p, from, l.Port, nil)[0].Destinations
 		}
 	}
 	group := p.set.Get(p.inbound.Path.Group()).Spec.(*intent.GroupSpec)
-	x.AllowsGatewayAPI = group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual
-	x.DNSRecords = planDNSRecords(p, x, out)
-	x.SharesZone = len(x.DNSRecords) > 0 && sharesZone(p)
+	x.AllowsGatewayAPI = group.GatewayAPI && p.clusterSpec.Delivery != intent.DeliverXDS && !x.IsMutual &&
+		(x.VirtualHost == nil || !x.VirtualHost.Server.HasSeveralHosts) && !slices.ContainsFunc(x.Listeners, func(l Listener) bool { return l.IsClosed })
 	return x
 }
 
@@ -91,7 +121,9 @@ func newIngress(p *service, out *report) *Ingress {
 		return nil
 	}
 	for _, e := range chooseCertificates(p, x, exposures, out) {
-		x.Listeners = append(x.Listeners, Listener{Exposure: e})
+		if l := (Listener{Exposure: e}); guardListener(p, x, &l, out) {
+			x.Listeners = append(x.Listeners, l)
+		}
 	}
 	if len(x.Listeners) == 0 {
 		return nil

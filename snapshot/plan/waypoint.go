@@ -76,6 +76,9 @@ func NeedsL7(set *state.Set, inbound *intent.Object) bool {
 	if t := spec.TrafficPolicy; len(spec.JWT) > 0 || spec.TLSMode() == intent.TLSSimple || t != nil && (t.LoadBalancing != nil || t.CircuitBreaking != nil) {
 		return true
 	}
+	if checksRemoteIP(set, inbound) {
+		return true
+	}
 	for range set.RoutingRules(inbound.Path) {
 		return true
 	}
@@ -105,8 +108,11 @@ func waypointIdentity(p *service, inbound *intent.Object) Identity {
 }
 
 // ingressUsesWaypoint reports whether ingress gateways call the waypoint. They route by themselves, so
-// they need it for tokens only.
-func ingressUsesWaypoint(p *service) bool { return p.Ambient.Waypoint.Name != "" && p.checksTokens() }
+// they need it only for tokens and the addresses of callers.
+func ingressUsesWaypoint(p *service) bool {
+	return p.Ambient.Waypoint.Name != "" &&
+		(p.checksTokens() || slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool { return checksRemoteIP(p.set, o) }))
+}
 
 // planWaypoint adds the access and the routes to the waypoint of a service.
 func planWaypoint(p *service) {
@@ -247,11 +253,16 @@ func accessBehindWaypoint(p *service, access Access, out *report) Access {
 func directPolicies(p *service, policies []Policy, out *report) []Policy {
 	usesWaypoint := map[intent.Path]bool{}
 	for _, c := range p.clients {
-		isDirect := len(c.Spec.CIDRs) > 0 || c.runsHere && p.planeOf(&c).HasSidecars()
+		isDirect := len(c.Spec.CIDRs) > 0 && !p.callsOnlyThroughIngress(&c) || c.runsHere && p.planeOf(&c).HasSidecars()
 		if isDirect && needsWaypointFor(p, &c) {
 			out.problem(c.Path, "its calls from sidecars and from outside the mesh are refused, because they don't pass the waypoint that checks requests: move app %s to ambient first, and keep app %s on sidecars until then", c.Spec.App, p.spec.App)
 		}
 		usesWaypoint[c.Path] = !isDirect || needsWaypointFor(p, &c)
+	}
+	for i, policy := range policies {
+		if policy.Action == intent.Allow {
+			policies[i].Rules = slices.DeleteFunc(policy.Rules, isOutsideRule)
+		}
 	}
 	return slices.DeleteFunc(policies, func(policy Policy) bool {
 		return policy.Action == intent.Allow && (usesWaypoint[policy.Owner] || p.checksTokens())

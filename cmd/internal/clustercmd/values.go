@@ -209,6 +209,9 @@ func gatewayValues(record *intent.ClusterSpec, name string) (chartValues, error)
 		}
 	case intent.Ingress:
 		ports = append(ports, newServicePort("http2", g.Ports.HTTP, 80), newServicePort("https", g.Ports.HTTPS, 443))
+		for _, m := range g.TCPPorts {
+			ports = append(ports, servicePort{Name: intent.PortName("TCP", m.Port), Port: m.Port, TargetPort: m.TargetPort})
+		}
 	case intent.Egress:
 		ports = append(ports, servicePort{Name: "https", Port: g.Ports.HTTPS, TargetPort: g.Ports.HTTPS})
 		values.set("service.type", "ClusterIP")

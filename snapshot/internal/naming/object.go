@@ -42,8 +42,17 @@ func Object(p intent.Path, r Role) string {
 	if r != Main {
 		words = append(words, string(r))
 	}
+	return withHash(words, r, string(p))
+}
+
+// ForSecret returns the name of an object that belongs to a Secret rather than to one of the
+// intents that use it, so that it stays while these come and go.
+func ForSecret(secret string, r Role) string { return withHash([]string{secret, string(r)}, r, secret) }
+
+// withHash returns a name with some words, and the hash of a role and its owner.
+func withHash(words []string, r Role, owner string) string {
 	room := maxObjectName - len(Prefix) - len("-") - hashLength
-	return Prefix + joinWords(words, room) + "-" + Hash(string(r)+"\x00"+string(p))
+	return Prefix + joinWords(words, room) + "-" + Hash(string(r)+"\x00"+owner)
 }
 
 // Copy returns the name of an intent's own copy of a generated object. It has the words of the

@@ -96,17 +96,12 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/legacy
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-legacy-allow-g2rz4qg2gmalwucv
+  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
   namespace: shop
 spec:
-  rules:
-  - from:
-    - source:
-        ipBlocks:
-        - 10.1.0.0/16
   selector:
     matchLabels:
       app: web

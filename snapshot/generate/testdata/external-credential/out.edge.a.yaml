@@ -33,7 +33,7 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  name: mw-web-cert-external-istio-ingressgateway-l22t6pmqbldsian7
   namespace: istio-ingress
 spec:
   selector:
@@ -62,7 +62,7 @@ spec:
   exportTo:
   - .
   gateways:
-  - istio-ingress/mw-shop-prod-web-external-istio-ingressgateway-bd4tfkcpjimjx7f3
+  - istio-ingress/mw-web-cert-external-istio-ingressgateway-l22t6pmqbldsian7
   hosts:
   - web.example.com
   http:

@@ -1,0 +1,207 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    gateway.istio.io/service-account: mw-shop-prod-waypoint-qnbkx2holav26gww
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-waypoint-qnbkx2holav26gww
+  namespace: shop
+spec:
+  gatewayClassName: istio-waypoint
+  listeners:
+  - name: mesh
+    port: 15008
+    protocol: HBONE
+---
+apiVersion: v1
+kind: Service
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    applyset.kubernetes.io/part-of: ""
+    istio.io/ingress-use-waypoint: "true"
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: api
+  namespace: shop
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+    istio.io/use-waypoint: mw-shop-prod-waypoint-qnbkx2holav26gww
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  hosts:
+  - api.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: api
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  host: api.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  namespace: shop
+spec:
+  host: api.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  namespace: edge
+spec:
+  selector:
+    istio: in
+  servers:
+  - hosts:
+    - ./api.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  namespace: edge
+spec:
+  exportTo:
+  - .
+  gateways:
+  - edge/mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  hosts:
+  - api.example.com
+  http:
+  - route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/office
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-office-allow-vu6pzke3ukpyp4cj
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+    when:
+    - key: remote.ip
+      values:
+      - 203.0.113.0/24
+  targetRefs:
+  - kind: Service
+    name: api
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-api-lfxmit6qlqy7atlc
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-waypoint-x4l2at3ayadpwkdy
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: api

@@ -1,0 +1,34 @@
+# Gateways check the addresses of connections: by the port of their pods, or by the server name. The
+# record lacks that port for the cache, which therefore is not exposed.
+anchor: /v2/cluster-providers/edge/clusters/a
+spec: {gateways: [{name: in, role: ingress, namespace: edge, addresses: [198.51.100.1], tcpPorts: [{port: 5432, targetPort: 15432}]}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: a}]}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+spec: {}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db
+spec: {app: web, appLabel: app=db, serviceName: db, port: 5432, protocol: TCP, externalSupport: true, externalName: db.example.com}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/office
+spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/guests
+spec: {app: guests, appLabel: app=guests, namespaces: [], cidrs: [203.0.113.128/25]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/guests/access-points/none
+spec: {action: DENY, url: ["*"], access: ["*"]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault
+spec: {app: web, appLabel: app=vault, serviceName: vault, port: 8443, protocol: TLS, externalSupport: true, externalName: vault.example.com}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/vault/clients/office
+spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cache
+spec: {app: web, appLabel: app=cache, serviceName: cache, port: 6379, protocol: REDIS, externalSupport: true, externalName: cache.example.com}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cache/clients/office
+spec: {app: office, appLabel: app=office, namespaces: [], cidrs: [203.0.113.0/24]}

@@ -1,0 +1,359 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-service-wzzhdf5fmhoqgms6
+  namespace: shop
+spec:
+  host: api.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  namespace: edge
+spec:
+  selector:
+    istio: in
+  servers:
+  - hosts:
+    - ./api.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  namespace: edge
+spec:
+  exportTo:
+  - .
+  gateways:
+  - edge/mw-shop-prod-api-external-in-z47fks6w2hhl7xmx
+  hosts:
+  - api.example.com
+  http:
+  - route:
+    - destination:
+        host: api.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-lfxmit6qlqy7atlc
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/office,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/office/access-points/no-admin
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-office-allow-zb4iqvxdacmjydsg
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+    when:
+    - key: remote.ip
+      values:
+      - 203.0.113.0/24
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/office,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api/clients/office/access-points/no-admin
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-office-deny-75leep2cjbtriboh
+  namespace: shop
+spec:
+  action: DENY
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+    to:
+    - operation:
+        paths:
+        - /admin
+        - /admin/*
+        - /admin;*
+    when:
+    - key: remote.ip
+      values:
+      - 203.0.113.0/24
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy/clients/office
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-legacy-qsb5n2mwn3r7dmvf
+  namespace: shop
+spec:
+  ingress:
+  - from:
+    - ipBlock:
+        cidr: 203.0.113.0/24
+    ports:
+    - port: 8080
+      protocol: TCP
+  - from:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: edge
+      podSelector:
+        matchLabels:
+          istio: in
+    ports:
+    - port: 8080
+      protocol: TCP
+  podSelector:
+    matchLabels:
+      app: legacy
+  policyTypes:
+  - Ingress
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-legacy-service-qacvsqlpfy6blvcg
+  namespace: shop
+spec:
+  host: legacy.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: DISABLE
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-legacy-external-in-qizn4zlivghzmej6
+  namespace: edge
+spec:
+  selector:
+    istio: in
+  servers:
+  - hosts:
+    - ./legacy.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/legacy
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-legacy-external-in-qizn4zlivghzmej6
+  namespace: edge
+spec:
+  exportTo:
+  - .
+  gateways:
+  - edge/mw-shop-prod-legacy-external-in-qizn4zlivghzmej6
+  hosts:
+  - legacy.example.com
+  http:
+  - directResponse:
+      status: 403
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-orders-service-vfc565eyj44a26j2
+  namespace: shop
+spec:
+  host: orders.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-orders-external-in-eic5eyuwsstqhorb
+  namespace: edge
+spec:
+  selector:
+    istio: in
+  servers:
+  - hosts:
+    - ./orders.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-orders-external-in-eic5eyuwsstqhorb
+  namespace: edge
+spec:
+  exportTo:
+  - .
+  gateways:
+  - edge/mw-shop-prod-orders-external-in-eic5eyuwsstqhorb
+  hosts:
+  - orders.example.com
+  http:
+  - route:
+    - destination:
+        host: orders.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-orders-zjd2qaettcpbtokd
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: orders
+---
+apiVersion: security.istio.io/v1
+kind: RequestAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-orders-zjd2qaettcpbtokd
+  namespace: shop
+spec:
+  jwtRules:
+  - issuer: https://id.example
+    jwksUri: https://id.example/keys
+  selector:
+    matchLabels:
+      app: orders
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders/clients/public,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders/clients/public/access-points/health,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/orders/clients/public/access-points/users
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-orders-public-allow-kzv7zxtmztzqexky
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+    to:
+    - operation:
+        methods:
+        - GET
+        paths:
+        - /health
+    when:
+    - key: remote.ip
+      values:
+      - 0.0.0.0/0
+      - ::/0
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+        requestPrincipals:
+        - https://id.example/*
+    when:
+    - key: remote.ip
+      values:
+      - 0.0.0.0/0
+      - ::/0
+  selector:
+    matchLabels:
+      app: orders

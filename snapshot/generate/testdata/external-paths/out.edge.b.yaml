@@ -1,0 +1,151 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  namespace: shop
+spec:
+  host: cart.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-redirect-in-s6mdfrtfhj3glyud
+  namespace: edge
+spec:
+  selector:
+    istio: in
+  servers:
+  - hosts:
+    - ./www.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-star-external-in-lorwbykln2byw4im
+  namespace: edge
+spec:
+  selector:
+    istio: in
+  servers:
+  - hosts:
+    - ./www.example.com
+    port:
+      name: https
+      number: 443
+      protocol: HTTPS
+    tls:
+      credentialName: star
+      mode: SIMPLE
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-external-in-fjq7xiwkvik27peg
+  namespace: edge
+spec:
+  exportTo:
+  - .
+  gateways:
+  - edge/mw-star-external-in-lorwbykln2byw4im
+  hosts:
+  - www.example.com
+  http:
+  - match:
+    - headers:
+        :path:
+          regex: (/api/cart)([/?].*)?
+    route:
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-redirect-in-s6mdfrtfhj3glyud
+  namespace: edge
+spec:
+  exportTo:
+  - .
+  gateways:
+  - edge/mw-shop-prod-cart-redirect-in-s6mdfrtfhj3glyud
+  hosts:
+  - www.example.com
+  http:
+  - redirect:
+      port: 443
+      scheme: https
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: cart
+---
+apiVersion: externaldns.k8s.io/v1alpha1
+kind: DNSEndpoint
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-external-sqrtqtajlueixwfd
+  namespace: shop
+spec:
+  endpoints:
+  - dnsName: www.example.com
+    recordType: A
+    setIdentifier: edge/b
+    targets:
+    - 198.51.100.2

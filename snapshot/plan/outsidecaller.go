@@ -1,0 +1,264 @@
+package plan
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// Callers outside the mesh arrive with the identity of an ingress gateway. Once a client has CIDRs, they
+// must be such a client, and its access points apply to them.
+//
+// The pods judge HTTP requests. A gateway appends the address of its peer to X-Forwarded-For, and a
+// sidecar or waypoint takes the last entry as remote.ip, so a caller can't forge it. (A policy at
+// the gateway would have to be a DENY, which Istio applies without its HTTP conditions to
+// the connections of all other services there.) Other protocols don't carry the
+// address, so the gateways judge these connections.
+
+const remoteIPKey = "remote.ip"
+
+// An AddressFilter says from which addresses gateways accept the connections of a listener.
+type AddressFilter struct {
+	Allowed, Denied []string      // CIDRs; a denied address is refused even if it is allowed
+	Origins         []intent.Path // the clients
+}
+
+// An outsidePort is a port of the pods that callers outside the mesh reach.
+type outsidePort struct {
+	number string
+	isHTTP bool
+	users  []string // the request principals of the inbound that exposes it
+}
+
+// outsidePorts returns the ports of an inbound that any inbound of its service exposes.
+func outsidePorts(set *state.Set, inbound *intent.Object) (ports []outsidePort) {
+	own := TargetPorts(inbound.Spec.(*intent.InboundSpec).AllPorts())
+	for _, in := range set.InboundsOfService(inbound) {
+		spec := in.Spec.(*intent.InboundSpec)
+		exposures, _ := spec.Exposures()
+		for _, e := range exposures {
+			if number := podPort(&e); slices.Contains(own, number) && !hasPort(ports, number) {
+				ports = append(ports, outsidePort{number, e.Port.Protocol.IsHTTP(), ingressUsers(spec)})
+			}
+		}
+	}
+	return ports
+}
+
+func podPort(e *intent.Exposure) string { return strconv.Itoa(e.Port.PodPort()) }
+
+func hasPort(ports []outsidePort, number string) bool {
+	return slices.ContainsFunc(ports, func(port outsidePort) bool { return port.number == number })
+}
+
+// limitingInbounds returns those of some inbounds that admit only their clients' CIDRs to the port of an exposure.
+func limitingInbounds(set *state.Set, inbounds []*intent.Object, e *intent.Exposure) (out []*intent.Object) {
+	for _, in := range inbounds {
+		if set.RestrictsAddresses(in) && hasPort(outsidePorts(set, in), podPort(e)) {
+			out = append(out, in)
+		}
+	}
+	return out
+}
+
+// checksRemoteIP reports whether the pods of an inbound need the addresses of callers outside the mesh.
+func checksRemoteIP(set *state.Set, inbound *intent.Object) bool {
+	return slices.ContainsFunc(outsidePorts(set, inbound), func(port outsidePort) bool { return port.isHTTP }) && set.RestrictsAddresses(inbound)
+}
+
+// guardListener closes or filters a listener as far as the pods can't judge its callers. It
+// returns false if the listener must not exist.
+func guardListener(p *service, x *Ingress, l *Listener, out *report) bool {
+	if l.Port.Protocol.IsHTTP() {
+		isLimited := p.spec.NeedsOutsideToken() || len(limitingInbounds(p.set, p.podInbounds(), &l.Exposure)) > 0
+		if l.IsClosed = isLimited && (p.spec.TLSMode() != intent.TLSMutual || p.inRootNamespace()); l.IsClosed {
+			out.problem(p.inbound.Path, "all requests from outside the mesh are refused: to check cidrs and tokens, the pods need a sidecar, management.tlsType %s, and another namespace than the root namespace of Istio", intent.TLSMutual)
+		}
+		return true
+	}
+	limiting := limitingInbounds(p.set, p.set.InboundsOfService(p.inbound), &l.Exposure)
+	if len(limiting) == 0 {
+		if p.spec.NeedsOutsideToken() {
+			out.problem(p.inbound.Path, "calls from outside the mesh to port %d are refused: they need a token (jwt), and only HTTP has tokens", l.Port.Port)
+		}
+		return !p.spec.NeedsOutsideToken()
+	}
+	for _, g := range x.Gateways {
+		if l.IngressPort == intent.IngressServicePort && g.TargetPort(l.Port.Port) == 0 {
+			out.problem(p.inbound.Path, "port %d is not exposed: to check cidrs, a policy needs its targetPort in the Service of gateway %s. Add it to the gateway's tcpPorts in the cluster's record", l.Port.Port, g.Name)
+			return false
+		}
+	}
+	l.Addresses = addressFilter(p, limiting, podPort(&l.Exposure))
+	return true
+}
+
+// addressFilter returns the addresses from which the clients of some inbounds may connect to a port that is
+// not HTTP. A gateway can't evaluate the conditions of access points: an ALLOW with any
+// admits nobody, and a DENY applies without them.
+func addressFilter(p *service, inbounds []*intent.Object, port string) *AddressFilter {
+	f := &AddressFilter{}
+	covers := func(s Scope) bool { return len(s.operationsAt(port)) > 0 }
+	admits := func(s Scope) bool { return covers(s) && !s.isHTTP && len(s.Conditions) == 0 }
+	for _, in := range inbounds {
+		spec := in.Spec.(*intent.InboundSpec)
+		for _, o := range p.set.ClientsWithCIDRs(in.Path) {
+			c := NewClient(p.set, o)
+			allow, deny := c.SplitByAction()
+			isAllowed := !p.spec.NeedsOutsideToken()
+			if p.set.RestrictsClient(o) {
+				isAllowed = slices.ContainsFunc(mergedScopes(spec, allow, nil), admits)
+			}
+			if isAllowed {
+				f.Allowed = append(f.Allowed, c.Spec.CIDRs...)
+			}
+			if slices.ContainsFunc(mergedScopes(spec, deny, nil), covers) {
+				f.Denied = append(f.Denied, c.Spec.CIDRs...)
+			}
+			f.Origins = append(f.Origins, c.Path)
+		}
+	}
+	f.Allowed, f.Denied = sorted.Unique(f.Allowed), sorted.Unique(f.Denied)
+	return f
+}
+
+// operationsAt returns those operations of a scope that are about a port of the pods. A scope
+// without any has an unlimited one.
+func (s Scope) operationsAt(port string) []Operation {
+	if len(s.Operations) == 0 {
+		return []Operation{{}}
+	}
+	return slices.DeleteFunc(slices.Clone(s.Operations), func(op Operation) bool {
+		return len(op.Ports) > 0 && !slices.Contains(op.Ports, port) || slices.Contains(op.NotPorts, port)
+	})
+}
+
+// outsideRules returns the rule for the requests that a client makes through ingress gateways within
+// some scopes, if it can make any. A client without ALLOW access points needs a token if the
+// service accepts any. Otherwise its access points say which requests need one.
+func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) []AccessRule {
+	if len(c.Spec.CIDRs) == 0 {
+		return nil
+	}
+	ports := slices.DeleteFunc(outsidePorts(p.set, p.inbound), func(port outsidePort) bool { return !port.isHTTP })
+	var kept []Scope
+	for _, s := range scopes {
+		s.Conditions = append([]intent.Condition{{Key: remoteIPKey, Values: sorted.Unique(c.Spec.CIDRs)}}, s.Conditions...)
+		for _, port := range ports {
+			matching := s.operationsAt(port.number)
+			if len(matching) == 0 {
+				continue
+			}
+			if action == intent.Deny {
+				kept = append(kept, s) // it holds at any port of the pods
+				break
+			}
+			part := s
+			part.Operations = atGatewayPort(p, port.number, matching)
+			if !p.set.RestrictsClient(p.set.Get(c.Path)) {
+				part.Users = port.users
+			}
+			kept = append(kept, part)
+		}
+	}
+	if gateways := ingressCallers(p); len(kept) > 0 && len(gateways.Identities) > 0 {
+		return []AccessRule{{gateways, kept}}
+	}
+	return nil
+}
+
+// atGatewayPort returns the methods and paths of some operations at the port to which gateways lead.
+func atGatewayPort(p *service, port string, all []Operation) (out []Operation) {
+	for _, op := range all {
+		op.Ports, op.NotPorts = nil, nil
+		if at := gatewayOperations(p, []string{port}); len(at) > 0 {
+			op.Ports, op.NotPorts = at[0].Ports, at[0].NotPorts
+		}
+		if op.isUnlimited() {
+			return nil
+		}
+		out = append(out, op)
+	}
+	return out
+}
+
+// isOutsideRule reports whether a rule judges the address of the gateway's caller, which ztunnel can't see.
+func isOutsideRule(r AccessRule) bool {
+	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c intent.Condition) bool { return c.Key == remoteIPKey })
+}
+
+// ingressCallers recognizes the ingress gateways by their namespaces, because a cluster's record does
+// not have their service accounts.
+func ingressCallers(p *service) Callers {
+	return Callers{Identities: identities([]string{p.clusterSpec.TrustDomain}, GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)), AnyAccount)}
+}
+
+// ingressPolicies let the ingress gateways call the exposed ports of a service that restricts its
+// callers, except for the HTTP ports that only clients may call.
+func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
+	if x == nil {
+		return nil
+	}
+	if p.spec.TLSMode() != intent.TLSMutual {
+		out.problem(p.inbound.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused", p.spec.TLSMode())
+	}
+	var scopes []Scope
+	var ports []string // that need no token
+	for _, l := range x.Listeners {
+		limiting, users := limitingInbounds(p.set, p.podInbounds(), &l.Exposure), ingressUsers(p.spec)
+		switch port := podPort(&l.Exposure); {
+		case !l.Port.Protocol.IsHTTP():
+			ports = append(ports, port)
+		case len(limiting) > 0:
+			for _, other := range limiting {
+				if other.Path != p.inbound.Path && (!intent.IsSameService(other, p.inbound) || other.Spec.(*intent.InboundSpec).ExternalSupport) {
+					out.problem(p.inbound.Path, "%s exposes port %s of the same pods, which can't tell the two apart: only clients with cidrs may call from outside the mesh, and those of either may call both. Limit them by access points", other.Path, port)
+				}
+			}
+		case len(users) > 0:
+			scopes = append(scopes, Scope{Users: users, Operations: gatewayOperations(p, []string{port})})
+		default:
+			ports = append(ports, port)
+		}
+	}
+	if len(ports) > 0 {
+		scopes = append(scopes, Scope{Operations: gatewayOperations(p, ports)})
+	}
+	if len(scopes) == 0 {
+		return nil
+	}
+	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Allow, Rules: []AccessRule{{ingressCallers(p), scopes}}}}
+}
+
+// tokenPolicies refuse the requests of ingress gateways that lack a token, for a service that everybody inside
+// the mesh may call. An ALLOW policy would have to admit all those, even against the cluster's own policies.
+func tokenPolicies(p *service, x *Ingress) []Policy {
+	if x == nil || !p.spec.NeedsOutsideToken() {
+		return nil
+	}
+	scope := Scope{
+		Conditions: []intent.Condition{{Key: "request.auth.principal", NotValues: ingressUsers(p.spec)}},
+		Operations: operations(nil, nil, nil, p.Pods.ForeignPorts),
+	}
+	return []Policy{{Kind: IngressPolicy, Owner: p.inbound.Path, Action: intent.Deny, Rules: []AccessRule{{ingressCallers(p), []Scope{scope}}}}}
+}
+
+// ingressUsers returns the request principals that may call from outside the mesh:
+// every user of the issuers that the service accepts. It is empty when the service
+// does not accept tokens.
+func ingressUsers(spec *intent.InboundSpec) []string {
+	var out []string
+	for _, rule := range spec.JWT {
+		out = append(out, rule.Issuer+"/*")
+	}
+	return sorted.Unique(out)
+}
+
+// callsOnlyThroughIngress reports whether a client can't connect to the pods itself: it runs outside the
+// mesh, and they require mutual TLS. Workloads of the mesh are not this client, whatever their address.
+func (p *service) callsOnlyThroughIngress(c *Client) bool {
+	return p.spec.TLSMode() == intent.TLSMutual && p.set.IsOutsideClient(p.set.Get(c.Path))
+}

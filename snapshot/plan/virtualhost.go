@@ -1,0 +1,103 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// A VirtualHost is an inbound's part of the requests for an external host. Istio joins the routes
+// of a host's inbounds in the order of their age, so no two parts may have a request in common.
+type VirtualHost struct {
+	PathPrefix     string   // "" is every path
+	ExceptPrefixes []string // the longer prefixes of other inbounds
+	// RedirectsToHTTPS is set for the first inbound of the host only, which generates the redirect.
+	RedirectsToHTTPS bool
+	Server           Server
+}
+
+// IsPartial reports whether some requests for the host don't lead to the inbound.
+func (h *VirtualHost) IsPartial() bool { return h.PathPrefix != "" || len(h.ExceptPrefixes) > 0 }
+
+// A Server accepts the connections for virtual hosts at a gateway. For plain HTTP each host has one. For
+// HTTPS all hosts with the same certificate share one: a client may send the requests for any of them over
+// a connection that it has opened for another, and a server routes only its own hosts.
+type Server struct {
+	Owner           intent.Path // the first of its inbounds on this cluster, which generates it
+	HasSeveralHosts bool
+
+	// Only the owner's plan has these.
+	Hosts    []string
+	Inbounds []intent.Path
+}
+
+// planVirtualHost adds the virtual host of the HTTP exposure to an ingress.
+func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
+	all := p.set.InboundsOfHost(p.inbound)
+	local := p.localInbounds(all)
+	h := &VirtualHost{PathPrefix: p.spec.PathPrefix(), RedirectsToHTTPS: p.spec.RedirectsToHTTPS() && local[0].Path == p.inbound.Path}
+	for _, other := range all {
+		prefix := pathPrefixOf(other)
+		if strings.HasPrefix(prefix, h.PathPrefix+"/") {
+			h.ExceptPrefixes = append(h.ExceptPrefixes, prefix)
+		}
+		if !slices.ContainsFunc(local, func(o *intent.Object) bool { return pathPrefixOf(o) == prefix }) {
+			out.problem(p.inbound.Path, "requests for %s%s/ get 404 on this cluster, because they belong to %s, which does not run here: place the apps of a host on the same clusters", x.Host, prefix, other.Path)
+		}
+	}
+	h.ExceptPrefixes = sorted.Unique(h.ExceptPrefixes)
+	inbounds := slices.Values(local)
+	if e.IsTerminated() {
+		inbounds = p.set.InboundsWithCertificateOf(p.inbound)
+	}
+	s := &h.Server
+	var hosts []string
+	for in := range inbounds {
+		if !p.isLocal(in) {
+			continue
+		}
+		if s.Owner == "" {
+			s.Owner = in.Path
+		}
+		host := p.set.ExternalHost(in)
+		s.HasSeveralHosts = s.HasSeveralHosts || host != x.Host
+		if s.Owner == p.inbound.Path {
+			hosts, s.Inbounds = append(hosts, host), append(s.Inbounds, in.Path)
+		} else if s.HasSeveralHosts {
+			break // there may be thousands
+		}
+	}
+	s.Hosts = withoutCoveredHosts(sorted.Unique(hosts))
+	if x.Certificates != nil && s.Owner != p.inbound.Path {
+		x.Certificates, x.Credential = nil, naming.Object(s.Owner, naming.External)
+	}
+	x.VirtualHost = h
+}
+
+// withoutCoveredHosts leaves out the hosts that a wildcard among them covers. Istio would add
+// the wildcard's routes to theirs.
+func withoutCoveredHosts(hosts []string) []string {
+	for _, wildcard := range slices.Clone(hosts) {
+		if strings.HasPrefix(wildcard, "*") {
+			hosts = slices.DeleteFunc(hosts, func(host string) bool { return intent.IsWithinWildcard(host, wildcard) })
+		}
+	}
+	return hosts
+}
+
+func pathPrefixOf(inbound *intent.Object) string {
+	return inbound.Spec.(*intent.InboundSpec).PathPrefix()
+}
+
+// isLocal reports whether another inbound's service runs on the cluster that is being planned.
+func (p *service) isLocal(inbound *intent.Object) bool {
+	return p.set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, p.cluster)
+}
+
+// localInbounds returns those of some inbounds whose services run on the cluster that is being planned.
+func (p *service) localInbounds(inbounds []*intent.Object) []*intent.Object {
+	return slices.DeleteFunc(slices.Clone(inbounds), func(o *intent.Object) bool { return !p.isLocal(o) })
+}
