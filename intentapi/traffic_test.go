@@ -25,7 +25,7 @@ func TestTraffic(t *testing.T) {
 		"nodes": [
 			{"id":"`+basket+`","kind":"app","name":"basket","group":"`+groupPath+`","clusters":["acme/edge-1"]},
 			{"id":"`+web+`","kind":"app","name":"web","group":"`+groupPath+`","clusters":["acme/edge-2"]}],
-		"calls": [{"from":"`+web+`","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+inboundPath+`","ways":[
+		"calls": [{"from":"`+web+`","identity":"shop/web","to":"`+basket+`","host":"basket.shop.mesh.internal","port":8080,"protocol":"HTTP","intent":"`+inboundPath+`","ways":[
 			{"clusters":["acme/edge-2"],"possible":true,"gateways":["eastwest"],
 			 "summary":["GET /basket/* is allowed","goes to acme/edge-1","uses mutual TLS","passes an east-west gateway"],
 			 "access":[{"allow":[{"methods":["GET"],"paths":["/basket/*"]}]}],

@@ -14,6 +14,7 @@ type Preview struct {
 	Warnings []string        `json:"warnings"`
 	Objects  []ObjectChange  `json:"objects"`
 	Traffic  []CallChange    `json:"traffic"`
+	Drains   []Drain         `json:"drains,omitempty"`
 	Steps    []waves.Step    `json:"steps,omitempty"` // of a rollout
 }
 

@@ -17,10 +17,11 @@ type NodeKind string
 
 // The kinds of nodes.
 const (
-	NodeApp     NodeKind = "app"     // an app of a deployment intent group, with its services
-	NodeAnyApp  NodeKind = "anyApp"  // all apps that are not declared as clients of the service that they call
-	NodeOutside NodeKind = "outside" // callers outside the mesh
-	NodeHost    NodeKind = "host"    // a service outside the mesh
+	NodeApp       NodeKind = "app"       // an app of a deployment intent group, with its services
+	NodeAnyApp    NodeKind = "anyApp"    // all apps that are not declared as clients of the service that they call
+	NodePlaintext NodeKind = "plaintext" // workloads without a sidecar, which have no identity
+	NodeOutside   NodeKind = "outside"   // callers outside the mesh
+	NodeHost      NodeKind = "host"      // a service outside the mesh
 )
 
 // TrafficNode is a caller, a service, or both.
@@ -34,7 +35,8 @@ type TrafficNode struct {
 
 // Call describes the calls from one node to a port of another.
 type Call struct {
-	From     string          `json:"from"` // the id of a node
+	From     string          `json:"from"`               // the id of a node
+	Identity string          `json:"identity,omitempty"` // of the callers: namespace/account, or namespace/* for any account
 	To       string          `json:"to"`
 	Host     string          `json:"host"` // the name that callers use
 	Port     int             `json:"port"`
@@ -52,6 +54,17 @@ type Way struct {
 	Access   []Access `json:"access,omitempty"`   // has more than one element if it depends on the cluster
 	Routes   []Route  `json:"routes,omitempty"`   // in the order in which proxies try them
 	Gateways []string `json:"gateways,omitempty"` // the roles of the gateways that calls may pass: eastwest, ingress, egress
+
+	// DecidedBy names the raw policies without which the access would be another one.
+	DecidedBy []string `json:"decidedBy,omitempty"`
+	// NotEvaluated has the objects that may make the other fields wrong.
+	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"`
+}
+
+// Unevaluated is an object whose effect on some calls is not known.
+type Unevaluated struct {
+	Intent intent.Path `json:"intent,omitempty"` // that gives it, if the reader may read that
+	Text   string      `json:"text"`             // names the object, and says what it may do
 }
 
 // Access is the permissions of a caller at a service. Deny takes precedence over Allow.
@@ -95,6 +108,7 @@ const OwnCluster = "own"
 // clusters share it if it is the same for all of them.
 type CallChange struct {
 	From     TrafficNode `json:"from"`
+	Identity string      `json:"identity,omitempty"` // as in a [Call]
 	To       TrafficNode `json:"to"`
 	Host     string      `json:"host"`
 	Port     int         `json:"port"`
@@ -103,7 +117,17 @@ type CallChange struct {
 	Aspects  []Aspect    `json:"aspects"` // in which the calls differ, if they stay possible
 	Now      []string    `json:"now"`     // the facts that hold only after the change, such as "GET /items is allowed"
 	Before   []string    `json:"before"`  // the facts that held only before it, or why the calls are impossible now
-	Text     string      `json:"text"`    // the change in one sentence
+	Text     string      `json:"text"`    // the change in words
+
+	NotEvaluated []Unevaluated `json:"notEvaluated,omitempty"` // Now and Before hold only apart from these
+}
+
+// Drain says that a write makes proxies end the open connections to a service.
+type Drain struct {
+	Intent   intent.Path `json:"intent"` // the inbound intent of the service
+	Host     string      `json:"host"`
+	Clusters []string    `json:"clusters"` // of the service
+	Text     string      `json:"text"`
 }
 
 // CallEffect is the kind of a [CallChange].
@@ -114,6 +138,8 @@ const (
 	BecomesPossible   CallEffect = "possible"
 	BecomesImpossible CallEffect = "impossible"
 	CallsDiffer       CallEffect = "different"
+	StaysPossible     CallEffect = "stillPossible" // although the intents no longer allow the calls
+	NotEvaluated      CallEffect = "notEvaluated"
 )
 
 // Aspect is a respect in which calls can differ.

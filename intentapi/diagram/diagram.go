@@ -75,6 +75,8 @@ func newBox(n *response.TrafficNode) box {
 		}
 	case response.NodeAnyApp:
 		b.subtitle = "not declared as a client"
+	case response.NodePlaintext:
+		b.title, b.subtitle = "Callers", "without a sidecar"
 	case response.NodeOutside:
 		b.title, b.subtitle = "Callers", "outside the mesh"
 	case response.NodeHost:
@@ -93,10 +95,13 @@ func (a *arrow) add(c *response.Call, from, to box) {
 	if to.kind == response.NodeHost { // the box has the host
 		service = fmt.Sprintf("port %d", c.Port)
 	}
+	if _, account, _ := strings.Cut(c.Identity, "/"); account != "" && account != "*" && account != from.title {
+		service += " as " + account
+	}
 	lines := []string{service}
-	isPossible := false
+	isPossible, isEvaluated := false, true
 	for _, w := range c.Ways {
-		isPossible = isPossible || w.Possible
+		isPossible, isEvaluated = isPossible || w.Possible, isEvaluated && len(w.NotEvaluated) == 0
 		for _, access := range w.Access {
 			for _, p := range access.Allow {
 				if text := traffic.DescribePermission(&p); text != "" && !slices.Contains(lines, text) {
@@ -111,7 +116,9 @@ func (a *arrow) add(c *response.Call, from, to box) {
 			}
 		}
 	}
-	if !isPossible {
+	if !isEvaluated {
+		lines = []string{service + " not evaluated"}
+	} else if !isPossible {
 		lines = []string{service + " refused"}
 	}
 	a.isPossible = a.isPossible || isPossible

@@ -2098,6 +2098,18 @@ components:
           type: array
           description: 'The effects of the write on calls. It is empty if nobody calls differently.'
           items: { $ref: '#/components/schemas/TrafficChange' }
+        drains:
+          type: array
+          description: 'The services whose open connections end, because proxies replace their listeners.'
+          items:
+            type: object
+            required: [intent, host, clusters, text]
+            additionalProperties: false
+            properties:
+              intent: { type: string, description: 'The path of the inbound intent.' }
+              host: { type: string }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the service.' }
+              text: { type: string, description: 'The same in one sentence, with the reason.' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' }, description: 'The steps of the rollout that the write would start.' }
         revision: { type: integer, description: 'The revision on which the preview is based.' }
         clusters:
@@ -2140,6 +2152,7 @@ components:
             additionalProperties: false
             properties:
               from: { type: string, description: 'The id of the calling node.' }
+              identity: { type: string, description: 'The identity of the callers: namespace/account, or namespace/* for any service account.' }
               to: { type: string, description: 'The id of the called node.' }
               host: { type: string, description: 'The name by which the service is called.' }
               port: { type: integer }
@@ -2157,8 +2170,8 @@ components:
         id: { type: string }
         kind:
           type: string
-          enum: [app, anyApp, outside, host]
-          description: 'An app of a group; all apps that are not declared as clients; callers outside the mesh; or a service outside the mesh.'
+          enum: [app, anyApp, plaintext, outside, host]
+          description: 'An app of a group; all apps that are not declared as clients; workloads without a sidecar; callers outside the mesh; or a service outside the mesh.'
         name: { type: string }
         group: { type: string, description: 'The path of the app''s group.' }
         clusters: { $ref: '#/components/schemas/Strings', description: 'Where the app calls or is called.' }
@@ -2209,6 +2222,18 @@ components:
                     tls: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The TLS that the mesh opens.' }
                     refused: { type: boolean, description: 'The service refuses these calls, although it accepts others: without mutual TLS they have no identity.' }
         gateways: { type: array, description: 'The gateways that calls may pass.', items: { type: string, enum: [eastwest, ingress, egress] } }
+        decidedBy: { $ref: '#/components/schemas/Strings', description: 'The policies of Istio resources and generators without which the access would be another one.' }
+        notEvaluated: { $ref: '#/components/schemas/TrafficUnevaluated' }
+    TrafficUnevaluated:
+      type: array
+      description: 'The objects whose effect on the calls is not known. The other members hold only apart from these.'
+      items:
+        type: object
+        required: [text]
+        additionalProperties: false
+        properties:
+          intent: { type: string, description: 'The path of the intent that gives the object, if the caller may read it.' }
+          text: { type: string, description: 'The name of the object and its possible effect.' }
     TrafficPermission:
       type: object
       additionalProperties: false
@@ -2237,11 +2262,16 @@ components:
         host: { type: string }
         port: { type: integer }
         clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers.' }
-        effect: { type: string, enum: [possible, impossible, different], description: 'The effect on the calls.' }
+        identity: { type: string, description: 'The identity of the callers: namespace/account, or namespace/* for any service account.' }
+        effect:
+          type: string
+          enum: [possible, impossible, different, stillPossible, notEvaluated]
+          description: 'The effect on the calls. With stillPossible, they succeed although the intents no longer allow them.'
+        notEvaluated: { $ref: '#/components/schemas/TrafficUnevaluated' }
         aspects: { type: array, description: 'The respects in which the calls differ, if they stay possible.', items: { type: string, enum: [access, routes, security] } }
         now: { $ref: '#/components/schemas/Strings', description: 'The facts that hold only after the change.' }
         before: { $ref: '#/components/schemas/Strings', description: 'The facts that held only before the change, or why the calls become impossible.' }
-        text: { type: string, description: 'The change in one sentence.' }
+        text: { type: string, description: 'The change in words.' }
     Outage:
       type: object
       required: [cluster, services, calls]

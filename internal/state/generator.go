@@ -46,6 +46,11 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 			}
 		}
 	}
+	for _, host := range ruleHosts(o) {
+		for other := range s.lookup(byHost, host) {
+			return other
+		}
+	}
 	for _, inbound := range s.inboundsRoutedBy(o, namespace) {
 		if s.hasRoutesIn(s.Get(inbound), namespace, cluster) {
 			return inbound
@@ -81,7 +86,7 @@ func addGeneratedKeys(r *intent.GeneratorResultSpec, add func(indexClass, string
 		o := &r.Objects[i].Resource
 		namespace := o.Metadata.Namespace
 		add(byGenerated, o.Key(namespace))
-		for _, host := range append(entryHosts(o), routedHosts(o, namespace)...) {
+		for _, host := range slices.Concat(entryHosts(o), ruleHosts(o), routedHosts(o, namespace)) {
 			if !strings.ContainsRune(host, 0) { // NUL separates the parts of a key
 				add(byGenerated, host)
 			}

@@ -18,6 +18,25 @@ func entryHosts(o *intent.KubernetesObject) []string {
 	return specHosts(o)
 }
 
+// ruleHosts returns the host of a DestinationRule that would compete with the generated rule if the
+// host were a global name: istiod takes the traffic policy of the older one. It returns nothing for
+// other kinds, for a rule with a workload selector, which always comes first, and for Kubernetes
+// names, whose rules a mesh has before its services get intents.
+func ruleHosts(o *intent.KubernetesObject) []string {
+	var spec struct {
+		Host             string
+		WorkloadSelector *struct{}
+	}
+	if o.Kind != "DestinationRule" || json.Unmarshal(o.Spec, &spec) != nil || spec.WorkloadSelector != nil {
+		return nil
+	}
+	host := strings.ToLower(spec.Host)
+	if strings.ContainsRune(host, 0) || strings.HasSuffix(routedHost(host, ""), ".svc") { // NUL separates the parts of a key
+		return nil
+	}
+	return []string{host}
+}
+
 // specHosts returns the hosts in the resource's spec, in lower case. A spec that
 // can't be decoded has none; Istio's validation refuses it.
 func specHosts(o *intent.KubernetesObject) []string {
@@ -133,6 +152,12 @@ func (s *Set) namedHosts(o *intent.Object) []string {
 	}
 	slices.Sort(hosts)
 	return slices.Compact(hosts)
+}
+
+// ResourcesNaming lists the Istio resources that may be for a host, or route to it.
+func (s *Set) ResourcesNaming(host string) []*intent.Object {
+	out := slices.Collect(s.objectsAt(s.lookup(byNamedHost, routedHost(host, ""))))
+	return slices.AppendSeq(out, s.objectsAt(s.lookup(byNamedHost, anyHost)))
 }
 
 // RelatedByHost lists the inbounds, outbounds and Istio resources that may name a host

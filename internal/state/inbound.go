@@ -32,6 +32,11 @@ func (s *Set) InboundsWithSameService(inbound *intent.Object) iter.Seq[*intent.O
 	return s.otherInbounds(inbound, byService, inbound.Spec.(*intent.InboundSpec).ServiceName)
 }
 
+// InboundsSelecting yields the inbounds in a namespace that have an appLabel.
+func (s *Set) InboundsSelecting(namespace, appLabel string) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.lookup(byPodLabel, namespace+"/"+appLabel))
+}
+
 // InboundsWithSamePods yields the other inbounds that select the same pods, by
 // namespace and label, in path order.
 func (s *Set) InboundsWithSamePods(inbound *intent.Object) iter.Seq[*intent.Object] {
@@ -107,6 +112,9 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 	}
 	for other := range tx.next.lookup(byEntryHost, host) {
 		at.Add("host %q is claimed by the ServiceEntry in %s", host, other)
+	}
+	for other := range tx.next.lookup(byRuleHost, host) {
+		at.Add("host %q has the DestinationRule in %s, and istiod would follow the older of two: move its settings to trafficPolicy, and delete it", host, other)
 	}
 	for other := range tx.next.lookup(byOutboundHost, host) {
 		at.Add("host %q is declared as an external service by %s", host, other)

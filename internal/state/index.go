@@ -15,22 +15,24 @@ import (
 type indexClass string
 
 const (
-	byHost            indexClass = "host"        // global host → inbound
-	byService         indexClass = "service"     // namespace/service → inbound
-	byPodLabel        indexClass = "pods"        // namespace/appLabel → inbound
-	byVIP             indexClass = "vip"         // address → host, or the rollout that has reserved it
-	byIstioResource   indexClass = "resource"    // group/Kind/namespace/name → Istio resource
-	byOutbound        indexClass = "outbound"    // namespace/host → outbound
-	byOutboundHost    indexClass = "outhost"     // outside host → outbound
-	byOutboundService indexClass = "outname"     // namespace/service, if the outside host is a Kubernetes name → outbound
-	byOutboundAddress indexClass = "outaddress"  // namespace/address/port, if calls are recognized by them → outbound
-	byOutboundVIP     indexClass = "outvip"      // outside host that needs virtual addresses → outbound
-	byEntryHost       indexClass = "entryhost"   // host of a ServiceEntry → Istio resource
-	byAuthority       indexClass = "authority"   // name at which an istiod connects → cluster
-	byLabel           indexClass = "label"       // key=value → cluster
-	byCluster         indexClass = "cluster"     // cluster → group or Istio resource that names it
-	bySelecting       indexClass = "selecting"   // "" → group or Istio resource with a selector
-	byClientGroup     indexClass = "clientgroup" // group → client of another group's service
+	byHost            indexClass = "host"         // global host → inbound
+	byService         indexClass = "service"      // namespace/service → inbound
+	byPodLabel        indexClass = "pods"         // namespace/appLabel → inbound
+	byVIP             indexClass = "vip"          // address → host, or the rollout that has reserved it
+	byIstioResource   indexClass = "resource"     // group/Kind/namespace/name → Istio resource
+	byOutbound        indexClass = "outbound"     // namespace/host → outbound
+	byOutboundHost    indexClass = "outhost"      // outside host → outbound
+	byOutboundService indexClass = "outname"      // namespace/service, if the outside host is a Kubernetes name → outbound
+	byOutboundAddress indexClass = "outaddress"   // namespace/address/port, if calls are recognized by them → outbound
+	byOutboundVIP     indexClass = "outvip"       // outside host that needs virtual addresses → outbound
+	byEntryHost       indexClass = "entryhost"    // host of a ServiceEntry → Istio resource
+	byAuthority       indexClass = "authority"    // name at which an istiod connects → cluster
+	byLabel           indexClass = "label"        // key=value → cluster
+	byCluster         indexClass = "cluster"      // cluster → group or Istio resource that names it
+	bySelecting       indexClass = "selecting"    // "" → group or Istio resource with a selector
+	byClientGroup     indexClass = "clientgroup"  // group → client of another group's service
+	byEntryAddress    indexClass = "entryaddress" // address of a ServiceEntry → Istio resource
+	byRuleHost        indexClass = "rulehost"     // see ruleHosts → Istio resource
 
 	byRoutedCluster   indexClass = "routedcluster" // cluster → routing rule that names it
 	byMirror          indexClass = "mirror"        // inbound → routing rule that mirrors calls to it
@@ -182,6 +184,14 @@ func (s *Set) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, 
 	for _, h := range entryHosts(&spec.Resource) {
 		if field.CheckHost(strings.TrimPrefix(h, "*.")) == "" {
 			add(byEntryHost, h)
+		}
+	}
+	for _, h := range ruleHosts(&spec.Resource) {
+		add(byRuleHost, h)
+	}
+	for _, address := range entryAddresses(&spec.Resource) {
+		if prefix, ok := prefixOf(address); ok {
+			add(byEntryAddress, prefix.String())
 		}
 	}
 	for _, h := range routedHosts(&spec.Resource, s.ResourceNamespace(o)) {

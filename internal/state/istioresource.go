@@ -52,7 +52,20 @@ func (tx *txn) checkResource(o *intent.Object) error {
 			}
 		}
 	}
+	for _, h := range ruleHosts(&spec.Resource) {
+		for other := range tx.next.lookup(byHost, h) {
+			v.In("spec").In("resource").In("spec").In("host").Add("%q is the global name of %s, and istiod would follow the older of two DestinationRules: "+
+				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, other)
+		}
+	}
 	return conflictError(&v, "it conflicts with another intent")
+}
+
+// ResourcesWithAddress yields the Istio resources whose ServiceEntry has an address or a range of
+// addresses, however it is written.
+func (s *Set) ResourcesWithAddress(address string) iter.Seq[*intent.Object] {
+	prefix, _ := prefixOf(address) // the index has no invalid prefix
+	return s.objectsAt(s.lookup(byEntryAddress, prefix.String()))
 }
 
 // checkAddresses refuses the virtual addresses of global names in a ServiceEntry or

@@ -2,6 +2,7 @@ package admission
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	networking "istio.io/api/networking/v1alpha3"
@@ -73,6 +74,56 @@ func istioResourceWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 		}
 	}
 	return out
+}
+
+// sharedAddressWarnings warns of a ServiceEntry with the address and port of another one for other
+// hosts. A proxy has one listener for both, which can tell hosts apart only in HTTP requests.
+func sharedAddressWarnings(set *state.Set, unit *intent.Object) (out []plan.Problem) {
+	entry, namespaces := serviceEntryOf(set, unit)
+	for _, address := range entry.GetAddresses() {
+		for other := range set.ResourcesWithAddress(address) {
+			theirs, theirNamespaces := serviceEntryOf(set, other)
+			port, isShared := sharedConnectionPort(entry, theirs)
+			if !isShared || slices.Equal(entry.Hosts, theirs.Hosts) || !shareNamespace(namespaces, theirNamespaces) {
+				continue
+			}
+			if slices.ContainsFunc(plan.UnitClusters(set, unit), func(c intent.Path) bool { return plan.Concerns(set, other, set.Get(c)) }) {
+				out = append(out, plan.NewProblem(unit.Path, "its ServiceEntry has address %s and port %d, and so has that of %s: "+
+					"proxies send the connections to both to one of them: give each its own address", address, port, other.Path))
+			}
+		}
+	}
+	return out
+}
+
+// serviceEntryOf returns the ServiceEntry of an Istio resource, or nil, and the namespaces that see it.
+func serviceEntryOf(set *state.Set, unit *intent.Object) (entry *networking.ServiceEntry, namespaces []string) {
+	r, violation := generate.Decode(plan.IstioResource(set, unit))
+	if violation != nil {
+		return nil, nil
+	}
+	entry, _ = r.Spec.(*networking.ServiceEntry)
+	return entry, resource.VisibleNamespaces(r.Namespace, entry.GetExportTo())
+}
+
+// sharedConnectionPort returns a port of two ServiceEntries that is not an HTTP port of both.
+func sharedConnectionPort(a, b *networking.ServiceEntry) (number uint32, isShared bool) {
+	isHTTP := func(port *networking.ServicePort) bool {
+		return intent.Protocol(strings.ToUpper(port.Protocol)).IsHTTP()
+	}
+	for _, port := range a.GetPorts() {
+		for _, other := range b.GetPorts() {
+			if port.Number == other.Number && (!isHTTP(port) || !isHTTP(other)) {
+				return port.Number, true
+			}
+		}
+	}
+	return 0, false
+}
+
+// shareNamespace reports whether two results of [resource.VisibleNamespaces] have a namespace in common.
+func shareNamespace(a, b []string) bool {
+	return slices.Contains(b, "*") || slices.ContainsFunc(a, func(namespace string) bool { return namespace == "*" || slices.Contains(b, namespace) })
 }
 
 // firstWithoutWasmPlugins is the release 1.x from which on istiod turns WasmPlugins into

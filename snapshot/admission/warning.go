@@ -35,7 +35,7 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 	},
 	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings, egressWaypointWarnings, ambientNeighborWarnings},
 	intent.KindGroup:         {sidecarScopeWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings, wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// SidecarPolicies returns the RequestAuthentication and the AuthorizationPolicies of the plan that
+// SidecarPolicies returns the authentication and authorization policies of the plan that
 // [plan.SidecarAccess] returns.
 func SidecarPolicies(u *plan.Unit) []resource.Config {
 	out := newOutput(u)

@@ -69,6 +69,7 @@ func SidecarAccess(set *state.Set, inbound, cluster *intent.Object) *Unit {
 	u := &Unit{Source: sourceOf(inbound), Cluster: newCluster(cluster), Inbound: &Inbound{}}
 	if p := newService(set, inbound, cluster, nil).ofInbound(); p.IsInMesh && p.IsLocal {
 		u.Inbound.Pods, u.Inbound.Access = p.Pods, planAccess(p, newIngress(p, nil), nil)
+		u.Inbound.MutualTLS = planMutualTLS(p, nil)
 	}
 	return u
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -10,22 +11,30 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// CallerRoutes says where the calls to a service go that callers on one cluster make. It
-// explains the routes of a plan, by the same rules and destinations.
+// CallerRoutes says where the calls to a service go that callers on one cluster make. It reads
+// the route tables of the plan, as a proxy reads the objects that are rendered from them.
 type CallerRoutes struct {
 	Service  *intent.InboundSpec // the merged spec of the service's inbounds
 	Host     string              // by which clients call it
 	OwnHost  string              // its Kubernetes name, by which all other apps on its clusters call it
 	Problems []string            // that keep calls from reaching the service, or a part of it
 
-	plan *service
+	plan     *service
+	waypoint *service // the service on the cluster whose waypoint routes the calls, once it is needed
+}
+
+// A Caller is a workload as its proxy knows it.
+type Caller struct {
+	Client    intent.Path       // "" if it is not declared as a client
+	Namespace string            // "" stands for the namespaces from which no client calls
+	Labels    map[string]string // those that are known
 }
 
 // A CallRoute says where some calls of a caller go: those that match it, and no route before it.
 type CallRoute struct {
-	Rule       intent.Path     // the routing rule that decides, or "" if there is none
-	Match      []routing.Match // a call has to match one of them; none: every call matches
-	IsRedirect bool            // the caller gets a redirect instead of an answer of the service
+	Rule       intent.Path  // the routing rule that decides, or "" if there is none
+	Match      []RouteMatch // a call has to match one of them; none: every call matches
+	IsRedirect bool         // the caller gets a redirect instead of an answer of the service
 	Shares     []CallShare
 }
 
@@ -33,6 +42,7 @@ type CallRoute struct {
 type CallShare struct {
 	Weight  int               // of 100
 	Version map[string]string // labels of the instances, or nil for all of them
+	Host    string            // whose DestinationRule applies
 	Subset  string            // that the caller asks for; gateways must know it
 	// Clusters has the clusters in the order in which proxies use them. Each element is used only
 	// when all instances on the clusters before it fail.
@@ -53,6 +63,7 @@ type IngressPort struct {
 func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
 	out := &report{}
 	p := newService(set, inbound, cluster, out)
+	planRoutes(p, nil)
 	r := &CallerRoutes{plan: p, Service: p.spec, Host: p.Host, OwnHost: p.KubernetesHost}
 	if !p.spec.IsInMesh() {
 		r.Host = r.OwnHost
@@ -64,51 +75,46 @@ func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
 	return r
 }
 
-// OfClient returns the routes of a client's calls to a port. There are none if its app does not
-// run on the cluster, or can't reach the service from there.
-func (r *CallerRoutes) OfClient(path intent.Path, port intent.ServicePort) []CallRoute {
-	p, c := r.plan, r.plan.client(path)
-	if c == nil || !c.runsHere || len(c.Namespaces) == 0 {
-		return nil
-	}
+// OfCaller returns the routes of a workload's calls to a port by the name Host. There are none if it
+// can't reach the service from this cluster.
+func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRoute {
+	p, c := r.plan, r.plan.client(caller.Client)
+	isAmbient := c != nil && p.spec.HasSidecar() && p.planeOf(c).HasZtunnel()
 	switch {
-	case p.Ambient.IsServed() || !p.IsLocal && p.spec.HasSidecar() && p.planeOf(c).HasZtunnel() && (len(p.Endpoints) == 0 || !p.planeOf(c).HasSidecars()):
-		return ambientCallRoutes(p, c, port)
-	case p.IsLocal && (!p.spec.IsInMesh() || p.HasKubernetesHost()):
-		caller := callerLocation{host: p.Host, namespace: c.Namespaces[0], isShared: true}
-		return callRoutes(p, caller, []Endpoint{p.localEndpoint()}, c, port)
-	case !p.spec.IsInMesh():
-		return callRoutes(p, callerLocation{host: p.Host}, p.Endpoints, c, port)
+	case p.Ambient.IsServed() || isAmbient && !p.IsLocal && (len(p.Endpoints) == 0 || !p.planeOf(c).HasSidecars()):
+		return r.ambientRoutes(caller, isAmbient, port)
+	case p.IsLocal && (!p.IsInMesh || p.HasKubernetesHost()):
+		return readRoutes(p, p.Routes, caller, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
+	case !p.IsInMesh:
+		return readRoutes(p, nil, caller, p.Host, p.Endpoints, port)
 	}
-	entries := findEntries(p)
-	at := slices.IndexFunc(entries, func(e Entry) bool { return slices.Contains(e.Clients, c.Path) })
+	at := slices.IndexFunc(p.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace && len(e.Clients) > 0 })
 	if at < 0 {
 		return nil
 	}
-	return callRoutes(p, entryLocation(p, &entries[at]), entries[at].Endpoints, c, port)
+	return readRoutes(p, p.Entries[at].Routes, caller, p.Host, p.Entries[at].Endpoints, port)
 }
 
-// ambientCallRoutes returns the routes of a client if it or the service is in ambient mode. ztunnel
+// ambientRoutes returns the routes of a caller if it or the service is in ambient mode. ztunnel
 // chooses the cluster, and the waypoint there the version.
-func ambientCallRoutes(p *service, c *Client, port intent.ServicePort) []CallRoute {
+func (r *CallerRoutes) ambientRoutes(caller Caller, isAmbient bool, port intent.ServicePort) []CallRoute {
+	p, c := r.plan, r.plan.client(caller.Client)
 	servers := p.Ambient.Endpoints
 	if p.IsLocal {
 		servers = []Endpoint{p.localEndpoint()}
 	}
-	isSidecar := !p.planeOf(c).HasZtunnel()
-	if len(servers) == 0 || isSidecar && p.Ambient.Plane == intent.Ambient && needsWaypointFor(p, c) {
+	if len(servers) == 0 || c != nil && !isAmbient && p.Ambient.Plane == intent.Ambient && needsWaypointFor(p, c) {
 		return nil
 	}
-	if !isSidecar {
-		c = nil
+	if isAmbient {
+		caller = Caller{} // a waypoint routes the calls of all clients alike
 	}
-	there := newService(p.set, p.inbound, p.set.Get(servers[0].Cluster), nil)
-	routes := callRoutes(there, callerLocation{host: there.KubernetesHost, isShared: true}, servers, c, port)
+	routes := r.waypointRoutes(servers[0].Cluster, caller, port)
 	for i, route := range routes {
 		routes[i].Shares = nil
 		for _, version := range route.Shares {
 			for _, share := range callShares(p, Destination{Weight: version.Weight}, servers) {
-				if share.Version = version.Version; !isSidecar || p.Ambient.Plane == intent.Ambient {
+				if share.Host, share.Version = version.Host, version.Version; isAmbient || p.Ambient.Plane == intent.Ambient {
 					share.TLSMode = intent.TLSMutual // HBONE
 				}
 				routes[i].Shares = append(routes[i].Shares, share)
@@ -116,6 +122,16 @@ func ambientCallRoutes(p *service, c *Client, port intent.ServicePort) []CallRou
 		}
 	}
 	return routes
+}
+
+// waypointRoutes returns the routes on a cluster where the service is in ambient mode.
+func (r *CallerRoutes) waypointRoutes(cluster intent.Path, caller Caller, port intent.ServicePort) []CallRoute {
+	if r.waypoint == nil {
+		r.waypoint = newService(r.plan.set, r.plan.inbounds[0], r.plan.set.Get(cluster), nil)
+		planService(r.waypoint, nil)
+	}
+	p := r.waypoint
+	return readRoutes(p, p.Ambient.Waypoint.Routes, caller, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 }
 
 // GatewayPorts returns the ports at which calls from this cluster reach the gateways of other clusters.
@@ -129,19 +145,32 @@ func (r *CallerRoutes) GatewayPorts() map[intent.Path][]int {
 	return out
 }
 
-// OfOthers returns the routes of calls that apps make without being declared as clients. They
+// OfOthers returns the routes of calls by the name OwnHost from namespaces without clients. They
 // reach only the instances on their own cluster.
 func (r *CallerRoutes) OfOthers(port intent.ServicePort) []CallRoute {
-	if !r.plan.IsLocal {
+	switch p := r.plan; {
+	case !p.IsLocal:
 		return nil
+	case p.Ambient.IsServed():
+		return r.waypointRoutes(p.cluster.Path, Caller{}, port)
+	default:
+		return readRoutes(p, p.Routes, Caller{}, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 	}
-	caller := callerLocation{host: r.plan.KubernetesHost, isShared: true}
-	return callRoutes(r.plan, caller, []Endpoint{r.plan.localEndpoint()}, nil, port)
 }
 
 // OfIngress returns the routes of calls that arrive at the cluster's ingress gateways.
 func (r *CallerRoutes) OfIngress(port intent.ServicePort) []CallRoute {
-	return callRoutes(r.plan, ingressLocation(r.plan), []Endpoint{r.plan.localEndpoint()}, nil, port)
+	p := r.plan
+	if ingressUsesWaypoint(p) {
+		return r.waypointRoutes(p.cluster.Path, Caller{}, port)
+	}
+	table := &RouteTable{}
+	for _, l := range planIngress(p.ofInbound(), nil).Listeners {
+		if l.Port.Port == port.Port {
+			table.HTTP, table.Connections = l.HTTP, []ConnectionRoute{{Port: port.Port, Destinations: l.Destinations}}
+		}
+	}
+	return readRoutes(p, table, Caller{}, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
 }
 
 // Ingresses lists where callers outside the mesh reach the inbound on this cluster.
@@ -169,15 +198,6 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 	return out
 }
 
-// Identity returns the namespace and the service account by which a client's calls are recognized. The
-// account is "" if no intent says it.
-func (r *CallerRoutes) Identity(path intent.Path) (namespace, account string) {
-	if c := r.plan.client(path); c != nil && len(c.Namespaces) > 0 {
-		return c.Namespaces[0], c.ServiceAccount
-	}
-	return "", ""
-}
-
 // NetworkPorts returns the ports that a client may call if the service has no sidecar, so that only the
 // network limits its callers. The path is "" for apps that are not declared as clients.
 func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
@@ -192,61 +212,76 @@ func (r *CallerRoutes) NetworkPorts(path intent.Path) []intent.ServicePort {
 	return slices.DeleteFunc(slices.Clone(n.allowed), func(port intent.ServicePort) bool { return slices.Contains(n.denied, port) })
 }
 
-// callRoutes returns the routes of calls to a port from a location, where the service's host leads
-// to some servers. c is nil if the caller is no declared client.
-func callRoutes(p *service, caller callerLocation, servers []Endpoint, c *Client, port intent.ServicePort) []CallRoute {
+// readRoutes returns the routes of a table, which may be nil, that apply to a caller's calls to a port.
+// Calls that match none go to the host that was called, which leads to some servers.
+func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers []Endpoint, port intent.ServicePort) (out []CallRoute) {
 	if len(servers) == 0 {
 		return nil
 	}
-	if !port.Protocol.IsHTTP() {
-		return []CallRoute{callRoute(p, caller, servers, connectionRule(p.rules))}
-	}
-	var out []CallRoute
-	for _, rule := range httpRules(p.rules) {
-		match, canMatch := rule.matchesOf(c)
-		if !canMatch {
-			continue
-		}
-		route := callRoute(p, caller, servers, rule)
-		route.Match = match
-		if out = append(out, route); len(match) == 0 {
-			break
-		}
-	}
-	return out
-}
-
-// matchesOf returns the conditions under which a rule applies to calls of a client. There are none
-// if it applies to all of them. canMatch is false if it applies to none.
-func (r RoutingRule) matchesOf(c *Client) (match []routing.Match, canMatch bool) {
-	for _, m := range r.Spec.Match {
-		if len(m.Clients) > 0 && (c == nil || !r.namesClient(m, c)) {
-			continue
-		}
-		m.Clients = nil
-		if m.Path == nil && len(m.Headers)+len(m.QueryParams)+len(m.Methods) == 0 {
-			return nil, true
-		}
-		match = append(match, m)
-	}
-	return match, len(r.Spec.Match) == 0 || len(match) > 0
-}
-
-func callRoute(p *service, caller callerLocation, servers []Endpoint, r RoutingRule) CallRoute {
-	route := CallRoute{Rule: r.Path, IsRedirect: r.Spec.Redirect != nil}
-	if !route.IsRedirect {
-		for _, to := range destinations(p, caller, r, nil) {
+	add := func(route CallRoute, destinations ...Destination) []CallRoute {
+		for _, to := range destinations {
 			route.Shares = append(route.Shares, callShares(p, to, servers)...)
 		}
+		return append(out, route)
 	}
-	return route
+	switch {
+	case t == nil:
+	case port.Protocol.IsHTTP():
+		for _, r := range t.HTTP {
+			match, canMatch := r.matchesOf(caller, port.Port)
+			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path { // the route for its namespace hides that for all
+				continue
+			}
+			if out = add(CallRoute{Rule: r.Path, Match: match, IsRedirect: r.Spec.Redirect != nil}, r.Destinations...); len(match) == 0 {
+				return out
+			}
+		}
+	default:
+		for _, r := range t.Connections {
+			if r.Port == port.Port && cmp.Or(r.SourceNamespace, caller.Namespace) == caller.Namespace {
+				return add(CallRoute{Rule: connectionRule(p.rules).Path}, r.Destinations...)
+			}
+		}
+	}
+	return add(CallRoute{}, Destination{Host: host, Weight: 100})
+}
+
+// matchesOf returns the conditions under which a route applies to a caller's calls to a port. There are
+// none if it applies to all of them. canMatch is false if it applies to none. Source labels remain
+// conditions if it is not known whether the caller has them.
+func (r *HTTPRoute) matchesOf(caller Caller, port int) (match []RouteMatch, canMatch bool) {
+	for _, m := range r.Matches {
+		isOther := cmp.Or(m.Port, port) != port || cmp.Or(m.SourceNamespace, caller.Namespace) != caller.Namespace
+		m.SourceLabels = maps.Clone(m.SourceLabels)
+		for key, value := range caller.Labels {
+			isOther = isOther || cmp.Or(m.SourceLabels[key], value) != value
+			delete(m.SourceLabels, key)
+		}
+		switch {
+		case isOther:
+		case m.Path == routing.StringMatch{} && len(m.Headers)+len(m.QueryParams)+len(m.Methods)+len(m.SourceLabels) == 0:
+			return nil, true
+		default:
+			match = append(match, m)
+		}
+	}
+	return match, len(r.Matches) == 0 || len(match) > 0
+}
+
+// ConnectionSplit returns how routing rules divide the connections to the ports of an inbound on
+// which proxies don't parse HTTP, or nil if they don't.
+func ConnectionSplit(set *state.Set, inbound *intent.Object) []routing.Split {
+	if !slices.ContainsFunc(inbound.Spec.(*intent.InboundSpec).AllPorts(), func(port intent.ServicePort) bool { return !port.Protocol.IsHTTP() }) {
+		return nil
+	}
+	return connectionRule(RoutingRules(set, set.InboundsOfService(inbound))).Spec.Split
 }
 
 // callShares describes a destination. It returns several shares if the service's locality gives
 // clusters weights.
 func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	selected := selectorOf(p, to.Subset)
-	share := CallShare{Weight: to.Weight, Subset: to.Subset, TLSMode: p.spec.TLSMode()}
+	share := CallShare{Weight: to.Weight, Host: to.Host, Subset: to.Subset, TLSMode: p.spec.TLSMode()}
 	if selected.version != nil {
 		share.Version = maps.Clone(selected.version.Labels)
 	}

@@ -139,16 +139,7 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 // planService completes a service with its entries and routes. It returns nil unless the
 // service's inbound is the first that describes it; the problems concern all of them.
 func planService(p *service, out *report) *Service {
-	if p.IsInMesh {
-		p.Addresses, p.RoutingRules = virtualAddresses(p.set.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
-		p.Entries = findEntries(p)
-		for i := range p.Entries {
-			planEntry(p, &p.Entries[i], out)
-		}
-		if p.IsLocal {
-			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
-		}
-	}
+	planRoutes(p, out)
 	if p.inbounds[0].Path != p.inbound.Path {
 		return nil
 	}
@@ -163,6 +154,20 @@ func planService(p *service, out *report) *Service {
 		s.Others = append(s.Others, in.Path)
 	}
 	return &s
+}
+
+// planRoutes adds the entries and the routes that sidecars get.
+func planRoutes(p *service, out *report) {
+	if p.IsInMesh {
+		p.Addresses, p.RoutingRules = virtualAddresses(p.set.VIP(p.Host), p.IPFamilies), rulePaths(p.rules)
+		p.Entries = findEntries(p)
+		for i := range p.Entries {
+			planEntry(p, &p.Entries[i], out)
+		}
+		if p.IsLocal {
+			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
+		}
+	}
 }
 
 // ofInbound returns the service with the ports, clients and exposure of its inbound alone. The

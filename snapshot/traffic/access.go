@@ -1,14 +1,17 @@
 package traffic
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
+	"time"
 
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -20,8 +23,16 @@ func isEverything(p *response.Permission) bool {
 
 // identity is a caller as a service sees it.
 type identity struct {
-	trustDomain, namespace string // "" if the caller has no identity, or may have any
-	account                string // "" if it is not known
+	trustDomain        string // "" if the caller has no identity
+	namespace, account string // "" if it may be any
+}
+
+// String returns the form of [response.Call.Identity].
+func (id identity) String() string {
+	if id.namespace == "" {
+		return ""
+	}
+	return id.namespace + "/" + cmp.Or(id.account, plan.AnyAccount)
 }
 
 // over returns the identity of calls over a connection with a TLS mode: only mutual TLS has one.
@@ -32,73 +43,167 @@ func (id identity) over(tlsMode string) identity {
 	return id
 }
 
-// workload is the app of a service on one cluster.
-type workload struct{ inbound, cluster intent.Path }
-
-// policy is an AuthorizationPolicy that applies to a workload.
-type policy = *security.AuthorizationPolicy
-
-type accessKey struct {
-	workload
-	port int
-	id   identity
+// A verdict is the answer of a service's pods on one cluster to a caller.
+type verdict struct {
+	response.Access
+	problem      string // why the pods refuse its connections, or ""
+	decidedBy    []string
+	notEvaluated []response.Unevaluated
 }
 
-// accessAt returns the permissions of a caller at a port of the service on a cluster.
-func (c *serviceCalls) accessAt(r *plan.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) response.Access {
+type verdictKey struct {
+	inbound, cluster intent.Path
+	port             int
+	id               identity
+}
+
+// verdictAt returns the permissions of a caller at a port of the service on a cluster.
+func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port intent.ServicePort, id identity, client intent.Path) verdict {
 	if !r.Service.HasSidecar() {
-		isAllowed := slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port })
-		if isAllowed {
-			return response.Access{Allow: []response.Permission{{}}}
+		if slices.ContainsFunc(r.NetworkPorts(client), func(p intent.ServicePort) bool { return p.Port == port.Port }) {
+			return verdict{Access: response.Access{Allow: []response.Permission{{}}}}
 		}
-		return response.Access{Allow: []response.Permission{}}
+		return verdict{}
 	}
-	key := accessKey{workload{c.inbound.Path, cluster}, port.Port, id}
-	if known, ok := c.accesses[key]; ok {
-		return known
+	key := verdictKey{c.inbound.Path, cluster, port.Port, id}
+	v, isKnown := c.verdicts[key]
+	if !isKnown {
+		p := c.podsOf(c.inbound, cluster)
+		e := evaluation{id: id, cluster: clusterSpec(c.set, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
+		v = e.judge(c.policiesOf(p))
+		v.notEvaluated = append(v.notEvaluated, c.unevaluatedAtProxy(p, true)...)
+		c.verdicts[key] = v
 	}
-	at := evaluation{id: id, serverDomain: trustDomain(c.set, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
-	out := at.evaluate(c.policiesAt(cluster))
-	c.accesses[key] = out
-	return out
+	return v
 }
 
-// policiesAt returns the AuthorizationPolicies of the service's pods on a cluster: those of all inbounds
-// that select them, and those that somebody wrote.
-func (c *serviceCalls) policiesAt(cluster intent.Path) []policy {
-	at := workload{c.inbound.Path, cluster}
-	if known, ok := c.policies[at]; ok {
+// podsOf returns the pods of an inbound on a cluster.
+func (s *survey) podsOf(inbound *intent.Object, cluster intent.Path) pods {
+	return pods{
+		cluster: cluster, namespace: s.set.Namespace(inbound.Path), labels: plan.Labels(inbound.Spec.(*intent.InboundSpec).AppLabel),
+		isTarget: plan.WaypointOf(s.set, inbound, s.set.Get(cluster)) != "",
+	}
+}
+
+// policyTypes are the types of objects that say who may call.
+var policyTypes = []resource.TypeID{resource.PeerAuthentication, resource.RequestAuthentication, resource.AuthorizationPolicy}
+
+type podsKey struct {
+	cluster             intent.Path
+	namespace, appLabel string
+}
+
+// policiesOf returns the policies of a service's pods: those that all inbounds with the same pods
+// generate for sidecars, and the raw ones.
+func (s *survey) policiesOf(p pods) []object {
+	key, record := podsKey{cluster: p.cluster, namespace: p.namespace}, s.set.Get(p.cluster)
+	for name, value := range p.labels { // there is one
+		key.appLabel = name + "=" + value
+	}
+	if known, ok := s.policies[key]; ok {
 		return known
 	}
-	namespace := c.set.Namespace(c.inbound.Path)
-	units := slices.AppendSeq([]*intent.Object{c.inbound}, c.set.InboundsWithSamePods(c.inbound))
-	t := resource.Types[resource.AuthorizationPolicy]
-	units = slices.AppendSeq(units, c.set.ResourcesIn(t.Group, t.Kind, namespace))
-	key, value := intent.SplitLabel(c.inbound.Spec.(*intent.InboundSpec).AppLabel)
-	out := []policy{}
-	for _, unit := range units {
-		if !slices.Contains(plan.UnitClusters(c.set, unit), cluster) {
+	var out []object
+	isAmbient := false
+	for inbound := range s.set.InboundsSelecting(p.namespace, key.appLabel) {
+		if !s.set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, record) {
 			continue
 		}
-		var configs []resource.Config
-		if unit.Kind() == intent.KindInbound {
-			configs = generate.SidecarPolicies(plan.SidecarAccess(c.set, unit, c.set.Get(cluster)))
-		} else {
-			configs, _ = generate.Configs(plan.Build(c.set, unit, c.set.Get(cluster)))
-		}
-		for _, config := range configs {
-			p, ok := config.Spec.(*security.AuthorizationPolicy)
-			if !ok || config.Namespace != namespace {
-				continue
-			}
-			labels := p.GetSelector().GetMatchLabels()
-			if len(labels) == 0 && len(p.GetTargetRefs()) == 0 && p.GetTargetRef() == nil || len(labels) == 1 && labels[key] == value { //nolint:staticcheck // old policies have it
-				out = append(out, p)
-			}
+		isAmbient = isAmbient || plan.ServedPlane(s.set, inbound, record).HasZtunnel()
+		configs := generate.SidecarPolicies(plan.SidecarAccess(s.set, inbound, record))
+		for i := range configs {
+			out = append(out, object{Config: &configs[i]})
 		}
 	}
-	c.policies[at] = out
+	for _, o := range s.rawObjectsOf(p, policyTypes...) {
+		policy, isAuthorization := o.Spec.(*security.AuthorizationPolicy)
+		switch {
+		case o.doubt != "":
+		case isAmbient && isAuthorization && (p.isTarget || !ambient.IsL4(policy)):
+			o.doubt = "has another effect on ambient pods than on sidecars"
+		case o.Type.ID == resource.PeerAuthentication && len(selectorOf(o)) > 0 && clusterSpec(s.set, p.cluster).Delivery == intent.DeliverBundle:
+			o.doubt = "applies if it was installed before the generated one"
+			older := *o.Config
+			older.CreatedAt, o.Config = time.Time{}, &older
+		}
+		out = append(out, o)
+	}
+	s.policies[key] = out
 	return out
+}
+
+func ofType(objects []object, id resource.TypeID) []object {
+	return slices.DeleteFunc(slices.Clone(objects), func(o object) bool { return o.Type.ID != id })
+}
+
+// judge returns the verdict of the policies that certainly apply. Any other policy is not evaluated if
+// the verdict would be another one with it.
+func (e *evaluation) judge(policies []object) verdict {
+	certain := slices.Clip(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return o.doubt != "" }))
+	v := e.verdictOf(certain)
+	for _, o := range policies {
+		policy, _ := o.Spec.(*security.AuthorizationPolicy)
+		switch {
+		case policy.GetAction() == security.AuthorizationPolicy_CUSTOM: // it can only refuse
+			if allowsAny(&v.Access) && len(e.matches(o)) > 0 {
+				v.notEvaluated = append(v.notEvaluated, o.unevaluated("leaves the decision to an external authorizer"))
+			}
+		case o.doubt != "" && !isSameAccess(e.verdictOf(append(certain, o)).Access, v.Access):
+			v.notEvaluated = append(v.notEvaluated, o.unevaluated(o.doubt))
+		}
+	}
+	return v
+}
+
+// verdictOf returns the verdict of some policies, and names the raw ones if they make a difference.
+func (e *evaluation) verdictOf(policies []object) (v verdict) {
+	generated := slices.DeleteFunc(slices.Clone(policies), object.isRaw)
+	root, isMutual := plan.RootNamespace(e.cluster), e.id != identity{}
+	mode, authentication := tlsModeAt(ofType(policies, resource.PeerAuthentication), root, e.port)
+	intended, _ := tlsModeAt(ofType(generated, resource.PeerAuthentication), root, e.port)
+	isAccepted := acceptsConnection(mode, isMutual)
+	if isAccepted != acceptsConnection(intended, isMutual) {
+		v.decidedBy = []string{authentication.title()}
+	}
+	if !isAccepted {
+		if v.problem = "the service requires mutual TLS"; isMutual {
+			v.problem = "the service refuses mutual TLS"
+		}
+		return v
+	}
+	authorizations := ofType(policies, resource.AuthorizationPolicy)
+	if v.Access = e.evaluate(authorizations); !allowsAny(&v.Access) {
+		v.decidedBy = nil // accepting the connection makes no difference
+	}
+	if len(generated) == len(policies) || isSameAccess(v.Access, e.evaluate(ofType(generated, resource.AuthorizationPolicy))) {
+		return v
+	}
+	var matching, restricting []string
+	for _, o := range authorizations {
+		switch action := actionOf(o); {
+		case !o.isRaw() || action != security.AuthorizationPolicy_ALLOW && action != security.AuthorizationPolicy_DENY:
+		case len(e.matches(o)) > 0:
+			matching = append(matching, o.title())
+		case action == security.AuthorizationPolicy_ALLOW:
+			restricting = append(restricting, o.title())
+		}
+	}
+	if len(v.Allow) == 0 { // the ALLOW policies decide by not matching
+		matching = restricting
+	}
+	v.decidedBy = append(v.decidedBy, matching...)
+	return v
+}
+
+func isSameAccess(a, b response.Access) bool {
+	return !allowsAny(&a) && !allowsAny(&b) || reflect.DeepEqual(a, b)
+}
+
+// allowsAny reports whether some calls are allowed, and not denied.
+func allowsAny(a *response.Access) bool {
+	return slices.ContainsFunc(a.Allow, func(allowed response.Permission) bool {
+		return !slices.ContainsFunc(a.Deny, func(denied response.Permission) bool { return includes(&denied, &allowed) })
+	})
 }
 
 // simplify merges permissions that differ only in their paths, and drops those that others include.
@@ -139,31 +244,33 @@ func includes(p *response.Permission, other *response.Permission) bool {
 	return isWithin(p.Methods, other.Methods) && isWithin(p.Paths, other.Paths) && isWithin(p.Users, other.Users)
 }
 
-// addAccess adds the caller's permissions at the service on one cluster.
-func addAccess(w *response.Way, a response.Access, cluster intent.Path) {
-	for i, known := range w.Access {
-		if reflect.DeepEqual(known.Allow, a.Allow) && reflect.DeepEqual(known.Deny, a.Deny) {
-			w.Access[i].Clusters = append(known.Clusters, cluster.ClusterName())
-			return
+// addVerdicts adds the verdicts of the service on each cluster, finds out whether any call is possible,
+// and says why not.
+func addVerdicts(w *response.Way, verdicts map[intent.Path]verdict) {
+	var problems []string
+	for _, cluster := range sortedKeys(verdicts) {
+		v := verdicts[cluster]
+		w.Possible = w.Possible || allowsAny(&v.Access)
+		w.DecidedBy = sorted.Unique(slices.Concat(w.DecidedBy, v.decidedBy))
+		addUnevaluated(w, v.notEvaluated...)
+		problems = append(problems, cmp.Or(v.problem, allowsNothing))
+		if v.Allow == nil {
+			v.Allow = []response.Permission{}
 		}
-	}
-	w.Access = append(w.Access, response.Access{Clusters: []string{cluster.ClusterName()}, Allow: a.Allow, Deny: a.Deny})
-}
-
-// finishAccess finds out whether any call is possible, and says why not.
-func finishAccess(w *response.Way) {
-	for i, a := range w.Access {
-		w.Access[i].Clusters = sorted.Unique(a.Clusters)
-		if a.Allow == nil {
-			w.Access[i].Allow = []response.Permission{}
+		i := slices.IndexFunc(w.Access, func(a response.Access) bool {
+			return reflect.DeepEqual(a.Allow, v.Allow) && reflect.DeepEqual(a.Deny, v.Deny)
+		})
+		if i < 0 {
+			i, w.Access = len(w.Access), append(w.Access, v.Access)
 		}
-		isDenied := slices.ContainsFunc(a.Deny, func(p response.Permission) bool { return isEverything(&p) })
-		w.Possible = w.Possible || len(a.Allow) > 0 && !isDenied
+		w.Access[i].Clusters = append(w.Access[i].Clusters, cluster.ClusterName())
 	}
 	if len(w.Access) == 1 {
 		w.Access[0].Clusters = nil
 	}
 	if !w.Possible {
-		w.Problems = append(w.Problems, "the service allows this caller nothing")
+		w.Problems = sorted.Unique(problems)
 	}
 }
+
+const allowsNothing = "the service allows this caller nothing"

@@ -1,11 +1,13 @@
 package traffic
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
@@ -39,16 +41,64 @@ func TestCompare(t *testing.T) {
 		}},
 		{"everybody may call", []intent.Op{fleettest.PutOp(t, in, open)}, []string{
 			"g0/client on edge/c1 and edge/c3 calls svc0.shop.mesh.internal:8080 differently. Now: all calls are allowed. Before: POST / is allowed.",
+			"any app in namespace shop on edge/c3 can now call svc0.shop.mesh.internal:8080: all calls are allowed; goes to edge/c0 and edge/c1; uses mutual TLS; passes an east-west gateway",
 			"any app on edge/c0 and edge/c1 can now call svc0.shop.svc.cluster.local:8080: all calls are allowed; goes to its own cluster; uses mutual TLS",
 		}},
 		{"the client goes", []intent.Op{fleettest.RemoveOp(in + "/clients/c")}, []string{
 			"g0/client on edge/c1 and edge/c3 can no longer call svc0.shop.mesh.internal:8080: no intent declares it as a client any more",
+			"any app in namespace shop on edge/c3 can no longer call svc0.shop.mesh.internal:8080: no client calls it by this name from there any more",
 		}},
 		{"the server goes", []intent.Op{fleettest.RemoveOp(in)}, []string{
-			"any app on edge/c0 and edge/c1 can no longer call svc0.shop.svc.cluster.local:8080: no intent describes the service any more",
+			"calls from any app on edge/c0 and edge/c1 to svc0.shop.svc.cluster.local:8080 are not evaluated: no intent describes the service any more",
 		}},
 	} {
 		old, next, changes := store.MustChange(t, step.ops...)
+		got, err := Compare(old, next, changes, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var texts []string
+		for _, c := range got {
+			texts = append(texts, c.Text)
+		}
+		if diff := cmp.Diff(step.want, texts); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.name, diff)
+		}
+	}
+}
+
+// TestCompareIdentities checks that calls are told apart as proxies tell them apart: access by identity,
+// and routes by namespace and label.
+func TestCompareIdentities(t *testing.T) {
+	store := fleettest.Clusters(t, 2)
+	group := fleettest.GroupSpec("shop", 0, 1)
+	group.Placements = append(group.Placements, intent.Placement{App: "twin", Clusters: fleettest.ClusterRefs(1)})
+	store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+	in := fleettest.InboundPath(0, 0)
+	store.MustApply(t, fleettest.PutOp(t, in, fleettest.InboundSpec(0)), fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec()))
+	report, twin := fleettest.ClientSpec(), fleettest.ClientSpec()
+	report.AppLabel, report.ServiceAccount, twin.App = "app=report", "report", "twin"
+	redirect := &intent.RoutingRuleSpec{Match: []routing.Match{{Clients: []string{"c"}, Methods: []string{"PUT"}}}, Redirect: &routing.Redirect{URI: "/"}}
+	const service, way = " svc0.shop.mesh.internal:8080", ": all calls are allowed; goes to edge/c0; uses mutual TLS; passes an east-west gateway"
+	for _, step := range []struct {
+		name string
+		op   intent.Op
+		want []string
+	}{
+		{"another account of the app", fleettest.PutOp(t, in+"/clients/report", report), []string{"g0/client as shop/report on edge/c1 can now call" + service + way}},
+		{"another app with the same account and label", fleettest.PutOp(t, in+"/clients/twin", twin), []string{"g0/twin as shop/client on edge/c1 can now call" + service + way}},
+		{"a rule for one of them", fleettest.PutOp(t, in+"/routing-rules/r", redirect), []string{
+			"g0/client as shop/client on edge/c1 calls" + service + " differently. Now: PUT gets a redirect.",
+			"g0/twin as shop/client on edge/c1 calls" + service + " differently. Now: PUT gets a redirect.",
+		}},
+		{"one of them goes", fleettest.RemoveOp(in + "/clients/twin"), []string{
+			"g0/twin as shop/client on edge/c1 can still call" + service + strings.Replace(way, "; ", "; PUT gets a redirect; ", 1),
+		}},
+		{"the other account goes", fleettest.RemoveOp(in + "/clients/report"), []string{
+			"g0/client as shop/report on edge/c1 can no longer call" + service + ": no intent declares it as a client any more",
+		}},
+	} {
+		old, next, changes := store.MustChange(t, step.op)
 		got, err := Compare(old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)

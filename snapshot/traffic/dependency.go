@@ -87,12 +87,15 @@ func findEntrances(set *state.Set, units []intent.Path) (entrances, error) {
 		}
 		c := s.newServiceCalls(inbound)
 		for client := range set.List(intent.KindClient, path) {
+			callers := c.callersOf(client)
 			for _, cluster := range set.ClientClusters(client) {
 				if s.work > maxWork {
 					return nil, ErrTooLarge
 				}
-				for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
-					c.addEntrances(out, client.Path, cluster, port)
+				for _, from := range callers {
+					for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
+						c.addEntrances(out, from, cluster, port)
+					}
 				}
 			}
 		}
@@ -101,12 +104,11 @@ func findEntrances(set *state.Set, units []intent.Path) (entrances, error) {
 }
 
 // addEntrances adds the entrances of a client's calls from one cluster to one port.
-func (c *serviceCalls) addEntrances(out entrances, client, cluster intent.Path, port intent.ServicePort) {
+func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
-	namespace, account := r.Identity(client)
-	id := identity{trustDomain: trustDomain(c.set, cluster), namespace: namespace, account: account}
-	for _, route := range r.OfClient(client, port) {
+	id := from.identityOn(c.set, cluster)
+	for _, route := range r.OfCaller(from.Caller, port) {
 		for _, share := range route.Shares {
 			for priority, servers := range share.Clusters {
 				for _, server := range servers {
@@ -118,7 +120,7 @@ func (c *serviceCalls) addEntrances(out entrances, client, cluster intent.Path, 
 					}
 					out.add(entrance{server: server, host: r.Host, port: port.Port}, cluster, priority == 0) // a gateway has it along with any subset
 					out.add(entrance{server: server, host: r.Host, port: port.Port, subset: share.Subset}, cluster, priority == 0)
-					if len(c.accessAt(r, server, port, id, client).Allow) > 0 {
+					if len(c.verdictAt(r, server, port, id, from.Client).Allow) > 0 {
 						out.add(entrance{server: server, host: r.Host, port: port.Port, caller: id}, cluster, priority == 0)
 					}
 				}

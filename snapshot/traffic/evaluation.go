@@ -14,25 +14,24 @@ import (
 
 // evaluation evaluates policies for the calls of one caller to one port.
 type evaluation struct {
-	id           identity
-	serverDomain string // trust domain of the service's cluster
-	port         int    // of the pods
-	isHTTP       bool
+	id      identity
+	cluster *intent.ClusterSpec // of the service
+	port    int                 // of the pods
+	isHTTP  bool
 }
 
-func (e *evaluation) evaluate(policies []policy) response.Access {
+// evaluate merges AuthorizationPolicies as Istio does: a call passes if no DENY policy matches it, and
+// an ALLOW policy does or there is none.
+func (e *evaluation) evaluate(policies []object) response.Access {
 	var out response.Access
 	isRestricted := false
-	for _, p := range policies {
-		for _, rule := range p.GetRules() {
-			switch p.GetAction() {
-			case security.AuthorizationPolicy_ALLOW:
-				out.Allow = append(out.Allow, e.rule(rule, false)...)
-			case security.AuthorizationPolicy_DENY:
-				out.Deny = append(out.Deny, e.rule(rule, true)...)
-			}
+	for _, o := range policies {
+		switch actionOf(o) {
+		case security.AuthorizationPolicy_ALLOW:
+			out.Allow, isRestricted = append(out.Allow, e.matches(o)...), true
+		case security.AuthorizationPolicy_DENY:
+			out.Deny = append(out.Deny, e.matches(o)...)
 		}
-		isRestricted = isRestricted || p.GetAction() == security.AuthorizationPolicy_ALLOW
 	}
 	if !isRestricted {
 		out.Allow = []response.Permission{{}}
@@ -41,39 +40,28 @@ func (e *evaluation) evaluate(policies []policy) response.Access {
 	return out
 }
 
-// rule returns which of the caller's calls a rule matches.
-func (e *evaluation) rule(rule *security.Rule, denies bool) []response.Permission {
-	conditions, isMatch := e.conditions(rule.GetWhen())
-	if !isMatch {
-		return nil
+// actionOf returns the action of an AuthorizationPolicy. One that is a dry run only logs, like AUDIT.
+func actionOf(o object) security.AuthorizationPolicy_Action {
+	if isDryRun(o) {
+		return security.AuthorizationPolicy_AUDIT
 	}
-	sources := []response.Permission{{}}
-	if len(rule.GetFrom()) > 0 {
-		sources = nil
-		for _, from := range rule.GetFrom() {
-			if source, isMatch := e.source(from.GetSource()); isMatch {
-				sources = append(sources, source)
-			}
+	return o.Spec.(*security.AuthorizationPolicy).GetAction()
+}
+
+func isDryRun(o object) bool {
+	is, err := strconv.ParseBool(o.Annotations["istio.io/dry-run"])
+	return is && err == nil
+}
+
+// matches returns the caller's calls that an AuthorizationPolicy matches.
+func (e *evaluation) matches(o object) (out []response.Permission) {
+	policy := o.Spec.(*security.AuthorizationPolicy)
+	for _, rule := range policy.GetRules() {
+		if !e.isHTTP && policy.GetAction() == security.AuthorizationPolicy_ALLOW && needsHTTP(rule) {
+			continue // Istio drops the whole rule
 		}
-	}
-	operations := []response.Permission{{}}
-	if len(rule.GetTo()) > 0 {
-		operations = nil
-		for _, to := range rule.GetTo() {
-			if operation, isMatch := e.operation(to.GetOperation()); isMatch {
-				operations = append(operations, operation)
-			}
-		}
-	}
-	var out []response.Permission
-	for _, source := range sources {
-		for _, p := range operations {
-			p.Users = source.Users
-			p.When = slices.Concat(p.When, source.When, conditions)
-			if !e.isHTTP && needsHTTP(&p) {
-				if !denies {
-					return nil // Istio drops the whole rule
-				}
+		for _, p := range e.rule(o, rule) {
+			if !e.isHTTP {
 				p = withoutHTTP(&p)
 			}
 			out = append(out, p)
@@ -82,20 +70,46 @@ func (e *evaluation) rule(rule *security.Rule, denies bool) []response.Permissio
 	return out
 }
 
-// source returns the remaining conditions for a caller that a source may match.
-func (e *evaluation) source(s *security.Source) (also response.Permission, isMatch bool) {
-	namespaces, notNamespaces := s.GetNamespaces(), s.GetNotNamespaces()
-	switch {
-	case len(s.GetPrincipals()) > 0 && !e.hasPrincipal(s.GetPrincipals()), len(namespaces) > 0 && !matchesAny(namespaces, e.id.namespace),
-		e.hasPrincipal(s.GetNotPrincipals()), matchesAny(notNamespaces, e.id.namespace):
-		return also, false
+// rule returns the caller's calls that a rule of a policy matches.
+func (e *evaluation) rule(o object, rule *security.Rule) (out []response.Permission) {
+	var when []intent.Condition
+	for _, c := range rule.GetWhen() {
+		when = append(when, intent.Condition{Key: c.GetKey(), Values: c.GetValues(), NotValues: c.GetNotValues()})
 	}
-	also.Users = s.GetRequestPrincipals()
-	addCondition(&also, "request.auth.principal", nil, s.GetNotRequestPrincipals())
-	addCondition(&also, "source.ip", s.GetIpBlocks(), s.GetNotIpBlocks())
-	addCondition(&also, "remote.ip", s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
-	addCondition(&also, "source.serviceAccount", s.GetServiceAccounts(), s.GetNotServiceAccounts())
-	return also, true
+	from, to := rule.GetFrom(), rule.GetTo()
+	if len(from) == 0 {
+		from = []*security.Rule_From{{}}
+	}
+	if len(to) == 0 {
+		to = []*security.Rule_To{{}}
+	}
+	for _, f := range from {
+		source := sourcePermission(f.GetSource())
+		open, isMatch := e.conditions(o, slices.Concat(source.When, when))
+		if !isMatch {
+			continue
+		}
+		for _, t := range to {
+			if p, isMatch := e.operation(t.GetOperation()); isMatch {
+				p.Users, p.When = source.Users, slices.Concat(p.When, open)
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+// sourcePermission returns the calls that a source matches.
+func sourcePermission(s *security.Source) (p response.Permission) {
+	p.Users = s.GetRequestPrincipals()
+	addCondition(&p, "source.principal", s.GetPrincipals(), s.GetNotPrincipals())
+	addCondition(&p, "source.namespace", s.GetNamespaces(), s.GetNotNamespaces())
+	addCondition(&p, "source.serviceAccount", s.GetServiceAccounts(), s.GetNotServiceAccounts())
+	addCondition(&p, "source.trustDomain", s.GetTrustDomains(), s.GetNotTrustDomains())
+	addCondition(&p, "request.auth.principal", nil, s.GetNotRequestPrincipals())
+	addCondition(&p, "source.ip", s.GetIpBlocks(), s.GetNotIpBlocks())
+	addCondition(&p, "remote.ip", s.GetRemoteIpBlocks(), s.GetNotRemoteIpBlocks())
+	return p
 }
 
 // operation returns the requests to the port that an operation matches.
@@ -111,46 +125,82 @@ func (e *evaluation) operation(o *security.Operation) (requests response.Permiss
 	return requests, true
 }
 
-// conditions returns the conditions that depend on the call, and not on its caller.
-func (e *evaluation) conditions(all []*security.Condition) (open []intent.Condition, isMatch bool) {
+// conditions returns those conditions of a policy that the caller's identity and the port don't decide.
+func (e *evaluation) conditions(o object, all []intent.Condition) (open []intent.Condition, isMatch bool) {
 	for _, c := range all {
-		var matches func([]string) bool
-		switch c.GetKey() {
-		case "source.principal":
-			matches = e.hasPrincipal
-		case "source.namespace":
-			matches = func(patterns []string) bool { return matchesAny(patterns, e.id.namespace) }
-		case "destination.port":
-			matches = func(ports []string) bool { return slices.Contains(ports, strconv.Itoa(e.port)) }
-		default:
-			open = append(open, intent.Condition{Key: c.GetKey(), Values: c.GetValues(), NotValues: c.GetNotValues()})
-			continue
-		}
-		if len(c.GetValues()) > 0 && !matches(c.GetValues()) || matches(c.GetNotValues()) {
+		hasValue, values := e.matchValues(o, c.Key, c.Values)
+		hasNotValue, notValues := e.matchValues(o, c.Key, c.NotValues)
+		if hasNotValue || len(c.Values) > 0 && !hasValue && len(values) == 0 {
 			return nil, false
+		}
+		if len(values)+len(notValues) > 0 {
+			open = append(open, intent.Condition{Key: c.Key, Values: values, NotValues: notValues})
 		}
 	}
 	return open, true
 }
 
-// hasPrincipal reports whether one of the patterns matches the caller's identity. In a whole identity,
-// Istio takes the trust domain cluster.local for that of the service.
-func (e *evaluation) hasPrincipal(patterns []string) bool {
-	if e.id.trustDomain == "" {
-		return false
-	}
-	const unknown = "\x00" // matches no name
-	principal := e.id.trustDomain + "/ns/" + cmp.Or(e.id.namespace, unknown) + "/sa/" + cmp.Or(e.id.account, unknown)
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		if rest, isDefault := strings.CutPrefix(pattern, "cluster.local/ns/"); isDefault {
-			pattern = e.serverDomain + "/ns/" + rest
+// matchValues reports whether one of the values of a condition matches all calls. If none does, it
+// returns those that match some.
+//
+// The identities in generated policies are those of clients, which have calls of their own in the graph.
+// So they are not those of a caller whose identity is only partly known.
+func (e *evaluation) matchValues(o object, key string, values []string) (isMatch bool, open []string) {
+	for _, value := range values {
+		var canMatch bool
+		switch key {
+		case "destination.port":
+			isMatch = value == strconv.Itoa(e.port)
+		case "source.trustDomain":
+			isMatch = matchesPattern(value, e.id.trustDomain)
+		case "source.namespace":
+			isMatch = e.id != identity{} && (value == "*" || matchesPattern(value, e.id.namespace))
+			canMatch = e.id != identity{} && e.id.namespace == "" && o.isRaw()
+		case "source.serviceAccount":
+			if !strings.Contains(value, "/") {
+				value = o.Namespace + "/" + value
+			}
+			isMatch = value == e.id.namespace+"/"+e.id.account
+			canMatch = e.id != identity{} && e.id.account == "" && (e.id.namespace == "" || strings.HasPrefix(value, e.id.namespace+"/")) && o.isRaw()
+		case "source.principal":
+			if rest, isDefault := strings.CutPrefix(value, "cluster.local/ns/"); isDefault { // Istio takes it for the service's trust domain
+				value = e.cluster.TrustDomain + "/ns/" + rest
+			}
+			isMatch, canMatch = e.id.matchPrincipal(value)
+			canMatch = canMatch && o.isRaw()
+		default:
+			canMatch = true
 		}
-		return matchesAny([]string{pattern}, principal)
-	})
+		if isMatch {
+			return true, nil
+		}
+		if canMatch {
+			open = append(open, value)
+		}
+	}
+	return false, open
 }
 
-func needsHTTP(p *response.Permission) bool {
-	return len(p.Methods)+len(p.Paths)+len(p.Users) > 0 || slices.ContainsFunc(p.When, func(c intent.Condition) bool { return c.NeedsHTTP() })
+// matchPrincipal reports whether a pattern matches the principal whatever its unknown parts are, and
+// whether it may match for some.
+func (id identity) matchPrincipal(pattern string) (isMatch, canMatch bool) {
+	if id.trustDomain == "" {
+		return false, false
+	}
+	const unknown = "\x00" // matches no name
+	principal := id.trustDomain + "/ns/" + cmp.Or(id.namespace, unknown) + "/sa/" + cmp.Or(id.account, unknown)
+	known, _, isPartial := strings.Cut(principal, unknown)
+	return matchesPattern(pattern, principal), isPartial && (strings.HasPrefix(pattern, "*") || strings.HasPrefix(pattern, known))
+}
+
+// needsHTTP reports whether any part of a rule is about requests.
+func needsHTTP(rule *security.Rule) bool {
+	return slices.ContainsFunc(rule.GetFrom(), func(from *security.Rule_From) bool {
+		return len(from.GetSource().GetRequestPrincipals())+len(from.GetSource().GetNotRequestPrincipals()) > 0
+	}) || slices.ContainsFunc(rule.GetTo(), func(to *security.Rule_To) bool {
+		o := to.GetOperation()
+		return len(o.GetMethods())+len(o.GetNotMethods())+len(o.GetPaths())+len(o.GetNotPaths())+len(o.GetHosts())+len(o.GetNotHosts()) > 0
+	}) || slices.ContainsFunc(rule.GetWhen(), func(c *security.Condition) bool { return (&intent.Condition{Key: c.GetKey()}).NeedsHTTP() })
 }
 
 // withoutHTTP returns the permission as Istio applies a DENY rule to a TCP port: without the conditions on
@@ -165,16 +215,14 @@ func addCondition(p *response.Permission, key string, values, notValues []string
 	}
 }
 
-// matchesAny reports whether a text matches one of Istio's patterns: the text itself, or with * at the
+// matchesPattern reports whether a text matches a pattern of Istio: the text itself, or with * at the
 // beginning or at the end.
-func matchesAny(patterns []string, text string) bool {
-	return text != "" && slices.ContainsFunc(patterns, func(pattern string) bool {
-		if end, ok := strings.CutPrefix(pattern, "*"); ok {
-			return strings.HasSuffix(text, end)
-		}
-		if beginning, ok := strings.CutSuffix(pattern, "*"); ok {
-			return strings.HasPrefix(text, beginning)
-		}
-		return text == pattern
-	})
+func matchesPattern(pattern, text string) bool {
+	if end, ok := strings.CutPrefix(pattern, "*"); ok {
+		return text != "" && strings.HasSuffix(text, end)
+	}
+	if beginning, ok := strings.CutSuffix(pattern, "*"); ok {
+		return strings.HasPrefix(text, beginning)
+	}
+	return text == pattern
 }

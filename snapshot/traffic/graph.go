@@ -17,6 +17,7 @@ const maxListed = 20
 // callKey identifies a call.
 type callKey struct {
 	from, to string
+	identity string // of the callers, see [response.Call]
 	host     string
 	port     int
 }
@@ -25,6 +26,7 @@ type callKey struct {
 type callWays struct {
 	intent   intent.Path
 	protocol intent.Protocol
+	caller   caller                  // if the key has an identity
 	ways     map[string]response.Way // by the caller's cluster, "" if it runs on none
 }
 
@@ -36,7 +38,7 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.
 		call, byWay := s.calls[key], map[string]*response.Way{}
 		for _, cluster := range slices.Sorted(maps.Keys(call.ways)) {
 			way := call.ways[cluster]
-			if leaveOut(key, cluster, &way) {
+			if from := s.nodes[key.from]; isUndeclared(&from) && !mayBePossible(&way) || leaveOut(key, cluster, &way) {
 				continue
 			}
 			for _, node := range []string{key.from, key.to} {
@@ -47,7 +49,7 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.
 			for _, server := range firstChoice(&way) {
 				clusters[key.to][server] = true
 			}
-			way.Summary = summarize(&way, cluster)
+			way.Summary = append(summarize(&way, cluster), unevaluatedWords(way.NotEvaluated)...)
 			shown := wayShownTo(way, cluster)
 			text, err := json.Marshal(shown)
 			if err != nil {
@@ -65,7 +67,7 @@ func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.
 		if len(byWay) == 0 {
 			continue
 		}
-		out := response.Call{From: key.from, To: key.to, Host: key.host, Port: key.port, Protocol: call.protocol, Intent: call.intent}
+		out := response.Call{From: key.from, Identity: key.identity, To: key.to, Host: key.host, Port: key.port, Protocol: call.protocol, Intent: call.intent}
 		for _, way := range byWay {
 			out.Ways = append(out.Ways, *way)
 		}

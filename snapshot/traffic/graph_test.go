@@ -3,6 +3,7 @@ package traffic
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,7 +43,7 @@ func sentences(g *response.Traffic) []string {
 	for _, c := range g.Calls {
 		from := nodes[c.From]
 		for _, w := range c.Ways {
-			text := nodeTitle(&from)
+			text := callerTitle(&from, c.Identity, false)
 			if len(w.Clusters) > 0 {
 				text += " on " + listClusters(w.Clusters, "")
 			}
@@ -51,7 +52,7 @@ func sentences(g *response.Traffic) []string {
 			}
 			text += fmt.Sprintf("%s:%d: ", c.Host, c.Port)
 			if !w.Possible {
-				text += strings.Join(w.Problems, "; ")
+				text += strings.Join(slices.Concat(w.Problems, decisionWords(&w), unevaluatedWords(w.NotEvaluated)), "; ")
 			} else {
 				text += strings.Join(w.Summary, "; ")
 			}

@@ -53,7 +53,7 @@ func (s *survey) lossesOf(key callKey, lost string) []response.CallLoss {
 	ways := s.calls[key].ways
 	for _, caller := range sortedKeys(ways) {
 		way := ways[caller]
-		if caller == lost || caller == "" || !way.Possible || !slices.Contains(firstChoice(&way), lost) {
+		if caller == lost || caller == "" || !way.Possible || s.nodes[key.from].Kind == response.NodeAnyApp || !slices.Contains(firstChoice(&way), lost) {
 			continue
 		}
 		effect, to := lossWithout(&way, lost)
@@ -65,7 +65,7 @@ func (s *survey) lossesOf(key callKey, lost string) []response.CallLoss {
 		out[i].Clusters = append(out[i].Clusters, caller)
 	}
 	for i := range out {
-		out[i].Text = describeLoss(&out[i])
+		out[i].Text = describeLoss(&out[i], callerTitle(&out[i].From, key.identity, false))
 	}
 	return out
 }
@@ -102,8 +102,8 @@ func lossWithout(w *response.Way, lost string) (effect response.Loss, to []strin
 	return response.Stay, to
 }
 
-func describeLoss(l *response.CallLoss) string {
-	calls := "calls of " + nodeTitle(&l.From) + " on " + listClusters(l.Clusters, "") + " to " + l.Host + ":" + strconv.Itoa(l.Port)
+func describeLoss(l *response.CallLoss, caller string) string {
+	calls := "calls of " + caller + " on " + listClusters(l.Clusters, "") + " to " + l.Host + ":" + strconv.Itoa(l.Port)
 	switch l.Effect {
 	case response.AllFail:
 		return calls + " fail"

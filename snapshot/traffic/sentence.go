@@ -8,16 +8,20 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // describeMatch says which calls a routing rule matches, such as "GET /beta* with header x-beta yes".
-func describeMatch(m routing.Match) string {
+func describeMatch(m plan.RouteMatch) string {
 	words := []string{}
 	if len(m.Methods) > 0 {
 		words = append(words, joinOr(m.Methods))
 	}
-	if m.Path != nil {
-		words = append(words, describeString(*m.Path))
+	if path := describeString(m.Path); path != "" {
+		words = append(words, path)
+	}
+	for _, key := range sortedKeys(m.SourceLabels) {
+		words = append(words, "from pods with "+key+"="+m.SourceLabels[key])
 	}
 	var conditions []string
 	for _, name := range sortedKeys(m.Headers) {
@@ -156,7 +160,22 @@ func summarize(w *response.Way, cluster string) []string {
 			out = append(out, text+shareSuffix(&s))
 		}
 	}
-	return append(out, securityWords(w)...)
+	return slices.Concat(out, securityWords(w), decisionWords(w))
+}
+
+// decisionWords names the raw policies that decide the access.
+func decisionWords(w *response.Way) []string {
+	if len(w.DecidedBy) == 0 {
+		return nil
+	}
+	return []string{"decided by " + joinWith(w.DecidedBy, " and ")}
+}
+
+func unevaluatedWords(all []response.Unevaluated) (out []string) {
+	for _, u := range all {
+		out = append(out, "not evaluated: "+u.Text)
+	}
+	return out
 }
 
 func accessWords(w *response.Way) []string {
@@ -258,6 +277,20 @@ func joinWith(words []string, last string) string {
 		return strings.Join(words, "")
 	}
 	return strings.Join(words[:len(words)-1], ", ") + last + words[len(words)-1]
+}
+
+// callerTitle names the callers of a node that have an identity. It leaves out an identity that the name of
+// the app suggests, unless the app has several.
+func callerTitle(n *response.TrafficNode, id string, hasSeveral bool) string {
+	namespace, account, _ := strings.Cut(id, "/")
+	switch {
+	case id == "":
+	case account == plan.AnyAccount && (hasSeveral || n.Kind != response.NodeApp):
+		return nodeTitle(n) + " in namespace " + namespace
+	case hasSeveral || account != plan.AnyAccount && account != n.Name:
+		return nodeTitle(n) + " as " + id
+	}
+	return nodeTitle(n)
 }
 
 // nodeTitle names a node for people, such as shop/frontend.

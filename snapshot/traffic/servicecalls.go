@@ -1,6 +1,8 @@
 package traffic
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
@@ -29,26 +31,102 @@ func (c *serviceCalls) from(cluster intent.Path) *plan.CallerRoutes {
 	return c.routes[cluster]
 }
 
+// A caller is a set of workloads that proxies can't tell apart.
+type caller struct {
+	plan.Caller
+	account string // "" if it may be any
+}
+
+// identityOn returns the identity of the caller's workloads on a cluster.
+func (from caller) identityOn(set *state.Set, cluster intent.Path) identity {
+	return identity{trustDomain: clusterSpec(set, cluster).TrustDomain, namespace: from.Namespace, account: from.account}
+}
+
+// callersOf returns a caller for each identity of a client. If another client has the same app and service
+// account and other pods, the labels of the caller are not known.
+func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
+	client := plan.NewClient(c.set, o)
+	labels := plan.Labels(client.Spec.AppLabel)
+	for other := range c.set.List(intent.KindClient, c.inbound.Path) {
+		spec := other.Spec.(*intent.ClientSpec)
+		if spec.App == client.Spec.App && spec.ServiceAccount == client.Spec.ServiceAccount && spec.AppLabel != client.Spec.AppLabel &&
+			intent.ClientGroup(other) == intent.ClientGroup(o) {
+			labels = nil
+		}
+	}
+	for _, namespace := range client.Namespaces {
+		out = append(out, caller{plan.Caller{Client: o.Path, Namespace: namespace, Labels: labels}, client.ServiceAccount})
+	}
+	return out
+}
+
 func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePort) {
-	from := c.appNode(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+	node := c.appNode(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
 	clusters := c.set.ClientClusters(client)
 	if len(clusters) == 0 && c.canSee("", c.inbound.Path, client.Path) {
 		for _, port := range ports {
-			c.add(callKey{from, c.to, c.set.Host(c.inbound), port.Port}, c.inbound.Path, port.Protocol, "", c.wayFromAddresses(client, port))
+			c.add(callKey{from: node, to: c.to, host: c.set.Host(c.inbound), port: port.Port}, c.inbound.Path, port.Protocol, "", c.wayFromAddresses(client, port))
 		}
 	}
-	for _, cluster := range clusters {
-		if c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
-			continue
-		}
-		r := c.from(cluster)
-		namespace, account := r.Identity(client.Path)
-		id := identity{trustDomain: trustDomain(c.set, cluster), namespace: namespace, account: account}
-		for _, port := range ports {
-			way := c.newWay(r, r.OfClient(client.Path, port), port, cluster, id, client.Path)
-			c.add(callKey{from, c.to, r.Host, port.Port}, c.inbound.Path, port.Protocol, cluster, way)
+	for _, from := range c.callersOf(client) {
+		for _, cluster := range clusters {
+			if c.work <= maxWork && c.canSee(cluster, c.inbound.Path, client.Path) {
+				c.addCaller(node, from, cluster, ports)
+			}
 		}
 	}
+}
+
+// addCaller adds the calls by the global name that a caller of a node makes from a cluster.
+func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []intent.ServicePort) {
+	for _, port := range ports {
+		key := callKey{from: node, identity: from.identityOn(c.set, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
+		c.add(key, c.inbound.Path, port.Protocol, cluster, c.wayOf(from, cluster, port))
+		c.calls[key].caller = from
+	}
+}
+
+// wayOf returns the way of a caller's calls by the global name from a cluster.
+func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.ServicePort) response.Way {
+	r := c.from(cluster)
+	routes := r.OfCaller(from.Caller, port)
+	way := c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Client)
+	if from.Client != "" || mayBePossible(&way) {
+		c.addRawRoutes(&way, r, pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}, r.Host, routes)
+	}
+	return way
+}
+
+func mayBePossible(w *response.Way) bool { return w.Possible || len(w.NotEvaluated) > 0 }
+
+// addRawRoutes names the raw objects that take part when some pods call the service by a host name.
+func (c *serviceCalls) addRawRoutes(way *response.Way, r *plan.CallerRoutes, from pods, host string, routes []plan.CallRoute) {
+	if !r.Service.IsInMesh() {
+		return
+	}
+	namespace := c.set.Namespace(c.inbound.Path)
+	ruleNamespace := func(host string) string {
+		if host == r.OwnHost || from.namespace == "" || plan.ServedPlane(c.set, c.inbound, c.set.Get(from.cluster)).HasZtunnel() {
+			return namespace
+		}
+		return from.namespace
+	}
+	hasRules := len(plan.RoutingRules(c.set, c.set.InboundsOfService(c.inbound))) > 0
+	uses := []hostUse{{host: host, ruleNamespace: ruleNamespace(host), hasOwnRoutes: hasRules && host != r.OwnHost && !from.isGateway}}
+	for _, route := range routes {
+		for _, share := range route.Shares {
+			if !slices.ContainsFunc(uses, func(u hostUse) bool { return u.host == share.Host }) {
+				uses = append(uses, hostUse{host: share.Host, ruleNamespace: ruleNamespace(share.Host), isDestination: true})
+			}
+		}
+	}
+	for _, use := range uses {
+		addUnevaluated(way, c.unevaluatedForHost(from, use)...)
+	}
+	if host == r.OwnHost {
+		addUnevaluated(way, c.unevaluatedGatewayRoutes(from, namespace, r.Service.ServiceName)...)
+	}
+	addUnevaluated(way, c.unevaluatedAtProxy(from, false)...)
 }
 
 // wayFromAddresses returns the way of a client that runs on no cluster. It may run outside the mesh, and be
@@ -58,25 +136,86 @@ func (c *serviceCalls) wayFromAddresses(client *intent.Object, port intent.Servi
 	if len(spec.CIDRs) == 0 || len(spec.Namespaces) > 0 || len(c.servers) == 0 || c.inbound.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual {
 		return response.Way{Problems: []string{"the calling app runs on no cluster"}}
 	}
-	r := c.from(c.servers[0])
-	return c.newWay(r, r.OfOthers(port), port, c.servers[0], identity{}, client.Path)
+	return c.plaintextWay(c.servers[0], port, client.Path)
 }
 
-// addOthers adds the calls of apps that are not declared as clients, if they may call the service.
+// plaintextWay returns the way of calls without a proxy to the pods on a cluster.
+func (c *serviceCalls) plaintextWay(cluster intent.Path, port intent.ServicePort, client intent.Path) response.Way {
+	direct := plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{{cluster}}, TLSMode: intent.TLSNone}}}
+	return c.newWay(c.from(cluster), []plan.CallRoute{direct}, port, cluster, identity{}, client)
+}
+
+// addOthers adds the calls of workloads that are not declared as clients. They call the Kubernetes name
+// where the service runs. Elsewhere they have the global name if they share a namespace with a client.
 func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
-	for _, cluster := range c.servers {
+	servers := slices.DeleteFunc(slices.Clone(c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
+	if len(servers) == 0 {
+		return
+	}
+	node := c.otherNode(response.NodeAnyApp, "any app")
+	for _, cluster := range servers {
 		if c.work > maxWork || !c.canSee(cluster, c.inbound.Path) {
 			continue
 		}
 		r := c.from(cluster)
-		id := identity{trustDomain: trustDomain(c.set, cluster)}
 		for _, port := range ports {
-			if way := c.newWay(r, r.OfOthers(port), port, cluster, id, ""); way.Possible {
-				from := c.otherNode(response.NodeAnyApp, "any app")
-				c.add(callKey{from, c.to, r.OwnHost, port.Port}, c.inbound.Path, port.Protocol, cluster, way)
+			routes := r.OfOthers(port)
+			way := c.newWay(r, routes, port, cluster, caller{}.identityOn(c.set, cluster), "")
+			if mayBePossible(&way) {
+				c.addRawRoutes(&way, r, pods{cluster: cluster}, r.OwnHost, routes)
+			}
+			key := callKey{from: node, to: c.to, host: r.OwnHost, port: port.Port}
+			c.add(key, c.inbound.Path, port.Protocol, cluster, way)
+			if r.Service.HasSidecar() {
+				key.from = c.otherNode(response.NodePlaintext, "callers without a sidecar")
+				c.add(key, c.inbound.Path, port.Protocol, cluster, c.plaintextWay(cluster, port, ""))
 			}
 		}
 	}
+	c.addNeighbors(node, ports)
+}
+
+// addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the
+// service does not run. There are no others in a namespace that is a client as a whole.
+func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
+	var clients []plan.Client
+	var whole []string
+	for o := range c.set.List(intent.KindClient, c.inbound.Path) {
+		if client := plan.NewClient(c.set, o); client.ServiceAccount == "" {
+			whole = append(whole, client.Namespaces...)
+		} else {
+			clients = append(clients, client)
+		}
+	}
+	for _, client := range clients {
+		for _, cluster := range c.set.ClientClusters(c.set.Get(client.Path)) {
+			if _, isServer := slices.BinarySearch(c.servers, cluster); isServer || c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
+				continue
+			}
+			for _, namespace := range client.Namespaces {
+				if !slices.Contains(whole, namespace) {
+					c.addCaller(node, caller{Caller: plan.Caller{Namespace: namespace}}, cluster, ports)
+				}
+			}
+		}
+	}
+}
+
+// mayAdmitOthers reports whether the pods on a cluster may accept calls of others than the declared clients.
+// It saves the evaluation for most services.
+func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
+	if !c.set.RestrictsCallers(c.inbound) {
+		return true
+	}
+	if !c.inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+		return false
+	}
+	for client := range c.set.List(intent.KindClient, c.inbound.Path) {
+		if len(client.Spec.(*intent.ClientSpec).CIDRs) > 0 {
+			return true
+		}
+	}
+	return len(c.rawObjectsOf(c.podsOf(c.inbound, cluster), slices.Concat(policyTypes, proxyTypes)...)) > 0
 }
 
 // addIngress adds the calls that arrive at ingress gateways.
@@ -87,11 +226,16 @@ func (c *serviceCalls) addIngress() {
 		}
 		r := c.from(cluster)
 		for _, in := range r.Ingresses() {
-			id := identity{trustDomain: trustDomain(c.set, cluster), namespace: in.Gateway.Namespace}
-			way := c.newWay(r, r.OfIngress(in.Service), in.Service, cluster, id, "")
+			id := identity{trustDomain: clusterSpec(c.set, cluster).TrustDomain, namespace: in.Gateway.Namespace}
+			routes := r.OfIngress(in.Service)
+			way := c.newWay(r, routes, in.Service, cluster, id, "")
 			way.Gateways = []string{string(intent.Ingress)}
+			c.addRawRoutes(&way, r, gatewayPods(cluster, in.Gateway), in.Host, routes)
+			if way.Possible {
+				addUnevaluated(&way, c.unevaluatedAtGateway(cluster, in.Gateway)...)
+			}
 			from := c.otherNode(response.NodeOutside, "outside the mesh")
-			c.add(callKey{from, c.to, in.Host, in.Port}, c.inbound.Path, in.Service.Protocol, cluster, way)
+			c.add(callKey{from: from, to: c.to, host: in.Host, port: in.Port}, c.inbound.Path, in.Service.Protocol, cluster, way)
 		}
 	}
 }
@@ -105,7 +249,7 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		return response.Way{Problems: r.Problems}
 	}
 	way := response.Way{}
-	leaves, accesses := false, map[intent.Path]response.Access{} // by the cluster of the service
+	leaves, verdicts := false, map[intent.Path]verdict{} // by the cluster of the service
 	for _, route := range routes {
 		out := response.Route{Rule: route.Rule, Redirect: route.IsRedirect}
 		for _, m := range route.Match {
@@ -118,11 +262,15 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 				for _, server := range together {
 					names = append(names, server.ClusterName())
 					leaves = leaves || server != cluster
-					access := c.accessAt(r, server, port, id.over(share.TLSMode), client)
-					if _, isKnown := accesses[server]; !isKnown || share.TLSMode == intent.TLSMutual {
-						accesses[server] = access
+					v := c.verdictAt(r, server, port, id.over(share.TLSMode), client)
+					known, isKnown := verdicts[server]
+					if isKnown && allowsAny(&known.Access) && allowsAny(&v.Access) && !isSameAccess(known.Access, v.Access) {
+						addUnevaluated(&way, response.Unevaluated{Text: "some routes use mutual TLS and others don't, and the service allows them different calls"})
 					}
-					to.Refused = to.Refused && len(access.Allow) == 0
+					if !isKnown || allowsAny(&v.Access) {
+						verdicts[server] = v
+					}
+					to.Refused = to.Refused && !allowsAny(&v.Access)
 				}
 				to.Clusters = append(to.Clusters, names)
 			}
@@ -131,20 +279,33 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		way.Routes = append(way.Routes, out)
 		way.Possible = way.Possible || route.IsRedirect
 	}
-	for _, server := range sortedKeys(accesses) {
-		addAccess(&way, accesses[server], server)
-	}
+	addVerdicts(&way, verdicts)
 	switch {
 	case !leaves:
 	case r.Service.IsInMesh():
 		way.Gateways = []string{string(intent.EastWest)}
+		for _, server := range sortedKeys(verdicts) {
+			if server != cluster && way.Possible {
+				addUnevaluated(&way, c.unevaluatedAtEastWestGateway(server)...)
+			}
+		}
 	default:
 		way.Gateways = []string{string(intent.Ingress)}
 	}
-	finishAccess(&way)
 	return way
 }
 
-func trustDomain(set *state.Set, cluster intent.Path) string {
-	return set.Get(cluster).Spec.(*intent.ClusterSpec).TrustDomain
+// unevaluatedAtEastWestGateway returns the raw objects that may change how a cluster's gateway passes
+// connections to the service. Istio applies no AuthorizationPolicy to these.
+func (c *serviceCalls) unevaluatedAtEastWestGateway(cluster intent.Path) []response.Unevaluated {
+	g := clusterSpec(c.set, cluster).Gateway(intent.EastWest)
+	if g == nil {
+		return nil
+	}
+	p := gatewayPods(cluster, g)
+	return append(c.unevaluatedAtProxy(p, true), c.unevaluatedForHost(p, hostUse{host: c.set.Host(c.inbound), ruleNamespace: g.Namespace, isDestination: true})...)
+}
+
+func clusterSpec(set *state.Set, cluster intent.Path) *intent.ClusterSpec {
+	return set.Get(cluster).Spec.(*intent.ClusterSpec)
 }

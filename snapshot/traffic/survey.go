@@ -10,6 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // ErrTooLarge says that a query concerns more calls than one answer can have.
@@ -26,8 +27,9 @@ type survey struct {
 	calls  map[callKey]*callWays
 	work   int
 
-	policies map[workload][]policy
-	accesses map[accessKey]response.Access
+	raw      map[rawKey][]resource.Config
+	policies map[podsKey][]object
+	verdicts map[verdictKey]verdict
 }
 
 func newSurvey(set *state.Set, canSee func(intent.Path, ...intent.Path) bool) *survey {
@@ -36,7 +38,7 @@ func newSurvey(set *state.Set, canSee func(intent.Path, ...intent.Path) bool) *s
 	}
 	return &survey{
 		set: set, canSee: canSee, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
-		policies: map[workload][]policy{}, accesses: map[accessKey]response.Access{},
+		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{},
 	}
 }
 
@@ -58,6 +60,12 @@ func (s *survey) addUnits(units []intent.Path) error {
 		}
 	}
 	return nil
+}
+
+// isUndeclared reports whether a node stands for callers that no intent names. Their calls are worth
+// mentioning only if they may succeed.
+func isUndeclared(n *response.TrafficNode) bool {
+	return n.Kind == response.NodeAnyApp || n.Kind == response.NodePlaintext
 }
 
 // appNode returns the id of an app's node.
@@ -97,9 +105,7 @@ func (s *survey) addInbound(inbound *intent.Object) {
 	for client := range s.set.List(intent.KindClient, inbound.Path) {
 		c.addClient(client, spec.AllPorts())
 	}
-	if !s.set.RestrictsCallers(inbound) {
-		c.addOthers(spec.AllPorts())
-	}
+	c.addOthers(spec.AllPorts())
 	if spec.ExternalSupport {
 		c.addIngress()
 	}
@@ -108,7 +114,7 @@ func (s *survey) addInbound(inbound *intent.Object) {
 func (s *survey) addOutbound(unit *intent.Object) {
 	spec := unit.Spec.(*intent.OutboundSpec)
 	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(response.NodeHost, spec.ExternalServiceName)
-	key := callKey{from, to, spec.ExternalServiceName, spec.Port}
+	key := callKey{from: from, to: to, host: spec.ExternalServiceName, port: spec.Port}
 	for _, cluster := range s.set.OutboundClusters(unit) {
 		if !s.canSee(cluster, unit.Path) {
 			continue
@@ -118,7 +124,11 @@ func (s *survey) addOutbound(unit *intent.Object) {
 		way := response.Way{Possible: canLeave}
 		if gateway != nil {
 			way.Gateways = []string{string(intent.Egress)}
+			addUnevaluated(&way, s.unevaluatedAtGateway(cluster, gateway)...)
 		}
+		app := pods{cluster: cluster, namespace: s.set.Namespace(unit.Path)}
+		addUnevaluated(&way, s.unevaluatedForHost(app, hostUse{host: spec.ExternalServiceName, ruleNamespace: app.namespace})...)
+		addUnevaluated(&way, s.unevaluatedAtProxy(app, false)...)
 		if !canLeave {
 			way.Problems = []string{"the cluster has no egress gateway that can be used"}
 		}

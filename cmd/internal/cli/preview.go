@@ -13,7 +13,9 @@ import (
 )
 
 // trafficSigns mark the effects on calls.
-var trafficSigns = map[response.CallEffect]string{response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~"}
+var trafficSigns = map[response.CallEffect]string{
+	response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~", response.StaysPossible: "=", response.NotEvaluated: "?",
+}
 
 // PrintPreview prints the server's answer to a dry run.
 func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
@@ -38,11 +40,14 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 
 // PrintEffects prints the changes of calls and of the objects of each cluster.
 func PrintEffects(out io.Writer, p *response.Preview) error {
-	if len(p.Traffic) > 0 {
+	if len(p.Traffic)+len(p.Drains) > 0 {
 		fmt.Fprintln(out, "calls")
 	}
 	for _, c := range p.Traffic {
 		fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
+	}
+	for _, d := range p.Drains {
+		fmt.Fprintf(out, "  ! %s\n", d.Text)
 	}
 	for _, c := range p.Clusters {
 		fmt.Fprintf(out, "cluster %s\n", c.Cluster)

@@ -49,7 +49,7 @@ function place(nodes, arrows, layout) {
 
 function drawNode({ node, x, y, height }) {
   const below = node.kind === 'app' ? (node.clusters?.length === 1 ? node.clusters[0] : `${node.clusters?.length ?? 0} clusters`)
-    : { anyApp: 'not declared as clients', outside: 'outside the mesh', host: 'outside the mesh' }[node.kind];
+    : { anyApp: 'not declared as clients', plaintext: 'without an identity', outside: 'outside the mesh', host: 'outside the mesh' }[node.kind];
   return svg('g', { class: `node ${node.kind}`, transform: `translate(${x} ${y})`, 'data-id': node.id },
     svg('title', {}, [node.name, ...(node.clusters ?? [])].join('\n')),
     svg('rect', { width: boxWidth, height, rx: 10 }),
@@ -59,6 +59,7 @@ function drawNode({ node, x, y, height }) {
 
 /** The text on an arrow: the allowed calls, and their security. */
 function describe(calls) {
+  if (calls.some(({ ways }) => ways.some(({ notEvaluated }) => notEvaluated))) return ['not evaluated', ''];
   const way = calls[0].ways[0];
   const [first, ...others] = way.possible ? way.summary : ['calls fail', ...(way.problems ?? [])];
   const hasMore = calls.length > 1 || calls[0].ways.length > 1;

@@ -4,9 +4,10 @@ import { count, fill, h, icon } from './dom.js';
 import { toYAML } from './yaml.js';
 
 const looks = { possible: ['InSync', 'check'], impossible: ['Rejected', 'cross'], different: ['Pending', 'dot'] };
+const lookOf = (effect) => looks[effect] ?? ['Pending', 'warning'];
 
-/** Lists calls that are possible, impossible or different. */
-export const callList = (calls) => calls.length > 0 && h('ul.traffic', calls.map(({ effect, text }) => h(`li.${looks[effect][0]}`, icon(looks[effect][1]), h('span', text))));
+/** Lists calls that are possible, impossible or different. Any other effect is shown as a warning. */
+export const callList = (calls) => calls.length > 0 && h('ul.traffic', calls.map(({ effect, text }) => h(`li.${lookOf(effect)[0]}`, icon(lookOf(effect)[1]), h('span', text))));
 
 export const warningList = (warnings) => warnings.map((warning) => h('p.notice.warned', icon('warning'), h('span', warning)));
 
@@ -16,7 +17,7 @@ export function describePlan(preview, path) {
   const { clusters } = preview;
   return [
     deleted.length > 0 && h('p', `${count(deleted.length, 'object')} below it ${deleted.length === 1 ? 'is' : 'are'} deleted, too.`),
-    callList(preview.traffic),
+    callList([...preview.traffic, ...(preview.drains ?? [])]),
     h('p', clusters.length ? `${count(clusters.length, 'cluster')} ${clusters.length === 1 ? 'gets' : 'get'} another configuration:` : 'No cluster gets another configuration.'),
     clusters.slice(0, 50).map(clusterPlan),
     clusters.length > 50 && h('p.faint', `and ${count(clusters.length - 50)} others`),

@@ -6,11 +6,16 @@ import { fleet, onFleetChange } from './fleetstate.js';
 import { drawGraph } from './graph.js';
 import { describePath, intentLink } from './intents.js';
 
+function lookOf({ possible, notEvaluated }) {
+  if (notEvaluated) return ['Pending', 'warning', ' may call '];
+  return possible ? ['InSync', 'check', ' calls '] : ['Rejected', 'cross', ' can\'t call '];
+}
+
 function callItem(call, names) {
-  return call.ways.map((way) => h(`li.${way.possible ? 'InSync' : 'Rejected'}`, icon(way.possible ? 'check' : 'cross'), h('div',
-    h('p', h('b', names.get(call.from)), way.possible ? ' calls ' : ' can\'t call ', h('b', `${call.host}:${call.port}`)),
+  return call.ways.map((way) => h(`li.${lookOf(way)[0]}`, icon(lookOf(way)[1]), h('div',
+    h('p', h('b', names.get(call.from)), lookOf(way)[2], h('b', `${call.host}:${call.port}`)),
     h('p.faint', [...way.summary, ...(way.problems ?? [])].join(', ')),
-    h('p.faint', `From ${way.clusters.length > 3 ? count(way.clusters.length, 'cluster') : way.clusters.join(', ')}. `, intentLink(call.intent)))));
+    h('p.faint', `From ${way.clusters.length > 3 ? count(way.clusters.length, 'cluster') : way.clusters.join(', ')}${call.identity ? ` as ${call.identity}` : ''}. `, intentLink(call.intent)))));
 }
 
 export async function render({ main, query, signal }) {

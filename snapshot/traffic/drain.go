@@ -1,0 +1,85 @@
+package traffic
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// drainTime is how long a sidecar keeps the connections of a filter chain that it has replaced, unless
+// the mesh sets another drainDuration.
+const drainTime = "45 s"
+
+// Drains returns the services whose open connections end after the changes between two Sets. A sidecar
+// has its policies, and its routes for TCP, in the filter chains of listeners. Envoy ends the connections
+// of a chain that changes, whoever the caller is.
+func Drains(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) (out []response.Drain) {
+	before, after := newSurvey(old, canSee), newSurvey(next, canSee)
+	for _, path := range changedUnits(old, next, changes) {
+		was, is := old.Get(path), next.Get(path)
+		if path.Kind() != intent.KindInbound || was == nil && is == nil {
+			continue
+		}
+		s, inbound := after, is
+		if is == nil {
+			s, inbound = before, was
+		}
+		if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+			continue
+		}
+		var servers, drained []string
+		for _, cluster := range s.set.ServerClusters(inbound) {
+			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.Spec.(*intent.InboundSpec).App, old.Get(cluster))
+			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) ||
+				!s.set.DataPlane(path.Group(), inbound.Spec.(*intent.InboundSpec).App, s.set.Get(cluster)).HasSidecars() {
+				continue
+			}
+			servers = append(servers, cluster.ClusterName())
+			if p := s.podsOf(inbound, cluster); !slices.Equal(before.listenerConfig(p), after.listenerConfig(p)) {
+				drained = append(drained, cluster.ClusterName())
+			}
+		}
+		add := func(clusters []string, format string) {
+			d := response.Drain{Intent: path, Host: s.set.Host(inbound), Clusters: clusters}
+			d.Text = fmt.Sprintf(format, d.Host, listClusters(clusters, ""), drainTime)
+			if len(clusters) > 0 && !slices.ContainsFunc(out, func(other response.Drain) bool { return other.Text == d.Text }) {
+				out = append(out, d)
+			}
+		}
+		add(drained, "open connections to %s on %s end within %s, because the policies of its pods change")
+		if was != nil && is != nil && !reflect.DeepEqual(plan.ConnectionSplit(old, was), plan.ConnectionSplit(next, is)) {
+			add(servers, "open TCP connections to %s on %s end within %s, because their routes change")
+		}
+	}
+	return out
+}
+
+// listenerConfig returns the objects that are part of the inbound listener of some pods, in a form
+// that differs if the listener does.
+func (s *survey) listenerConfig(p pods) (out []string) {
+	policies := s.policiesOf(p)
+	for _, o := range slices.Concat(policies, s.rawObjectsOf(p, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension)) {
+		switch {
+		case hasTargets(o), o.Type.ID == resource.PeerAuthentication:
+		case o.Type.ID == resource.AuthorizationPolicy: // Envoy gets its name, too
+			out = append(out, fmt.Sprint(o.Namespace, "/", o.Name, isDryRun(o), resource.MustMarshal(o.Spec)))
+		default:
+			out = append(out, resource.MustMarshal(o.Spec))
+		}
+	}
+	root, authentications := plan.RootNamespace(clusterSpec(s.set, p.cluster)), ofType(policies, resource.PeerAuthentication)
+	general, _ := tlsModeAt(authentications, root, 0)
+	for _, port := range portsWithOwnMode(authentications) {
+		if mode, _ := tlsModeAt(authentications, root, port); mode != general {
+			out = append(out, fmt.Sprint(port, mode))
+		}
+	}
+	return sorted.Unique(append(out, general.String()))
+}

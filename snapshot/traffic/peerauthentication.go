@@ -1,0 +1,61 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+
+	security "istio.io/api/security/v1beta1"
+)
+
+// tlsMode says whether pods require, accept or refuse mutual TLS at a port.
+type tlsMode = security.PeerAuthentication_MutualTLS_Mode
+
+const (
+	modeStrict     = security.PeerAuthentication_MutualTLS_STRICT
+	modePermissive = security.PeerAuthentication_MutualTLS_PERMISSIVE
+)
+
+// tlsModeAt returns the mode at a port of the pods to which some PeerAuthentications apply, and the one
+// that decides it, if any. As in Istio, the oldest policy of the mesh, of the namespace and of the
+// workload count, and the narrowest of them that sets a mode decides.
+func tlsModeAt(policies []object, rootNamespace string, port int) (mode tlsMode, decidedBy object) {
+	var mesh, namespace, workload []object
+	for _, o := range policies {
+		switch hasSelector, isInRoot := len(selectorOf(o)) > 0, o.Namespace == rootNamespace; {
+		case hasSelector && isInRoot: // Istio ignores it
+		case hasSelector:
+			workload = append(workload, o)
+		case isInRoot:
+			mesh = append(mesh, o)
+		default:
+			namespace = append(namespace, o)
+		}
+	}
+	for _, level := range [][]object{workload, namespace, mesh} {
+		if len(level) == 0 {
+			continue
+		}
+		oldest := slices.MinFunc(level, func(a, b object) int { return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.Name, b.Name)) })
+		spec := oldest.Spec.(*security.PeerAuthentication)
+		if mode = cmp.Or(spec.GetPortLevelMtls()[uint32(port)].GetMode(), spec.GetMtls().GetMode()); mode != security.PeerAuthentication_MutualTLS_UNSET {
+			return mode, cmp.Or(decidedBy, oldest)
+		}
+		decidedBy = cmp.Or(decidedBy, oldest) // it hides the younger ones, and inherits the mode
+	}
+	return modePermissive, decidedBy
+}
+
+// acceptsConnection reports whether pods in a mode accept a connection with or without mutual TLS.
+func acceptsConnection(mode tlsMode, isMutual bool) bool {
+	return mode == modePermissive || isMutual == (mode == modeStrict)
+}
+
+// portsWithOwnMode lists the ports for which some PeerAuthentications have exceptions, in no order.
+func portsWithOwnMode(policies []object) (out []int) {
+	for _, o := range policies {
+		for port := range o.Spec.(*security.PeerAuthentication).GetPortLevelMtls() {
+			out = append(out, int(port))
+		}
+	}
+	return out
+}

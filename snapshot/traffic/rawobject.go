@@ -1,0 +1,166 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+
+	networking "istio.io/api/networking/v1alpha3"
+	apitype "istio.io/api/type/v1beta1"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/internal/ambient"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// An object is one that a cluster gets.
+type object struct {
+	*resource.Config
+	unit     intent.Path // the Istio resource or generator result of a raw object; "" for a generated one
+	isHidden bool        // the reader may not know its name
+	doubt    string      // why it may not apply to the pods in question; "" if it does
+}
+
+func (o object) isRaw() bool { return o.unit != "" }
+
+// title names the object for the reader.
+func (o object) title() string {
+	if o.isHidden {
+		return "another tenant's " + o.Type.Kind
+	}
+	return o.Type.Kind + " " + o.Namespace + "/" + o.Name
+}
+
+// unevaluated says that the object has an effect that is not known, such as "routes the calls".
+func (o object) unevaluated(effect string) response.Unevaluated {
+	u := response.Unevaluated{Text: o.title() + " " + effect}
+	if !o.isHidden {
+		u.Intent = o.unit
+	}
+	return u
+}
+
+// rawKey identifies the objects of a unit. Those of all clusters with one domain are the same.
+type rawKey struct {
+	unit          intent.Path
+	clusterDomain string
+}
+
+// rawObjects returns the objects that a cluster gets from some Istio resources and from all generators.
+func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (out []object) {
+	record := s.set.Get(cluster)
+	for _, unit := range slices.AppendSeq(resources, s.set.GeneratorResults(cluster)) {
+		if !plan.Concerns(s.set, unit, record) {
+			continue
+		}
+		key := rawKey{unit.Path, record.Spec.(*intent.ClusterSpec).ClusterDomain}
+		configs, isKnown := s.raw[key]
+		if !isKnown {
+			configs, _ = generate.Configs(plan.Build(s.set, unit, record))
+			s.raw[key] = configs
+		}
+		for i := range configs {
+			out = append(out, object{Config: &configs[i], unit: unit.Path, isHidden: !s.canSee(cluster, configs[i].Origins...)})
+		}
+	}
+	return out
+}
+
+// rawObjectsIn returns the raw objects of some types that a cluster gets in some namespaces.
+func (s *survey) rawObjectsIn(cluster intent.Path, namespaces []string, types ...resource.TypeID) []object {
+	if s.set.Len(intent.KindIstioResource)+s.set.Len(intent.KindGeneratorResult) == 0 {
+		return nil
+	}
+	var resources []*intent.Object
+	for _, namespace := range sorted.Unique(namespaces) {
+		for _, id := range types {
+			resources = slices.AppendSeq(resources, s.set.ResourcesIn(resource.Types[id].Group, resource.Types[id].Kind, namespace))
+		}
+	}
+	return slices.DeleteFunc(s.rawObjects(cluster, resources), func(o object) bool {
+		return !slices.Contains(types, o.Type.ID) || !slices.Contains(namespaces, o.Namespace)
+	})
+}
+
+// pods are the workloads of an app or a gateway on one cluster, as far as the intents describe them.
+type pods struct {
+	cluster   intent.Path
+	namespace string            // "" if it may be any
+	labels    map[string]string // they may have more
+	isGateway bool
+	isTarget  bool // objects with targetRefs may apply to their calls
+}
+
+func gatewayPods(cluster intent.Path, g *intent.Gateway) pods {
+	return pods{cluster: cluster, namespace: g.Namespace, labels: g.Selector, isGateway: true}
+}
+
+// rawObjectsOf returns the raw objects of some types that apply to pods, or may. They are in the
+// namespace of the pods or in the root namespace.
+func (s *survey) rawObjectsOf(p pods, types ...resource.TypeID) (out []object) {
+	record := clusterSpec(s.set, p.cluster)
+	for _, o := range s.rawObjectsIn(p.cluster, []string{p.namespace, plan.RootNamespace(record)}, types...) {
+		if isSelected, doubt := p.isSelectedBy(o, record); isSelected {
+			o.doubt = doubt
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// isSelectedBy reports whether an object may apply to the pods, and why that is not certain.
+func (p pods) isSelectedBy(o object, cluster *intent.ClusterSpec) (isSelected bool, doubt string) {
+	if hasTargets(o) {
+		return p.isTarget, "may apply at the waypoint"
+	}
+	selector := selectorOf(o)
+	for _, key := range sortedKeys(selector) {
+		if value, isKnown := p.labels[key]; !isKnown {
+			doubt = "applies to pods with a label that no intent states"
+		} else if value != selector[key] {
+			return false, ""
+		}
+	}
+	selectsGateway := func(g intent.Gateway) bool {
+		return len(g.Selector) > 0 && !slices.ContainsFunc(sortedKeys(g.Selector), func(key string) bool { return selector[key] != g.Selector[key] })
+	}
+	if doubt != "" && !p.isGateway && slices.ContainsFunc(cluster.Gateways, selectsGateway) {
+		return false, ""
+	}
+	revision := ""
+	if cluster.Istio != nil {
+		revision = cluster.Istio.Revision
+	}
+	if chosen := o.Labels[resource.RevisionLabel]; chosen != "" && chosen != cmp.Or(revision, "default") {
+		doubt = "is for another revision of Istio than the cluster's record names"
+	}
+	return true, doubt
+}
+
+// hasTargets reports whether an object applies to the waypoints or gateways that it names, and not to pods.
+func hasTargets(o object) bool {
+	single, ok := o.Spec.(interface {
+		GetTargetRef() *apitype.PolicyTargetReference
+	})
+	return len(ambient.Targets(o.Spec)) > 0 || ok && single.GetTargetRef() != nil
+}
+
+// selectorOf returns the labels of the pods that an object is for. It is empty for all pods.
+func selectorOf(o object) map[string]string {
+	switch spec := o.Spec.(type) {
+	case interface {
+		GetSelector() *apitype.WorkloadSelector
+	}:
+		return spec.GetSelector().GetMatchLabels()
+	case interface {
+		GetWorkloadSelector() *networking.WorkloadSelector
+	}:
+		return spec.GetWorkloadSelector().GetLabels()
+	case *networking.DestinationRule:
+		return spec.GetWorkloadSelector().GetMatchLabels()
+	}
+	return nil
+}

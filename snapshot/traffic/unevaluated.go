@@ -1,0 +1,115 @@
+package traffic
+
+import (
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/types/known/structpb"
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// proxyTypes are the types of objects that can change anything in the proxies that they select.
+var proxyTypes = []resource.TypeID{resource.Sidecar, resource.EnvoyFilter, resource.WasmPlugin, resource.TrafficExtension}
+
+// gatewayRouteTypes are the routes of the Gateway API, which may have a Service as their parent.
+var gatewayRouteTypes = []resource.TypeID{resource.HTTPRoute, resource.GRPCRoute, resource.TLSRoute, resource.TCPRoute}
+
+// addUnevaluated adds objects to those that a way does not evaluate, each once.
+func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
+	for _, u := range all {
+		if !slices.Contains(w.NotEvaluated, u) {
+			w.NotEvaluated = append(w.NotEvaluated, u)
+		}
+	}
+}
+
+// unevaluatedAtProxy returns the raw objects that change the proxies of some pods in unknown ways. A
+// Sidecar counts for calls to the pods only if it has ingress listeners, and never for a gateway.
+func (s *survey) unevaluatedAtProxy(p pods, isCalled bool) (out []response.Unevaluated) {
+	for _, o := range s.rawObjectsOf(p, proxyTypes...) {
+		if sidecar, ok := o.Spec.(*networking.Sidecar); !ok || !p.isGateway && (!isCalled || len(sidecar.Ingress) > 0) {
+			out = append(out, o.unevaluated("changes a proxy that the calls pass"))
+		}
+	}
+	return out
+}
+
+// unevaluatedAtGateway returns the raw objects that may judge or change calls at an ingress or egress gateway.
+func (s *survey) unevaluatedAtGateway(cluster intent.Path, g *intent.Gateway) []response.Unevaluated {
+	p := gatewayPods(cluster, g)
+	out := s.unevaluatedAtProxy(p, true)
+	for _, o := range s.rawObjectsOf(p, resource.AuthorizationPolicy) {
+		out = append(out, o.unevaluated("may refuse the calls at the gateway"))
+	}
+	return out
+}
+
+// A hostUse describes the generated objects that a proxy has for a host. They decide which raw
+// objects for the host have an effect.
+type hostUse struct {
+	host string
+	// ruleNamespace has the generated DestinationRule. istiod looks in the proxy's namespace first,
+	// where a wildcard is enough, and then in that of the service.
+	ruleNamespace string
+	// hasOwnRoutes says that the proxy's namespace has a private VirtualService, which precedes
+	// those of other namespaces and those for wildcards.
+	hasOwnRoutes bool
+	// isDestination says that calls are routed to the host, so that its own routes don't count.
+	isDestination bool
+}
+
+// unevaluatedForHost returns the raw objects that take part when some pods call a host.
+func (s *survey) unevaluatedForHost(from pods, use hostUse) (out []response.Unevaluated) {
+	for _, o := range s.rawObjects(from.cluster, s.set.ResourcesNaming(use.host)) {
+		isOwn := from.namespace == "" || o.Namespace == from.namespace
+		isVisible := func(exportTo []string) bool {
+			namespaces := resource.VisibleNamespaces(o.Namespace, exportTo)
+			return from.namespace == "" || slices.Contains(namespaces, "*") || slices.Contains(namespaces, from.namespace)
+		}
+		switch spec := o.Spec.(type) {
+		case *networking.DestinationRule:
+			isSelected, _ := from.isSelectedBy(o, clusterSpec(s.set, from.cluster))
+			competes := o.Namespace == use.ruleNamespace
+			if isSelected && isVisible(spec.ExportTo) && (competes && spec.Host == use.host || isOwn && !competes && matchesHost(use.host, spec.Host)) {
+				out = append(out, o.unevaluated("may replace the generated rule for "+use.host))
+			}
+		case *networking.VirtualService:
+			isForMesh := len(spec.Gateways) == 0 || slices.Contains(spec.Gateways, "mesh")
+			isForGateway := slices.ContainsFunc(spec.Gateways, func(name string) bool { return name != "mesh" })
+			isOverridden := use.isDestination || use.hasOwnRoutes && (!isOwn || !slices.Contains(spec.Hosts, use.host))
+			if (from.isGateway && isForGateway || !from.isGateway && isForMesh) && isVisible(spec.ExportTo) && !isOverridden && matchesHost(use.host, spec.Hosts...) {
+				out = append(out, o.unevaluated("routes calls to "+use.host))
+			}
+		case *networking.ServiceEntry:
+			if isVisible(spec.ExportTo) && slices.Contains(spec.Hosts, use.host) {
+				out = append(out, o.unevaluated("has endpoints for "+use.host))
+			}
+		}
+	}
+	return out
+}
+
+// matchesHost reports whether a host matches one of Istio's host names, which may begin with *.
+func matchesHost(host string, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		suffix, isWildcard := strings.CutPrefix(name, "*")
+		return name == host || isWildcard && strings.HasSuffix(host, suffix)
+	})
+}
+
+// unevaluatedGatewayRoutes returns the raw routes of the Gateway API that are attached to a Service and
+// apply to calls from some pods.
+func (s *survey) unevaluatedGatewayRoutes(from pods, namespace, service string) (out []response.Unevaluated) {
+	for _, o := range s.rawObjectsIn(from.cluster, []string{from.namespace, namespace}, gatewayRouteTypes...) {
+		for _, parent := range o.Spec.(*structpb.Struct).GetFields()["spec"].GetStructValue().GetFields()["parentRefs"].GetListValue().GetValues() {
+			if ref := parent.GetStructValue().GetFields(); ref["kind"].GetStringValue() == "Service" && ref["name"].GetStringValue() == service {
+				out = append(out, o.unevaluated("routes calls to Service "+service))
+			}
+		}
+	}
+	return out
+}
