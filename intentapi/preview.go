@@ -21,6 +21,7 @@ func (r *request) previewChanges(old, next *state.Set, changes []state.Change, c
 		out.Warnings = append(out.Warnings, "the preview lacks the effects on calls: "+err.Error())
 	}
 	out.Drains = traffic.Drains(old, next, changes, canSee)
+	out.Notes = traffic.Notes(old, next, changes, canSee)
 	for _, c := range changes {
 		o := response.ObjectChange{Path: c.Path, Effect: c.Effect(), Before: objectBody(c.Old), After: objectBody(c.New)}
 		if r.canExport(c.Path) {

@@ -15,6 +15,7 @@ type Preview struct {
 	Objects  []ObjectChange  `json:"objects"`
 	Traffic  []CallChange    `json:"traffic"`
 	Drains   []Drain         `json:"drains,omitempty"`
+	Notes    []string        `json:"notes,omitempty"` // effects that belong to no declared call
 	Steps    []waves.Step    `json:"steps,omitempty"` // of a rollout
 }
 

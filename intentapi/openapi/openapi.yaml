@@ -2098,6 +2098,7 @@ components:
           type: array
           description: 'The effects of the write on calls. It is empty if nobody calls differently.'
           items: { $ref: '#/components/schemas/TrafficChange' }
+        notes: { $ref: '#/components/schemas/Strings', description: 'The effects that belong to no declared call: other ports of the pods that close or open, and services whose identity other clusters do not check.' }
         drains:
           type: array
           description: 'The services whose open connections end, because proxies replace their listeners.'

@@ -40,11 +40,14 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 
 // PrintEffects prints the changes of calls and of the objects of each cluster.
 func PrintEffects(out io.Writer, p *response.Preview) error {
-	if len(p.Traffic)+len(p.Drains) > 0 {
+	if len(p.Traffic)+len(p.Drains)+len(p.Notes) > 0 {
 		fmt.Fprintln(out, "calls")
 	}
 	for _, c := range p.Traffic {
 		fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
+	}
+	for _, note := range p.Notes {
+		fmt.Fprintf(out, "  ! %s\n", note)
 	}
 	for _, d := range p.Drains {
 		fmt.Fprintf(out, "  ! %s\n", d.Text)

@@ -17,7 +17,7 @@ export function describePlan(preview, path) {
   const { clusters } = preview;
   return [
     deleted.length > 0 && h('p', `${count(deleted.length, 'object')} below it ${deleted.length === 1 ? 'is' : 'are'} deleted, too.`),
-    callList([...preview.traffic, ...(preview.drains ?? [])]),
+    callList([...preview.traffic, ...(preview.notes ?? []).map((text) => ({ text })), ...(preview.drains ?? [])]),
     h('p', clusters.length ? `${count(clusters.length, 'cluster')} ${clusters.length === 1 ? 'gets' : 'get'} another configuration:` : 'No cluster gets another configuration.'),
     clusters.slice(0, 50).map(clusterPlan),
     clusters.length > 50 && h('p.faint', `and ${count(clusters.length - 50)} others`),

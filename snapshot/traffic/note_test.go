@@ -1,0 +1,44 @@
+package traffic
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestNotes makes one write after the other for a service on one cluster, with a client on another.
+func TestNotes(t *testing.T) {
+	m, path := fleettest.Clusters(t, 2), fleettest.InboundPath(0, 0)
+	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
+	inbound := func(openPorts ...int) intent.Op {
+		spec := fleettest.InboundSpec(0)
+		spec.OpenPorts = openPorts
+		return fleettest.PutOp(t, path, spec)
+	}
+	named := fleettest.GroupSpec("shop", 0, 1)
+	named.ServiceAccounts = map[string]string{fleettest.InboundSpec(0).App: "server"}
+	for i, step := range []struct {
+		op   intent.Op
+		want []string
+	}{
+		{inbound(), []string{"on edge/c0 are closed to callers without a sidecar"}},
+		{inbound(9090), []string{"on edge/c0 is open to every caller"}},
+		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as", "closed to every caller that no intent admits"}},
+		{fleettest.PutOp(t, path.Group(), named), nil},
+		{inbound(), []string{"is no longer open to every caller"}},
+		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as"}},
+	} {
+		old, next, changes := m.MustChange(t, step.op)
+		got := Notes(old, next, changes, nil)
+		if len(got) != len(step.want) {
+			t.Fatalf("write %d has the notes %q, want %q", i, got, step.want)
+		}
+		for j, want := range step.want {
+			if !strings.Contains(got[j], want) {
+				t.Errorf("write %d has the note %q, want %q", i, got[j], want)
+			}
+		}
+	}
+}
