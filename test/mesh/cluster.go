@@ -141,7 +141,7 @@ spec:
   authorities: [%[1]s.edge.example]
   gateways:
     - { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] }
-    - { name: istio-ingressgateway, role: ingress, addresses: [%s] }
+    - { name: istio-ingressgateway, role: ingress, addresses: [%s], tcpPorts: [{ port: 7432, targetPort: 17432 }] }
     - { name: istio-egressgateway, role: egress }
 `, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP)
 }

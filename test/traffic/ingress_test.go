@@ -1,0 +1,198 @@
+package traffic
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"os/exec"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/test/mesh"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+// ingressSite is a pod whose ports are services of their own, and the ingress gateway before it.
+type ingressSite struct {
+	mesh    *mesh.Mesh
+	cluster *mesh.Cluster
+	pod     *mesh.Pod
+	ca      *accesstest.Authority
+}
+
+func newIngressSite(t *testing.T, ports ...int) *ingressSite {
+	t.Helper()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	a.Gateway(t, "ingress")
+	m.Apply(t, groupDoc("", "site a"))
+	return &ingressSite{m, a, a.Pod(t, mesh.PodConfig{App: "site", Ports: ports}), accesstest.NewAuthority(t)}
+}
+
+// expose creates the Service for a port of the pod, and returns its inbound intent.
+func (s *ingressSite) expose(t *testing.T, service, protocol string, port int, host, fields string) string {
+	t.Helper()
+	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: "${NS}"}, spec: {selector: {app: site}, ports: [{name: %s, port: %d}]}}`,
+		service, strings.ToLower(protocol), port))
+	return inboundDoc(service, "site", fmt.Sprintf(`port: %d, targetPort: %[1]d, protocol: %s, externalSupport: true, externalName: "%s.${NS}.example", %s`, port, protocol, host, fields))
+}
+
+// applyWithSecrets applies intents, and then the Secrets of the cluster's bundle.
+func (s *ingressSite) applyWithSecrets(t *testing.T, intents string) {
+	t.Helper()
+	s.mesh.Apply(t, intents)
+	bundle, err := exec.Command(meshwright.Binary(t), "bundle", "edge/a", "--kinds", "Secret", "-o", "yaml", "--server", s.mesh.Hub.URL()).Output()
+	if err != nil {
+		t.Fatalf("meshwright bundle: %v", err)
+	}
+	s.cluster.Apply(t, string(bundle))
+}
+
+// certificateFields returns the fields of externalCerts with a new certificate for some hosts.
+func (s *ingressSite) certificateFields(t *testing.T, hosts string) string {
+	t.Helper()
+	certificate, key := s.ca.ServerFiles(strings.Fields(mesh.Expand(t, hosts))...)
+	return fmt.Sprintf("serviceCertificate: %s, servicePrivateKey: %s", fileAsBase64(t, certificate), fileAsBase64(t, key))
+}
+
+func fileAsBase64(t *testing.T, file string) string {
+	t.Helper()
+	return base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, file)))
+}
+
+// caller returns a client on a new machine outside the mesh, for which every name leads to the gateway.
+func (s *ingressSite) caller(t *testing.T) (client *http.Client, ip string) {
+	t.Helper()
+	machine := s.mesh.Outside(t, "")
+	client = machine.Client()
+	transport := client.Transport.(*http.Transport)
+	transport.TLSClientConfig = &tls.Config{RootCAs: s.ca.Pool}
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		_, port, _ := strings.Cut(address, ":")
+		return machine.Dial(ctx, network, s.cluster.IngressIP+":"+port)
+	}
+	return client, machine.IP
+}
+
+// expectAtIngress waits until a GET has a status and, unless port is 0, is answered by that port of the pod.
+func expectAtIngress(t *testing.T, client *http.Client, status, port int, url string, headers ...string) (last mesh.Response) {
+	t.Helper()
+	for i := range headers {
+		headers[i] = mesh.Expand(t, headers[i])
+	}
+	mesh.Await(t, fmt.Sprintf("%s %q to get %d from port %d", url, headers, status, port), func() error {
+		if last = mesh.Call(client, "GET", mesh.Expand(t, url), headers...); last.Status != status || last.Echo.Port != port {
+			return fmt.Errorf("it gets %v, port %d", last, last.Echo.Port)
+		}
+		return nil
+	})
+	return last
+}
+
+// TestIngressHosts has a shop whose hosts share a certificate: one is divided by path, and one is a wildcard.
+func TestIngressHosts(t *testing.T) {
+	t.Parallel()
+	s := newIngressSite(t, 8001, 8002, 8003, 8004, 8005)
+	certs := "httpsRedirect: true, externalCerts: {" + s.certificateFields(t, "*.${NS}.example *.stores.${NS}.example") + "}"
+	s.applyWithSecrets(t, s.expose(t, "pages", "HTTP", 8001, "www", "external: {"+certs+"}")+
+		routingRuleDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], timeout: 9s")+
+		s.expose(t, "search", "HTTP", 8002, "www", "external: {pathPrefix: /search, "+certs+"}")+
+		s.expose(t, "api", "HTTP", 8003, "api", "external: {"+certs+"}")+
+		s.expose(t, "stores", "HTTP", 8004, "*.stores", "external: {"+certs+"}")+
+		s.expose(t, "vienna", "HTTP", 8005, "vienna.stores", "external: {"+certs+"}"))
+	client, _ := s.caller(t)
+	for url, port := range map[string]int{
+		"www.${NS}.example/": 8001, "www.${NS}.example/searching": 8001, "www.${NS}.example/search": 8002, "www.${NS}.example/search?q=a": 8002,
+		"www.${NS}.example/search/a": 8002, "api.${NS}.example/search": 8003, "oslo.stores.${NS}.example/": 8004, "vienna.stores.${NS}.example/": 8005,
+	} {
+		expectAtIngress(t, client, http.StatusOK, port, "https://"+url, "x-beta: 1")
+		got := expectAtIngress(t, client, http.StatusMovedPermanently, 0, "http://"+url).Header.Get("Location")
+		if want := mesh.Expand(t, "https://"+url); got != want {
+			t.Errorf("the redirect leads to %s, want %s", got, want)
+		}
+	}
+	expectAtIngress(t, client, http.StatusNotFound, 0, "http://other.${NS}.example/")
+
+	// Other tests change the gateway's listener, which ends its connections, so this may take several attempts.
+	transport := client.Transport.(*http.Transport)
+	mesh.Await(t, "one HTTP/2 connection to serve all hosts", func() error {
+		var dials atomic.Int64
+		reusing := &http.Client{Timeout: client.Timeout, Transport: &http.Transport{
+			ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{RootCAs: s.ca.Pool},
+			DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+				dials.Add(1)
+				return transport.DialContext(ctx, network, address)
+			},
+		}}
+		defer reusing.CloseIdleConnections()
+		for host, port := range map[string]int{"www": 8001, "api": 8003, "oslo.stores": 8004, "vienna.stores": 8005} {
+			got := mesh.Call(reusing, "GET", mesh.Expand(t, "https://www.${NS}.example/"), mesh.Expand(t, "Host: "+host+".${NS}.example"))
+			if got.Echo.Port != port || dials.Load() != 1 {
+				return fmt.Errorf("%s gets %v, port %d, on connection %d", host, got, got.Echo.Port, dials.Load())
+			}
+		}
+		return nil
+	})
+}
+
+func outsideClientDoc(service, name, cidr string) string {
+	return intentDoc(inboundPath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [%s]", name, cidr))
+}
+
+// TestIngressClients limits the callers outside the mesh by their addresses and by tokens.
+func TestIngressClients(t *testing.T) {
+	t.Parallel()
+	const url = "http://api.${NS}.example/"
+	s, issuer := newIngressSite(t, 8001), accesstest.NewIssuer(t)
+	office, officeIP := s.caller(t)
+	stranger, _ := s.caller(t)
+	key := issuer.Key()
+	keys, err := json.Marshal(map[string]any{"keys": []any{key.Public()}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	token, inside := "Authorization: Bearer "+issuer.Token("ann"), mesh.Expand(t, "http://api.${NS}.svc.cluster.local:8001/")
+
+	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)))
+	expectAtIngress(t, stranger, http.StatusForbidden, 0, url)
+	expectAtIngress(t, stranger, http.StatusOK, 8001, url, token)
+	s.pod.Expect(t, http.StatusOK, "GET", inside)
+
+	s.mesh.Apply(t, outsideClientDoc("api", "office", officeIP+"/32"))
+	expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token)
+	expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token, "X-Forwarded-For: "+officeIP)
+	expectAtIngress(t, office, http.StatusOK, 8001, url, token)
+	expectAtIngress(t, office, http.StatusForbidden, 0, url)
+
+	s.mesh.Apply(t, outsideClientDoc("api", "public", "0.0.0.0/0")+
+		accessPointDoc("api", "public", "health", "action: ALLOW, url: [/health], access: [GET]")+
+		accessPointDoc("api", "public", "users", fmt.Sprintf("action: ALLOW, url: ['*'], access: ['*'], users: [{issuer: %q}]", issuer.URL))+
+		accessPointDoc("api", "office", "no-shop", "action: DENY, url: [/shop], access: ['*']"))
+	expectAtIngress(t, stranger, http.StatusOK, 8001, url+"health")
+	expectAtIngress(t, stranger, http.StatusForbidden, 0, url+"shop")
+	expectAtIngress(t, stranger, http.StatusOK, 8001, url+"shop", token)
+	expectAtIngress(t, office, http.StatusForbidden, 0, url+"shop", token)
+	s.pod.Expect(t, http.StatusForbidden, "GET", inside+"health")
+}
+
+// TestIngressTCP has a plain TCP port, which the gateway's Service maps to another one.
+func TestIngressTCP(t *testing.T) {
+	t.Parallel()
+	const url = "http://db.${NS}.example:7432/"
+	s := newIngressSite(t, 7432)
+	office, officeIP := s.caller(t)
+	stranger, _ := s.caller(t)
+	s.mesh.Apply(t, s.expose(t, "db", "TCP", 7432, "db", ""))
+	expectAtIngress(t, stranger, http.StatusOK, 7432, url)
+
+	s.mesh.Apply(t, outsideClientDoc("db", "office", officeIP+"/32"))
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
+	expectAtIngress(t, office, http.StatusOK, 7432, url)
+}
