@@ -57,6 +57,9 @@ type IngressPort struct {
 	Gateway *intent.Gateway
 	Service intent.ServicePort // to which the calls go
 	TLSMode string             // of the callers' connection to the gateway
+
+	Conditions []intent.Condition // that calls must meet to pass the gateway
+	IsRefused  bool               // no call passes the gateway
 }
 
 // RoutesFrom describes where calls to the service of an inbound go that come from a cluster.
@@ -192,6 +195,7 @@ func (r *CallerRoutes) Ingresses() []IngressPort {
 			case e.IngressPort == intent.IngressHTTPS:
 				in.TLSMode = intent.TLSSimple
 			}
+			in.Conditions, in.IsRefused = gatewayConditions(r.plan.ofInbound(), &e)
 			out = append(out, in)
 		}
 	}

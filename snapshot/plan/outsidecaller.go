@@ -262,3 +262,31 @@ func ingressUsers(spec *intent.InboundSpec) []string {
 func (p *service) callsOnlyThroughIngress(c *Client) bool {
 	return p.spec.TLSMode() == intent.TLSMutual && p.set.IsOutsideClient(p.set.Get(c.Path))
 }
+
+// gatewayConditions returns the conditions under which gateways pass calls to a listener on to the
+// inbound. isRefused is true if they pass none.
+func gatewayConditions(p *service, l *Listener) (conditions []intent.Condition, isRefused bool) {
+	if f := l.Addresses; f != nil {
+		return []intent.Condition{{Key: remoteIPKey, Values: f.Allowed, NotValues: f.Denied}}, len(f.Allowed) == 0
+	}
+	if !l.Port.Protocol.IsHTTP() {
+		return nil, false
+	}
+	paths := intent.Condition{Key: "request.path"}
+	if prefix := p.spec.PathPrefix(); prefix != "" {
+		paths.Values = []string{prefix, prefix + "/*"}
+	}
+	for _, prefix := range longerPrefixes(p) {
+		paths.NotValues = append(paths.NotValues, prefix, prefix+"/*")
+	}
+	if len(paths.Values)+len(paths.NotValues) > 0 {
+		conditions = append(conditions, paths)
+	}
+	return conditions, l.IsClosed
+}
+
+// IsIngressClient reports whether all calls of a client are among those from outside the mesh.
+func IsIngressClient(set *state.Set, client *intent.Object) bool {
+	inbound := set.Get(client.Path.Inbound())
+	return set.IsOutsideClient(client) && len(outsidePorts(set, inbound)) > 0 && intent.ServiceSpec(set.InboundsOfService(inbound)).TLSMode() == intent.TLSMutual
+}

@@ -41,14 +41,11 @@ func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	h := &VirtualHost{PathPrefix: p.spec.PathPrefix(), RedirectsToHTTPS: p.spec.RedirectsToHTTPS() && local[0].Path == p.inbound.Path}
 	for _, other := range all {
 		prefix := pathPrefixOf(other)
-		if strings.HasPrefix(prefix, h.PathPrefix+"/") {
-			h.ExceptPrefixes = append(h.ExceptPrefixes, prefix)
-		}
 		if !slices.ContainsFunc(local, func(o *intent.Object) bool { return pathPrefixOf(o) == prefix }) {
 			out.problem(p.inbound.Path, "requests for %s%s/ get 404 on this cluster, because they belong to %s, which does not run here: place the apps of a host on the same clusters", x.Host, prefix, other.Path)
 		}
 	}
-	h.ExceptPrefixes = sorted.Unique(h.ExceptPrefixes)
+	h.ExceptPrefixes = longerPrefixes(p)
 	inbounds := slices.Values(local)
 	if e.IsTerminated() {
 		inbounds = p.set.InboundsWithCertificateOf(p.inbound)
@@ -75,6 +72,16 @@ func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 		x.Certificates, x.Credential = nil, naming.Object(s.Owner, naming.External)
 	}
 	x.VirtualHost = h
+}
+
+// longerPrefixes returns the parts of an inbound's paths that other inbounds of its host have.
+func longerPrefixes(p *service) (prefixes []string) {
+	for _, other := range p.set.InboundsOfHost(p.inbound) {
+		if prefix := pathPrefixOf(other); strings.HasPrefix(prefix, p.spec.PathPrefix()+"/") {
+			prefixes = append(prefixes, prefix)
+		}
+	}
+	return sorted.Unique(prefixes)
 }
 
 // withoutCoveredHosts leaves out the hosts that a wildcard among them covers. Istio would add

@@ -95,7 +95,7 @@ func unitsConcernedBy(set *state.Set, o *intent.Object) (out []intent.Path) {
 }
 
 func (k callKey) compare(other callKey) int {
-	return cmp.Or(cmp.Compare(k.from, other.from), cmp.Compare(k.to, other.to), cmp.Compare(k.host, other.host), cmp.Compare(k.port, other.port), cmp.Compare(k.identity, other.identity))
+	return cmp.Or(cmp.Compare(k.from, other.from), cmp.Compare(k.to, other.to), cmp.Compare(k.host, other.host), cmp.Compare(k.port, other.port), cmp.Compare(k.identity, other.identity), cmp.Compare(k.paths, other.paths))
 }
 
 func (k callKey) withoutIdentity() callKey {

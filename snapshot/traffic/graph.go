@@ -20,6 +20,7 @@ type callKey struct {
 	identity string // of the callers, see [response.Call]
 	host     string
 	port     int
+	paths    string // the prefix of a service that has only a part of the host
 }
 
 // callWays has the way of a call from each cluster.

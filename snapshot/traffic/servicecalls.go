@@ -63,7 +63,7 @@ func (c *serviceCalls) callersOf(o *intent.Object) (out []caller) {
 func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePort) {
 	node := c.appNode(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
 	clusters := c.set.ClientClusters(client)
-	if len(clusters) == 0 && c.canSee("", c.inbound.Path, client.Path) {
+	if len(clusters) == 0 && !plan.IsIngressClient(c.set, client) && c.canSee("", c.inbound.Path, client.Path) {
 		for _, port := range ports {
 			c.add(callKey{from: node, to: c.to, host: c.set.Host(c.inbound), port: port.Port}, c.inbound.Path, port.Protocol, "", c.wayFromAddresses(client, port))
 		}
@@ -230,12 +230,14 @@ func (c *serviceCalls) addIngress() {
 			routes := r.OfIngress(in.Service)
 			way := c.newWay(r, routes, in.Service, cluster, id, "")
 			way.Gateways = []string{string(intent.Ingress)}
+			limitToGateway(&way, &in)
 			c.addRawRoutes(&way, r, gatewayPods(cluster, in.Gateway), in.Host, routes)
 			if way.Possible {
 				addUnevaluated(&way, c.unevaluatedAtGateway(cluster, in.Gateway)...)
 			}
 			from := c.otherNode(response.NodeOutside, "outside the mesh")
-			c.add(callKey{from: from, to: c.to, host: in.Host, port: in.Port}, c.inbound.Path, in.Service.Protocol, cluster, way)
+			key := callKey{from: from, to: c.to, host: in.Host, port: in.Port, paths: c.inbound.Spec.(*intent.InboundSpec).PathPrefix()}
+			c.add(key, c.inbound.Path, in.Service.Protocol, cluster, way)
 		}
 	}
 }
