@@ -3,6 +3,8 @@ package traffic
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -68,12 +70,12 @@ func fileAsBase64(t *testing.T, file string) string {
 }
 
 // caller returns a client on a new machine outside the mesh, for which every name leads to the gateway.
-func (s *ingressSite) caller(t *testing.T) (client *http.Client, ip string) {
+func (s *ingressSite) caller(t *testing.T, certificates ...tls.Certificate) (client *http.Client, ip string) {
 	t.Helper()
 	machine := s.mesh.Outside(t, "")
 	client = machine.Client()
 	transport := client.Transport.(*http.Transport)
-	transport.TLSClientConfig = &tls.Config{RootCAs: s.ca.Pool}
+	transport.TLSClientConfig = &tls.Config{RootCAs: s.ca.Pool, Certificates: certificates}
 	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		_, port, _ := strings.Cut(address, ":")
 		return machine.Dial(ctx, network, s.cluster.IngressIP+":"+port)
@@ -140,6 +142,26 @@ func TestIngressHosts(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// TestIngressTLS has a service that asks for client certificates, and one that terminates TLS itself.
+func TestIngressTLS(t *testing.T) {
+	t.Parallel()
+	s := newIngressSite(t, 8001)
+	s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8443), &tls.Config{Certificates: []tls.Certificate{s.ca.ServerCertificate(mesh.Expand(t, "*.${NS}.example"))}}))
+	s.applyWithSecrets(t, s.expose(t, "vault", "TLS", 8443, "vault", "")+s.expose(t, "orders", "HTTP", 8001, "orders",
+		fmt.Sprintf("external: {externalCerts: {%s, caCertificate: %s}}", s.certificateFields(t, "orders.${NS}.example"), fileAsBase64(t, s.ca.CAFile))))
+	partner, partnerIP := s.caller(t, s.ca.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "partner"}}))
+	stranger, _ := s.caller(t)
+	expectAtIngress(t, partner, http.StatusOK, 8001, "https://orders.${NS}.example/")
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://orders.${NS}.example/")
+	expectAtIngress(t, stranger, http.StatusOK, 8443, "https://vault.${NS}.example/")
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://other.${NS}.example/")
+
+	s.mesh.Apply(t, outsideClientDoc("vault", "partner", partnerIP+"/32"))
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://vault.${NS}.example/")
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://VAULT.${NS}.example/")
+	expectAtIngress(t, partner, http.StatusOK, 8443, "https://vault.${NS}.example/")
 }
 
 func outsideClientDoc(service, name, cidr string) string {
