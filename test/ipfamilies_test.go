@@ -19,11 +19,11 @@ import (
 const dualGateway = `ipFamilies: [IPv4, IPv6], gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10, "2001:db8::10"]}]`
 
 // putStock adds a TCP service to the example. Its client is the frontend.
-func putStock(t *testing.T, h *meshwright.Node, more string) {
+func putStock(t *testing.T, h *meshwright.Node) {
 	t.Helper()
 	h.Put(t, webIntents+"/inbound-intents/stock", `
 metadata: {name: stock}
-spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, targetPort: 15432, protocol: TCP`+more+`}`)
+spec: {app: catalog, appLabel: app=stock, serviceName: stock, port: 5432, targetPort: 15432, protocol: TCP}`)
 	h.Put(t, webIntents+"/inbound-intents/stock/clients/frontend", `
 metadata: {name: frontend}
 spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
@@ -55,7 +55,7 @@ func TestIPFamilies(t *testing.T) {
 			h := startExample(t)
 			putCluster(t, h, 1, dualGateway)
 			putCluster(t, h, 2, "ipFamilies: "+test.stated)
-			putStock(t, h, "")
+			putStock(t, h)
 			client := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(3), ClusterID: "shop-2", Env: []string{"ISTIO_DUAL_STACK=" + test.dualStack}})
 			waitForBundle(t, h, client, "edge/shop-2")
 			sidecar := proxy.Node{Name: "frontend-1", Namespace: "shop", ClusterID: "shop-2", Metadata: map[string]any{"INSTANCE_IPS": test.ips}}
@@ -90,43 +90,4 @@ func listenersAt(c *proxy.Config, port int) []string {
 	}
 	slices.Sort(names)
 	return names
-}
-
-// TestHeadless checks that clients in another cluster can call a headless service by
-// its global name: the gateway accepts the SNI and forwards to the port of the pods.
-func TestHeadless(t *testing.T) {
-	t.Parallel()
-	h := startExample(t)
-	putCluster(t, h, 1, dualGateway)
-	putStock(t, h, ", headless: true")
-	server := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2), ClusterID: "shop-1", Network: "shop-1"})
-	client := istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(3), ClusterID: "shop-2", Network: "shop-2"})
-	waitForBundle(t, h, server, "edge/shop-1")
-	waitForBundle(t, h, client, "edge/shop-2")
-	gateway := proxy.Node{
-		Type: "router", Name: "gateway-1", Namespace: "istio-system", Labels: map[string]string{"istio": "eastwestgateway"}, ClusterID: "shop-1",
-	}
-	sidecar := proxy.Node{Name: "frontend-1", Namespace: "shop", ClusterID: "shop-2"}
-	wait.Until(t, "the gateway to lead the client's SNI to the pods", func() error {
-		sent, err := proxy.Fetch(t.Context(), client.XDSAddr(), sidecar)
-		if err != nil {
-			return err
-		}
-		taken, err := proxy.Fetch(t.Context(), server.XDSAddr(), gateway)
-		if err != nil {
-			return err
-		}
-		snis := sent.OutboundSNIs("stock.shop.mesh.internal")
-		if diff := cmp.Diff([]string{"outbound_.5432_._.stock.shop.mesh.internal"}, snis); diff != "" {
-			return fmt.Errorf("SNIs (-want +got):\n%s", diff)
-		}
-		chains := taken.FilterChainServerNames(15443)
-		if diff := cmp.Diff([]string{"outbound_.5432_._.stock.shop.mesh.internal", "outbound_.8080_._.catalog.shop.mesh.internal"}, chains); diff != "" {
-			return fmt.Errorf("the gateway's server names (-want +got):\n%s", diff)
-		}
-		if diff := cmp.Diff([]string{"stock.shop.svc.cluster.local:15432"}, taken.EndpointAddrs(snis[0])); diff != "" {
-			return fmt.Errorf("clusters to which the gateway forwards (-want +got):\n%s", diff)
-		}
-		return nil
-	})
 }

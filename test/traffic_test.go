@@ -2,7 +2,6 @@ package test
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -89,7 +88,7 @@ func kubernetesService(t *testing.T, h *meshwright.Node, name string, port int) 
 }
 
 // trafficView has the configurations of the proxies of one cluster.
-type trafficView struct{ sidecar, gateway *proxy.Config }
+type trafficView struct{ sidecar *proxy.Config }
 
 // readTraffic starts an istiod for a cluster of the traffic fleet, and reads from
 // it.
@@ -101,9 +100,7 @@ func readTraffic(t *testing.T, h *meshwright.Node, n int, cluster, locality stri
 		Name: "web-1", Namespace: "shop", Labels: map[string]string{"app": "web"},
 		ClusterID: cluster, Network: cluster, Locality: locality,
 	}
-	gateway := sidecar
-	gateway.Type, gateway.Name, gateway.Namespace, gateway.Labels = "router", "ew-1", "istio-system", map[string]string{"istio": "ew"}
-	return trafficView{proxy.Read(t, i.XDSAddr(), sidecar), proxy.Read(t, i.XDSAddr(), gateway)}
+	return trafficView{proxy.Read(t, i.XDSAddr(), sidecar)}
 }
 
 const (
@@ -114,8 +111,8 @@ const (
 
 func httpPolicy(of string) string { return httpPort + ", trafficPolicy: {" + of + "}" }
 
-// TestTraffic checks with real istiods the effect of traffic policies, localities and TLS
-// modes on the sidecar of a client and on an east-west gateway.
+// TestTraffic checks with real istiods the effect of traffic policies and localities
+// on the sidecar of a client.
 func TestTraffic(t *testing.T) {
 	t.Parallel()
 	h := meshwright.Start(t)
@@ -132,27 +129,21 @@ func TestTraffic(t *testing.T) {
 	trafficInbound(t, h, "weighted-here", "wide", "web", httpPolicy("locality: {mode: weighted, weights: {edge/one: 60, edge/both: 40}}"))
 	trafficInbound(t, h, "anywhere", "wide", "web", httpPolicy("locality: {mode: none}"))
 	trafficInbound(t, h, "behind-name", "behind-name", "web", httpPort)
-	trafficInbound(t, h, "tls-none", "here", "web", httpPort+", management: {tlsType: NONE}")
-	trafficInbound(t, h, "tls-simple", "here", "web", httpPort+", management: {tlsType: SIMPLE}")
 	trafficInbound(t, h, "grpc", "wide", "web", "port: 9090, protocol: GRPC")
 	trafficInbound(t, h, "tcp", "wide", "web", "port: 5432, protocol: TCP")
 	trafficInbound(t, h, "tls", "wide", "web", "port: 8443, protocol: TLS")
 	trafficInbound(t, h, "near", "here", "checkout", httpPort)
 
-	w := trafficViews{node: h, caller: readTraffic(t, h, 2, "caller", "eu/z1"), both: readTraffic(t, h, 3, "both", "eu/z2")}
+	w := trafficViews{caller: readTraffic(t, h, 2, "caller", "eu/z1"), both: readTraffic(t, h, 3, "both", "eu/z2")}
 	t.Run("balancing", w.checkBalancing)
 	t.Run("limits", w.checkLimits)
 	t.Run("outliers", w.checkOutliers)
 	t.Run("localities", w.checkLocalities)
-	t.Run("sockets", w.checkSockets)
-	t.Run("names", w.checkNames)
-	t.Run("gateway", w.checkGateway)
 }
 
 // trafficViews has the configurations of two clusters: one with clients only, and
 // one that also has servers.
 type trafficViews struct {
-	node         *meshwright.Node
 	caller, both trafficView
 }
 
@@ -293,106 +284,5 @@ func (w *trafficViews) checkLocalities(t *testing.T) {
 		if diff := cmp.Diff(test.both, both.Localities(cluster)); diff != "" {
 			t.Errorf("%s, called from a cluster with servers (-want +got):\n%s", test.name, diff)
 		}
-	}
-}
-
-// checkSockets checks that calls between clusters use mutual TLS with the SNI of the
-// gateway, whatever the mode of the service. That mode only applies inside a
-// cluster.
-func (w *trafficViews) checkSockets(t *testing.T) {
-	caller, both := w.caller.sidecar, w.both.sidecar
-	got := map[string][]proxy.TransportSocket{}
-	for name, port := range map[string]int{"tls-none": 8080, "tls-simple": 8080, "near": 8080, "nearest": 8080, "grpc": 9090, "tcp": 5432, "tls": 8443} {
-		cluster := proxy.Cluster(port, "", name+".shop.mesh.internal")
-		got[name+" from caller"], got[name+" from both"] = caller.TransportSockets(cluster), both.TransportSockets(cluster)
-	}
-	mutual := func(sni string) []proxy.TransportSocket {
-		return []proxy.TransportSocket{{For: "all", Kind: "mutual TLS", SNI: sni}}
-	}
-	want := map[string][]proxy.TransportSocket{
-		"tls-none from caller": mutual("outbound_.8080_._.tls-none.shop.mesh.internal"), "tls-none from both": {{For: "all", Kind: "plain"}},
-		"tls-simple from caller": mutual("outbound_.8080_._.tls-simple.shop.mesh.internal"), "tls-simple from both": {{For: "all", Kind: "TLS"}},
-		"near from caller": nil, "near from both": mutual("outbound_.8080_._.near.shop.mesh.internal"),
-		"nearest from caller": mutual("outbound_.8080_._.nearest.shop.mesh.internal"), "nearest from both": mutual("outbound_.8080_._.nearest.shop.mesh.internal"),
-		"grpc from caller": mutual("outbound_.9090_._.grpc.shop.mesh.internal"), "grpc from both": mutual("outbound_.9090_._.grpc.shop.mesh.internal"),
-		"tcp from caller": mutual("outbound_.5432_._.tcp.shop.mesh.internal"), "tcp from both": mutual("outbound_.5432_._.tcp.shop.mesh.internal"),
-		"tls from caller": mutual("outbound_.8443_._.tls.shop.mesh.internal"), "tls from both": mutual("outbound_.8443_._.tls.shop.mesh.internal"),
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("transport sockets (-want +got):\n%s", diff)
-	}
-}
-
-// checkNames checks the names and addresses by which a service can be called.
-func (w *trafficViews) checkNames(t *testing.T) {
-	h, caller, both := w.node, w.caller.sidecar, w.both.sidecar
-	vip := func(name string) string {
-		for _, o := range h.Bundle(t, "edge/both") {
-			if o.Kind == "ServiceEntry" && o.Metadata.Namespace == "shop" && slices.Contains(o.Spec["hosts"].([]any), any(name+".shop.mesh.internal")) {
-				return o.Spec["addresses"].([]any)[0].(string)
-			}
-		}
-		t.Fatalf("no ServiceEntry for %s", name)
-		return ""
-	}
-	for _, service := range []struct {
-		name string
-		port int
-	}{{"nearest", 8080}, {"grpc", 9090}} {
-		host, route := service.name+".shop.mesh.internal", fmt.Sprint(service.port)
-		leads := []string{proxy.Cluster(service.port, "", host)}
-		old := service.name + ".shop.svc.cluster.local"
-		for _, test := range []struct {
-			what   string
-			from   *proxy.Config
-			domain string
-			want   *proxy.VirtualHost
-		}{
-			{"H from where it does not run", caller, host, &proxy.VirtualHost{Domains: []string{host, host + "."}, Routes: leads}},
-			{"the old name", caller, old, &proxy.VirtualHost{
-				Domains: []string{vip(service.name), service.name, service.name + ".shop", service.name + ".shop.svc", old, old + "."}, Routes: leads,
-			}},
-			{"H from where it runs", both, host, &proxy.VirtualHost{Domains: []string{vip(service.name), host, host + "."}, Routes: leads}},
-		} {
-			if diff := cmp.Diff(test.want, test.from.VirtualHost(route, test.domain)); diff != "" {
-				t.Errorf("%s of %s (-want +got):\n%s", test.what, service.name, diff)
-			}
-		}
-	}
-	for name, port := range map[string]int{"tcp": 5432, "tls": 8443} {
-		want := []string{proxy.Cluster(port, "", name+".shop.mesh.internal")}
-		for _, from := range []*proxy.Config{caller, both} {
-			if diff := cmp.Diff(want, from.TCPClusters(fmt.Sprintf("%s_%d", vip(name), port))); diff != "" {
-				t.Errorf("%s at its address (-want +got):\n%s", name, diff)
-			}
-		}
-	}
-	if found := caller.VirtualHost("8080", "near.shop.mesh.internal"); found != nil {
-		t.Errorf("a cluster without its client knows the service: %+v", found)
-	}
-}
-
-// checkGateway checks that the gateway forwards TLS connections unchanged to
-// services in its cluster. A service whose clients are all in the same cluster is
-// not exposed at it.
-func (w *trafficViews) checkGateway(t *testing.T) {
-	gateway := w.both.gateway
-	got := map[string][]proxy.Locality{}
-	for _, sni := range gateway.FilterChainServerNames(15443) {
-		got[sni] = gateway.Localities(sni)
-		if sockets := gateway.TransportSockets(sni); !slices.Equal(sockets, []proxy.TransportSocket{{For: "all", Kind: "plain"}}) {
-			t.Errorf("%s is forwarded with %+v", sni, sockets)
-		}
-	}
-	want := map[string][]proxy.Locality{}
-	for name, port := range map[string]int{
-		"nearest": 8080, "weighted-here": 8080, "anywhere": 8080, "failing": 8080, "tls-none": 8080, "tls-simple": 8080, "grpc": 9090, "tcp": 5432, "tls": 8443,
-	} {
-		want[fmt.Sprintf("outbound_.%d_._.%s.shop.mesh.internal", port, name)] = []proxy.Locality{{
-			Place: "eu/z2", Weight: 1, Endpoints: []string{fmt.Sprintf("%s.shop.svc.cluster.local:%d", name, port)},
-		}}
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("clusters to which the gateway forwards (-want +got):\n%s", diff)
 	}
 }

@@ -6,12 +6,16 @@ import (
 	"maps"
 	"net"
 	"strconv"
+	"testing"
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
-// Config says which istiod to start. ConfigSource or Kubeconfig is required.
+// Config says which istiod to start. It also has the [ShippedValues]. ConfigSource or Kubeconfig is required.
 type Config struct {
 	// ConfigSource is the host:port of the xDS configuration source.
 	ConfigSource string
@@ -85,12 +89,25 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// mesh returns the mesh configuration file.
-func (c Config) mesh() ([]byte, error) {
-	mesh := map[string]any{
-		"rootNamespace": c.RootNamespace,
-		"configSources": c.sources(),
+// Values are values of Istio's istiod chart.
+type Values struct {
+	MeshConfig map[string]any
+	Env        map[string]string
+}
+
+// ShippedValues returns the values that Meshwright tells its users to set.
+func ShippedValues(t testing.TB) (v Values) {
+	t.Helper()
+	if err := yaml.Unmarshal([]byte(testfile.Read(t, repository.Path(t, "deploy/istiod/mesh.yaml"))), &v); err != nil {
+		t.Fatal(err)
 	}
+	return v
+}
+
+// mesh returns the mesh configuration file.
+func (c Config) mesh(shipped Values) ([]byte, error) {
+	mesh := maps.Clone(shipped.MeshConfig)
+	mesh["rootNamespace"], mesh["configSources"] = c.RootNamespace, c.sources()
 	extra := map[string]any{}
 	if err := yaml.Unmarshal([]byte(c.MeshConfig), &extra); err != nil {
 		return nil, fmt.Errorf("reading MeshConfig: %w", err)
@@ -141,7 +158,7 @@ func (c Config) flags(mesh, networks string) []string {
 }
 
 // env is istiod's whole environment: nothing is inherited.
-func (c Config) env() []string {
+func (c Config) env(shipped Values) []string {
 	env := []string{
 		"POD_NAME=istiod-0",
 		"POD_NAMESPACE=" + c.Namespace,
@@ -150,6 +167,9 @@ func (c Config) env() []string {
 		"VALIDATION_WEBHOOK_CONFIG_NAME=",
 		"INJECTION_WEBHOOK_CONFIG_NAME=",
 		"PILOT_DEBOUNCE_AFTER=" + c.DebounceAfter.String(),
+	}
+	for name, value := range shipped.Env {
+		env = append(env, name+"="+value)
 	}
 	if c.Revision != "" {
 		env = append(env, "REVISION="+c.Revision)

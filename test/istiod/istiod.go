@@ -37,7 +37,8 @@ func Launch(t testing.TB, config Config) *Istiod {
 	binary := repository.Binary(t, "istiod", "TEST_ISTIOD", "build-istiod")
 	config = config.withDefaults()
 	dir := t.TempDir()
-	mesh, err := config.mesh()
+	shipped := ShippedValues(t)
+	mesh, err := config.mesh(shipped)
 	if err != nil {
 		t.Fatalf("preparing istiod: %v", err)
 	}
@@ -46,7 +47,7 @@ func Launch(t testing.TB, config Config) *Istiod {
 		config.Kubeconfig = testfile.Write(t, filepath.Join(dir, "kubeconfig"), startKube(t, config.Objects))
 	}
 	cmd := exec.Command(binary, config.flags(testfile.Write(t, filepath.Join(dir, "mesh.yaml"), mesh), networks)...)
-	cmd.Dir, cmd.Env = dir, append(config.env(), "HOME="+dir)
+	cmd.Dir, cmd.Env = dir, append(config.env(shipped), "HOME="+dir)
 	return &Istiod{Config: config, Process: process.Start(t, cmd)}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/test/meshwright"
 )
 
 // nodeIP is the address of each cluster's node in its pod network. All servers of the cluster listen there.
@@ -24,6 +25,7 @@ type ClusterConfig struct {
 	EastWestIP   string // default: a free address
 	IngressIP    string // default: a free address
 	ConfigSource string // of istiod; default: the hub, at NAME.edge.example
+	HasRelay     bool   // One cluster of a mesh from [NewReplicated] may have a relay.
 
 	hasRecord bool // The hub knows the cluster already.
 }
@@ -39,6 +41,7 @@ var standardClusters = map[string]ClusterConfig{
 type Cluster struct {
 	ClusterConfig // with its defaults
 	*Host
+	Relay *meshwright.Relay // nil without HasRelay
 
 	mesh      *Mesh
 	wanIP     string
@@ -111,9 +114,12 @@ func (m *Mesh) readRecord(t testing.TB, name string) *intent.ClusterSpec {
 
 func (c *Cluster) start(t testing.TB) {
 	t.Helper()
-	c.mesh.AddName(t, c.Name+".edge.example", c.mesh.HubIP)
+	c.mesh.AddName(t, c.Name+".edge.example", c.mesh.nodeIPs...)
 	if !c.hasRecord {
 		c.mesh.Apply(t, c.Record())
+	}
+	if c.HasRelay {
+		c.startRelay(t)
 	}
 	c.Host = newHost(t, nodeIP)
 	runInRoot(t, fmt.Sprintf(`ip link add %s master %s up type veth peer wan netns %[1]s

@@ -22,9 +22,13 @@ type Mesh struct {
 	dir    string       // has the root CA and the file of names
 	atEnd  func(func()) // registers a function for the end of the mesh
 
+	nodeIPs    []string           // at which the hub's nodes serve xDS
+	nodes      []*meshwright.Node // of a replicated hub
+	relayFlags []string           // lead a relay to a replicated hub
+
 	mu       sync.Mutex // guards the fields below
 	clusters map[string]*Cluster
-	names    map[string]string // addresses outside the clusters
+	names    map[string][]string // addresses outside the clusters
 	outsides int
 }
 
@@ -55,17 +59,25 @@ func New(t testing.TB, flags ...string) *Mesh {
 
 func start(t testing.TB, atEnd func(func()), flags ...string) *Mesh {
 	t.Helper()
+	m := newMesh(t, atEnd)
+	m.nodeIPs = []string{m.HubIP}
+	m.Hub = meshwright.Start(m.asOwner(t), append([]string{"--insecure", "--xds-addr", m.HubIP + ":15010"}, flags...)...)
+	return m
+}
+
+// newMesh makes the network and the root CA of a mesh that has no hub yet.
+func newMesh(t testing.TB, atEnd func(func())) *Mesh {
+	t.Helper()
 	if os.Getenv(insideVariable) == "" {
 		t.Fatal("the tests are not in their namespaces: TestMain must call Main")
 	}
 	n := int(meshCount.Add(1))
-	m := &Mesh{HubIP: fmt.Sprintf("172.31.%d.254", n), number: n, atEnd: atEnd, clusters: map[string]*Cluster{}, names: map[string]string{}}
+	m := &Mesh{HubIP: fmt.Sprintf("172.31.%d.254", n), number: n, atEnd: atEnd, clusters: map[string]*Cluster{}, names: map[string][]string{}}
 	t = m.asOwner(t)
 	m.dir = t.TempDir()
 	// A bridge takes the lowest address of its ports unless it has one, and its neighbors would lose it.
 	runInRoot(t, fmt.Sprintf(`ip link add %s address 02:00:00:00:%02x:fe up type bridge; ip address add %s/24 dev %[1]s
 		cd %[4]s; touch hosts; %s -subj /O=root -keyout root-key.pem -out root-cert.pem`, m.bridge(), n, m.HubIP, m.dir, makeCertificate))
-	m.Hub = meshwright.Start(t, append([]string{"--insecure", "--xds-addr", m.HubIP + ":15010"}, flags...)...)
 	return m
 }
 
@@ -125,14 +137,16 @@ func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string
 }
 
 // AddName publishes a name in the DNS outside the clusters. Clusters know it within a second.
-func (m *Mesh) AddName(t testing.TB, name, ip string) {
+func (m *Mesh) AddName(t testing.TB, name string, ips ...string) {
 	t.Helper()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.names[name] = ip
+	m.names[name] = ips
 	var lines strings.Builder
-	for name, ip := range m.names {
-		fmt.Fprintln(&lines, ip, name)
+	for name, ips := range m.names {
+		for _, ip := range ips {
+			fmt.Fprintln(&lines, ip, name)
+		}
 	}
 	// CoreDNS must not read half of the file.
 	next := filepath.Join(m.dir, "hosts.next")

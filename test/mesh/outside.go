@@ -26,10 +26,10 @@ func (m *Mesh) Outside(t testing.TB, ip string, ports ...int) *Outside {
 	o.lookup = func(_ context.Context, name string) ([]string, error) {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if m.names[name] == "" {
+		if m.names[name] == nil {
 			return nil, fmt.Errorf("no such host: %s", name)
 		}
-		return []string{m.names[name]}, nil
+		return m.names[name], nil
 	}
 	runInRoot(t, fmt.Sprintf("ip link add %s master %s up type veth peer eth0 netns %[1]s; ip route replace %[3]s dev %[2]s", o.netns, m.bridge(), ip))
 	o.Run(t, fmt.Sprintf("ip address add %s/32 dev eth0; ip link set eth0 up; ip route add default via %s dev eth0 onlink", ip, m.HubIP))

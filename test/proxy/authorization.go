@@ -75,36 +75,6 @@ func allows(chain *listenerv3.FilterChain, call Call) (bool, error) {
 	return true, nil
 }
 
-// RBACFilters counts the RBAC and JWT filters in the proxy's inbound listener.
-func (c *Config) RBACFilters() int {
-	n := 0
-	count := func(a *anypb.Any) {
-		if a.MessageIs(&rbachttpv3.RBAC{}) || a.MessageIs(&rbactcpv3.RBAC{}) || a.MessageIs(&jwtv3.JwtAuthentication{}) {
-			n++
-		}
-	}
-	for _, chain := range c.Listeners["virtualInbound"].GetFilterChains() {
-		for _, f := range chain.GetFilters() {
-			count(f.GetTypedConfig())
-			if hcm, err := decode[hcmv3.HttpConnectionManager](f.GetTypedConfig()); err == nil {
-				for _, hf := range hcm.GetHttpFilters() {
-					count(hf.GetTypedConfig())
-				}
-			}
-		}
-	}
-	return n
-}
-
-// AcceptsPlaintext reports whether the workload accepts connections without TLS at a
-// port.
-func (c *Config) AcceptsPlaintext(port int) bool {
-	return slices.ContainsFunc(c.Listeners["virtualInbound"].GetFilterChains(), func(chain *listenerv3.FilterChain) bool {
-		m := chain.GetFilterChainMatch()
-		return int(m.GetDestinationPort().GetValue()) == port && m.GetTransportProtocol() != "tls"
-	})
-}
-
 // inboundChain returns the filter chain for a call: the one of the port, or else the
 // one for all ports without a service.
 func (c *Config) inboundChain(call *Call) (*listenerv3.FilterChain, error) {

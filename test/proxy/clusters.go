@@ -9,9 +9,7 @@ import (
 	"strings"
 	"time"
 
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
-	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 )
 
@@ -34,13 +32,6 @@ type CircuitBreakers struct {
 type OutlierDetection struct {
 	Consecutive5xx, ConsecutiveGatewayErrors, MaxEjectionPercent uint32
 	Interval, BaseEjectionTime                                   time.Duration
-}
-
-// TransportSocket says how a cluster connects to some of its endpoints.
-type TransportSocket struct {
-	For  string // "tls" for endpoints that accept Istio's mutual TLS, "rest" for the others, or "all"
-	Kind string // "plain", "TLS", "mutual TLS" with Istio's identities
-	SNI  string
 }
 
 // Locality is a group of endpoints in one place.
@@ -105,40 +96,6 @@ func (c *Config) OutlierDetection(cluster string) *OutlierDetection {
 		out.ConsecutiveGatewayErrors = found.GetConsecutiveGatewayFailure().GetValue()
 	}
 	return out
-}
-
-// TransportSockets returns how a cluster connects to its endpoints.
-func (c *Config) TransportSockets(cluster string) []TransportSocket {
-	found := c.Clusters[cluster]
-	if found == nil {
-		return nil
-	}
-	if len(found.GetTransportSocketMatches()) == 0 {
-		return []TransportSocket{newSocket("all", found.GetTransportSocket())}
-	}
-	var out []TransportSocket
-	for _, m := range found.GetTransportSocketMatches() {
-		whom := "rest"
-		if m.GetMatch().GetFields()["tlsMode"].GetStringValue() == "istio" {
-			whom = "tls"
-		}
-		out = append(out, newSocket(whom, m.GetTransportSocket()))
-	}
-	return out
-}
-
-func newSocket(whom string, socket *corev3.TransportSocket) TransportSocket {
-	var tls tlsv3.UpstreamTlsContext
-	if socket.GetTypedConfig().UnmarshalTo(&tls) != nil {
-		return TransportSocket{For: whom, Kind: "plain"}
-	}
-	s := TransportSocket{For: whom, Kind: "TLS", SNI: tls.GetSni()}
-	for _, secret := range tls.GetCommonTlsContext().GetTlsCertificateSdsSecretConfigs() {
-		if secret.GetName() == "default" { // the workload's own certificate
-			s.Kind = "mutual TLS"
-		}
-	}
-	return s
 }
 
 // Localities returns the endpoints of a cluster by priority and place, from the

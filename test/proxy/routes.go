@@ -2,11 +2,9 @@ package proxy
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
-	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	tcpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/tcp_proxy/v3"
 )
@@ -61,21 +59,6 @@ func formatHashPolicy(p *routev3.RouteAction_HashPolicy) string {
 	return "unknown"
 }
 
-// TCPClusters returns the clusters to which a listener forwards connections as TCP,
-// each with the server names that select it.
-func (c *Config) TCPClusters(listener string) []string {
-	out := map[string]bool{}
-	for _, chain := range c.Listeners[listener].GetFilterChains() {
-		for _, filter := range chain.GetFilters() {
-			var tcp tcpv3.TcpProxy
-			if filter.GetTypedConfig().UnmarshalTo(&tcp) == nil {
-				out[strings.TrimSpace(tcpClusters(&tcp)+" "+formatServerNames(chain))] = true
-			}
-		}
-	}
-	return slices.Sorted(maps.Keys(out))
-}
-
 // tcpClusters returns the clusters of a TCP proxy, with their weights if there are
 // several.
 func tcpClusters(tcp *tcpv3.TcpProxy) string {
@@ -84,8 +67,4 @@ func tcpClusters(tcp *tcpv3.TcpProxy) string {
 		text = append(text, fmt.Sprintf("%s x %d", c.GetName(), c.GetWeight()))
 	}
 	return tcp.GetCluster() + strings.Join(text, " ")
-}
-
-func formatServerNames(chain *listenerv3.FilterChain) string {
-	return strings.Join(chain.GetFilterChainMatch().GetServerNames(), " ")
 }

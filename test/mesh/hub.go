@@ -1,0 +1,67 @@
+package mesh
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+// NewReplicated is like [New], with a hub of three nodes that also serves relays.
+func NewReplicated(t testing.TB) *Mesh {
+	t.Helper()
+	m := newMesh(t, t.Cleanup)
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	var raftAddrs, tlsAddrs []string
+	for i := range 3 {
+		ip := fmt.Sprintf("172.31.%d.%d", m.number, 251+i)
+		runInRoot(t, fmt.Sprintf("ip address add %s/24 dev %s", ip, m.bridge()))
+		node := meshwright.New(t, "--insecure", "--xds-addr", ip+":15010", "--xds-cert", cert, "--xds-key", key)
+		m.nodes, m.nodeIPs = append(m.nodes, node), append(m.nodeIPs, ip)
+		raftAddrs, tlsAddrs = append(raftAddrs, node.RaftAddr()), append(tlsAddrs, node.TLSAddr())
+	}
+	for _, node := range m.nodes {
+		node.AddFlags("--join", strings.Join(raftAddrs, ","), "--bootstrap-expect", "3")
+		node.Launch(t)
+	}
+	for _, node := range m.nodes {
+		node.WaitReady(t)
+	}
+	m.Hub, m.relayFlags = m.nodes[0], []string{"--hub", strings.Join(tlsAddrs, ","), "--hub-ca", authority.CAFile}
+	return m
+}
+
+// Nodes returns the nodes of a mesh from [NewReplicated], with the leader first.
+func (m *Mesh) Nodes(t testing.TB) (nodes []*meshwright.Node) {
+	t.Helper()
+	poll(t, "the hub to have a leader", func() error {
+		var members []struct {
+			Address string
+			Leader  bool
+		}
+		m.Hub.Get(t, "/v2/members", &members)
+		for _, member := range members {
+			i := slices.IndexFunc(m.nodes, func(node *meshwright.Node) bool { return node.RaftAddr() == member.Address })
+			if member.Leader && !m.nodes[i].HasExited() {
+				nodes = slices.Concat(m.nodes[i:], m.nodes[:i])
+				return nil
+			}
+		}
+		return fmt.Errorf("its members are %v", members)
+	})
+	return nodes
+}
+
+// startRelay enrolls a relay for the cluster, and makes it the source of istiod's configuration.
+func (c *Cluster) startRelay(t testing.TB) {
+	t.Helper()
+	m := c.mesh
+	c.Relay = meshwright.NewRelay(t, append([]string{"--insecure", "--xds-addr", m.HubIP + ":15020", "--join-token", m.Hub.JoinToken(t, "edge/"+c.Name)}, m.relayFlags...)...)
+	c.Relay.Launch(t)
+	c.Relay.WaitReady(t)
+	c.ConfigSource = "xds://" + m.HubIP + ":15020"
+}

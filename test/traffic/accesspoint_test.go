@@ -1,0 +1,169 @@
+package traffic
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"testing"
+
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestAccessPoints checks that each client may make the calls of its access points and no others, from
+// the service's cluster and from another one.
+func TestAccessPoints(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "catalog", servicePort("http", 80, 8080), servicePort("tcp-feed", 9000, 19000), servicePort("tcp-admin", 9001, 19001),
+		servicePort("tls", 9002, 9002), servicePort("grpc", 9090, 9090))
+	catalog := a.Pod(t, mesh.PodConfig{App: "catalog", Ports: []int{8080, 19000, 19001}})
+	serveAppTLS(t, catalog, 9002)
+	catalog.ServeGRPC(t, 9090)
+	orders, batch := b.Pod(t, mesh.PodConfig{App: "orders"}), a.Pod(t, mesh.PodConfig{App: "batch"})
+
+	m.Apply(t, groupDoc("", "catalog a", "orders b", "batch a")+
+		inboundDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 9000, targetPort: 19000, protocol: TCP},
+  {port: 9001, targetPort: 19001, protocol: TCP}, {port: 9002, targetPort: 9002, protocol: TLS}, {port: 9090, targetPort: 9090, protocol: GRPC}]`)+
+		clientDoc("catalog", "orders")+
+		accessPointDoc("catalog", "orders", "write", `action: ALLOW, url: ["/orders/*", "/carts/{*}/lines"], access: [POST]`)+
+		accessPointDoc("catalog", "orders", "connect", `action: ALLOW, url: [], access: ["*"], ports: [9000, 9002]`)+
+		accessPointDoc("catalog", "orders", "list", `action: ALLOW, url: [/shop.Orders/List], access: [POST], ports: [9090]`)+
+		accessPointDoc("catalog", "orders", "beta", `action: ALLOW, url: [/beta], access: [GET], when: [{key: "request.headers[x-beta]", values: [please]}]`)+
+		accessPointDoc("catalog", "orders", "own", `action: ALLOW, url: [/own], access: [GET], when: [{key: "request.headers[x-agent]", notValues: [robot]}]`)+
+		accessPointDoc("catalog", "orders", "host", `action: ALLOW, url: [/host], access: [GET], when: [{key: "request.headers[host]", values: ["catalog.${NS}.mesh.internal"]}]`)+
+		accessPointDoc("catalog", "orders", "internal", `action: DENY, url: ["/orders/internal/*"], access: ["*"]`)+
+		clientDoc("catalog", "batch")+
+		accessPointDoc("catalog", "batch", "no-admin", `action: DENY, url: [], access: ["*"], ports: [9001]`)+
+		accessPointDoc("catalog", "batch", "no-delete", `action: DENY, url: [], access: [DELETE]`)+
+		accessPointDoc("catalog", "batch", "no-secrets", `action: DENY, url: [/secrets], access: [GET]`))
+
+	const host = "://catalog${DOMAIN}"
+	expectCases(t, append(byBothNames([]callCase{
+		{orders, "POST http" + host + "/orders/1", 200},
+		{orders, "GET http" + host + "/orders/1", 403},
+		{orders, "POST http" + host + "/ordersandmore", 403},
+		{orders, "POST http" + host + "/orders/internal/1", 403},
+		{orders, "POST http" + host + "/carts/7/lines", 200},
+		{orders, "POST http" + host + "/carts/7/8/lines", 403},
+		{orders, "GET http" + host + "/beta\nX-Beta: please", 200},
+		{orders, "GET http" + host + "/beta", 403},
+		{orders, "GET http" + host + "/own\nX-Agent: person", 200},
+		{orders, "GET http" + host + "/own\nX-Agent: robot", 403},
+		{orders, "GET http" + host + ":9000", 200},
+		{orders, "GET http" + host + ":9001", mesh.NoAnswer},
+		{orders, "GET https" + host + ":9002", 200},
+		{orders, "POST grpc" + host + ":9090/shop.Orders/List", 200},
+		{orders, "POST grpc" + host + ":9090/shop.Orders/Delete", 403},
+		{orders, "POST http" + host + "/shop.Orders/List", 403},
+
+		{batch, "GET http" + host + "/anything", 200},
+		{batch, "POST http" + host + "/orders/internal/1", 200},
+		{batch, "DELETE http" + host + "/items/1", 403},
+		{batch, "GET http" + host + "/secrets", 403},
+		{batch, "HEAD http" + host + "/secrets", 403},
+		{batch, "GET http" + host + "/secrets/", 403},
+		{batch, "GET http" + host + "/secrets;x=1", 403},
+		{batch, "GET http" + host + "/secrets/1", 403},
+		{batch, "GET http" + host + "/items/../secrets", 403},
+		{batch, "GET http" + host + "/secretsandmore", 200},
+		{batch, "GET http" + host + ":9000", 200},
+		{batch, "GET http" + host + ":9001", mesh.NoAnswer},
+	}),
+		callCase{orders, "GET http://catalog.${NS}.mesh.internal/host", 200},
+		callCase{orders, "GET http://catalog.${NS}.svc.cluster.local/host", 403}))
+
+	// A client that loses its last ALLOW access point may call nothing, rather than everything.
+	for _, name := range []string{"write", "connect", "list", "beta", "own", "host"} {
+		m.Hub.Delete(t, mesh.Expand(t, inboundPath("catalog")+"/clients/orders/access-points/"+name))
+	}
+	expectCases(t, byBothNames([]callCase{
+		{batch, "GET http" + host + "/anything", 200},
+		{orders, "POST http" + host + "/orders/1", 403},
+		{orders, "GET http" + host + "/anything", 403},
+		{orders, "GET http" + host + ":9000", mesh.NoAnswer},
+	}))
+}
+
+// TestEndUsers checks access points with users, and issuers whose keys are in the intent.
+func TestEndUsers(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Service(t, "catalog", servicePort("http", 8080, 8080), servicePort("tcp", 9090, 9090))
+	a.Pod(t, mesh.PodConfig{App: "catalog"})
+	frontend := b.Pod(t, mesh.PodConfig{App: "frontend"})
+
+	key, otherKey := accesstest.NewIssuer(t).Key(), accesstest.NewIssuer(t).Key()
+	publicKey, err := json.Marshal(key.Public())
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Apply(t, groupDoc("", "catalog a", "frontend b")+
+		inboundDoc("catalog", "catalog", fmt.Sprintf(`port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], jwt: [
+  {issuer: "https://login.example/", jwks: '{"keys": [%[1]s]}', audiences: [shop]}, {issuer: partner, jwks: '{"keys": [%[1]s]}', forwardOriginalToken: true}]`, publicKey))+
+		clientDoc("catalog", "frontend")+
+		accessPointDoc("catalog", "frontend", "items", `action: ALLOW, url: [/items], access: [GET]`)+
+		accessPointDoc("catalog", "frontend", "account", `action: ALLOW, url: [/account], access: [GET], users: [{issuer: "https://login.example/"}]`)+
+		accessPointDoc("catalog", "frontend", "orders", `action: ALLOW, url: [/orders], access: [POST], users: [{issuer: "https://login.example/", subjects: [alice, tenant/bob]},
+  {issuer: partner, subjects: [carol]}, {issuer: partner, claims: {groups: [staff, admin], "[realm][role]": [shop]}}]`)+
+		accessPointDoc("catalog", "frontend", "blocked", `action: DENY, url: [], access: ["*"], users: [{issuer: partner, subjects: [mallory]}, {issuer: partner, claims: {kind: [robot]}}]`)+
+		accessPointDoc("catalog", "frontend", "feed", `action: ALLOW, url: [], access: ["*"], ports: [9090], users: [{issuer: partner}]`))
+
+	type claims = map[string]any
+	const bearer = "\nAuthorization: Bearer "
+	token := func(c claims, more ...claims) string {
+		for _, m := range more {
+			maps.Copy(c, m)
+		}
+		return bearer + accesstest.Sign(t, "ES256", key, c)
+	}
+	login := func(subject string, more ...claims) string {
+		return token(claims{"iss": "https://login.example/", "aud": "shop", "sub": subject}, more...)
+	}
+	partner := func(subject string, more ...claims) string {
+		return token(claims{"iss": "partner", "sub": subject}, more...)
+	}
+	staff := claims{"groups": []string{"guest", "staff"}, "realm": claims{"role": "shop"}}
+	const host = " http://catalog.${NS}.mesh.internal"
+	const items, account, orders = "GET" + host + ":8080/items", "GET" + host + ":8080/account", "POST" + host + ":8080/orders"
+	expectCases(t, []callCase{
+		{frontend, items, 200},
+		{frontend, items + login("eve"), 200},
+		{frontend, items + login("eve", claims{"iss": "evil"}), 401},
+		{frontend, items + login("eve", claims{"exp": 1}), 401},
+		{frontend, items + login("eve", claims{"aud": "bank"}), 403},
+		{frontend, items + bearer + accesstest.Sign(t, "ES256", otherKey, claims{"iss": "partner", "sub": "carol"}), 401},
+
+		{frontend, account + login("eve"), 200},
+		{frontend, account, 403},
+		{frontend, account + partner("eve"), 403},
+
+		{frontend, orders, 403},
+		{frontend, orders + login("alice"), 200},
+		{frontend, orders + login("alicia"), 403},
+		{frontend, orders + partner("alice"), 403},
+		{frontend, orders + login("tenant/bob"), 200},
+		{frontend, orders + login("bob"), 403},
+		{frontend, orders + partner("carol"), 200},
+		{frontend, orders + login("carol"), 403},
+		{frontend, orders + partner("dave", staff), 200},
+		{frontend, orders + partner("dave", claims{"groups": []string{"staff"}}), 403},
+		{frontend, orders + partner("dave", staff, claims{"groups": "guest"}), 403},
+		{frontend, orders + login("dave", staff), 403},
+
+		{frontend, items + partner("mallory"), 403},
+		{frontend, orders + partner("mallory", staff), 403},
+		{frontend, items + login("mallory"), 200},
+		{frontend, items + partner("r2", claims{"kind": "robot"}), 403},
+		{frontend, items + token(claims{"iss": "partner", "kind": "robot"}), 403},
+
+		{frontend, "GET" + host + ":9090" + partner("carol"), mesh.NoAnswer}, // A proxy reads no token on a TCP port.
+	})
+	for header, isForwarded := range map[string]bool{login("eve"): false, partner("carol"): true} {
+		if got := makeCall(t, frontend, items+header); got.Status != 200 || (got.Echo.Header.Get("Authorization") != "") != isForwarded {
+			t.Errorf("with forwardOriginalToken %v the call got %v, and the app got the headers %v", isForwarded, got, got.Echo.Header)
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package traffic
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestBoutique runs a whole shop on three clusters, and calls each service from each pod. The
+// expected results come from the intents as they are written, and not from the plan.
+func TestBoutique(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	documents := testfile.Read(t, "testdata/boutique.yaml")
+	var placements []intent.Placement
+	services := map[string]intent.InboundSpec{} // by app
+	declared := map[[2]string][]string{}        // the allowed paths, by service and client
+	for document := range strings.SplitSeq(documents, "\n---\n") {
+		var d struct {
+			Anchor string
+			Spec   struct {
+				intent.InboundSpec
+				Placements []intent.Placement
+				URL        []string
+			}
+		}
+		if err := yaml.Unmarshal([]byte(document), &d); err != nil {
+			t.Fatal(err)
+		}
+		placements = append(placements, d.Spec.Placements...)
+		if below, ok := strings.CutPrefix(d.Anchor, inboundPath("")); ok {
+			if names := strings.Split(below, "/"); len(names) == 1 {
+				services[d.Spec.App] = d.Spec.InboundSpec
+			} else {
+				declared[[2]string{names[0], names[2]}] = d.Spec.URL // An access point follows its client.
+			}
+		}
+	}
+
+	var pods []*mesh.Pod
+	for _, placement := range placements {
+		for _, ref := range placement.Clusters {
+			c, s := m.Cluster(t, ref.Cluster), services[placement.App]
+			port, config := cmp.Or(s.TargetPort, s.Port), mesh.PodConfig{App: placement.App, Ports: []int{}}
+			if s.Port != 0 {
+				c.Service(t, s.ServiceName, servicePort(strings.ToLower(string(s.Protocol)), s.Port, port))
+			}
+			pod := c.Pod(t, config)
+			if s.Protocol == "GRPC" {
+				pod.ServeGRPC(t, port)
+			} else if s.Port != 0 {
+				pod.Serve(t, pod.Listen(t, port))
+			}
+			pods = append(pods, pod)
+		}
+	}
+	m.Apply(t, documents)
+
+	var cases []callCase
+	for _, s := range services {
+		scheme, paths := "http", []string{"/"}
+		if s.Protocol == "GRPC" {
+			scheme, paths = "grpc", []string{"/shop." + s.ServiceName + "/Undeclared"}
+		}
+		for pair, allowed := range declared {
+			if pair[0] == s.ServiceName {
+				paths = append(paths, allowed...)
+			}
+		}
+		slices.Sort(paths)
+		paths = slices.Compact(paths)
+		for _, from := range pods {
+			allowed, isClient := declared[[2]string{s.ServiceName, from.App}]
+			for _, path := range paths {
+				c := callCase{from, fmt.Sprintf("POST %s://%s${DOMAIN}:%d%s", scheme, s.ServiceName, s.Port, path), anyRefusal}
+				if isClient {
+					if c.want = 403; allowed == nil || slices.Contains(allowed, path) {
+						c.want = 200
+					}
+				} else if strings.HasSuffix(path, "/Undeclared") {
+					continue
+				}
+				cases = append(cases, c)
+			}
+		}
+	}
+	cases = byBothNames(cases)
+	expectCases(t, cases)
+	t.Logf("%d pods made %d calls to %d services, for %d declared pairs", len(pods), len(cases), len(services), len(declared))
+}

@@ -1,0 +1,93 @@
+package traffic
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestClients checks each way to identify a client, and each value of authorization. All services
+// run on one pod, so the clients of one service must not reach the port of another.
+func TestClients(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	intents := groupDoc("serviceAccounts: {frontend: web}", "server a", "frontend a b", "batch a", "office a") +
+		intentDoc("/v2/projects/${NS}-bank/composite-apps/bank/v1/deployment-intent-groups/prod", `namespace: "${NS}-bank", placements: [{app: teller, clusters: [{clusterProvider: edge, cluster: a}]}]`)
+	ports := []int{7777} // No service has this one.
+	for i, s := range []struct{ name, authorization string }{
+		{"by-account", "clients"},
+		{"by-namespace", "clients"},
+		{"by-namespaces", "clients"},
+		{"by-group", "clients"},
+		{"by-address", "clients"},
+		{"open", "open"},
+		{"no-client", "clients"},
+		{"no-access-point", "access-points"},
+		{"access-point", "access-points"},
+	} {
+		ports = append(ports, 8000+i)
+		addServiceOf(t, a, s.name, "server", servicePort("http", 80, 8000+i))
+		intents += inboundDoc(s.name, "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, authorization: %s", 8000+i, s.authorization))
+	}
+	addServiceOf(t, a, "undeclared", "server", servicePort("http", 80, 7777))
+	a.Pod(t, mesh.PodConfig{App: "server", Ports: ports})
+	frontend, batch := b.Pod(t, mesh.PodConfig{App: "frontend", ServiceAccount: "web"}), a.Pod(t, mesh.PodConfig{App: "batch"})
+	// The teller has the name of the frontend's service account, in another namespace.
+	teller := a.Pod(t, mesh.PodConfig{App: "teller", ServiceAccount: "web", Namespace: mesh.Expand(t, "${NS}-bank")})
+
+	client := func(service, app, fields string) string {
+		return intentDoc(inboundPath(service)+"/clients/"+app, fmt.Sprintf("app: %s, appLabel: app=%[1]s, %s", app, fields))
+	}
+	const plain = "namespaces: [], cidrs: []"
+	m.Apply(t, intents+
+		client("by-account", "frontend", plain)+
+		client("by-namespace", "batch", plain)+
+		client("by-namespaces", "batch", `namespaces: ["${NS}-bank"], cidrs: []`)+
+		client("by-group", "teller", plain+`, serviceAccount: web, group: {project: "${NS}-bank", compositeApp: bank, version: v1, group: prod}`)+
+		client("by-address", "office", fmt.Sprintf("serviceAccount: office, namespaces: [], cidrs: [%s/32, %s/32]", batch.IP, a.Gateway(t, "eastwest").IP))+
+		client("by-address", "frontend", plain+", serviceAccount: nobody")+ // It gives the frontend's namespace a route.
+		client("open", "frontend", plain)+
+		client("no-access-point", "frontend", plain)+
+		client("access-point", "frontend", plain)+
+		clientDoc("access-point", "batch")+accessPointDoc("access-point", "batch", "all", `action: ALLOW, url: [], access: ["*"]`))
+
+	get := func(service string) string { return "GET http://" + service + ".${NS}.svc.cluster.local" }
+	expectCases(t, []callCase{
+		{frontend, get("by-account"), 200},
+		{batch, get("by-account"), 403},
+		{teller, get("by-account"), 403},
+
+		{batch, get("by-namespace"), 200},
+		{teller, get("by-namespace"), 403},
+		{teller, get("by-namespaces"), 200},
+		{batch, get("by-namespaces"), 403},
+		{teller, get("by-group"), 200},
+		{batch, get("by-group"), 403},
+
+		{batch, get("by-address"), 200},
+		{teller, get("by-address"), 403},
+		{frontend, get("by-address"), 403}, // Its calls come from the address of the east-west gateway.
+
+		{frontend, get("open"), 200},
+		{teller, get("open"), 200},
+		{teller, get("no-client"), 200},
+		{frontend, get("no-client"), mesh.NoAnswer},
+		{frontend, get("no-access-point"), 200},
+		{teller, get("no-access-point"), 200},
+		{batch, get("access-point"), 200},
+		{frontend, get("access-point"), 403},
+		{batch, get("undeclared"), 403},
+	})
+
+	// The deletion of the last client does not open the service, and takes its name from the client's cluster.
+	m.Hub.Delete(t, mesh.Expand(t, inboundPath("by-account")+"/clients/frontend"))
+	m.Hub.Delete(t, mesh.Expand(t, inboundPath("by-namespace")+"/clients/batch"))
+	expectCases(t, []callCase{
+		{frontend, get("open"), 200},
+		{frontend, get("by-account"), mesh.NoAnswer},
+		{batch, get("by-account"), 403},
+		{batch, get("by-namespace"), 403},
+	})
+}

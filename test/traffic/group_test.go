@@ -1,0 +1,36 @@
+package traffic
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestSidecarScope checks that sidecarScope leaves a namespace the services of its clients, and hides others.
+func TestSidecarScope(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8080, 8081, 8082}})
+	near, far := a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
+	addServiceOf(t, a, "catalog", "server", servicePort("http", 80, 8080), servicePort("tcp", 5432, 8081))
+	addServiceOf(t, a, "undeclared", "server", servicePort("http", 80, 8082))
+	m.Apply(t, groupDoc("", "server a", "frontend a b")+
+		inboundDoc("catalog", "server", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 8081, protocol: TCP}]")+clientDoc("catalog", "frontend")+
+		inboundDoc("undeclared", "server", "port: 80, targetPort: 8082, protocol: HTTP, authorization: open"))
+
+	expect := func(undeclared int) {
+		t.Helper()
+		expectCases(t, append(byBothNames([]callCase{
+			{near, "GET http://catalog${DOMAIN}", 200},
+			{near, "GET http://catalog${DOMAIN}:5432", 200},
+			{far, "GET http://catalog${DOMAIN}", 200},
+			{far, "GET http://catalog${DOMAIN}:5432", 200},
+		}), callCase{near, "GET http://undeclared.${NS}.svc.cluster.local", undeclared}))
+	}
+	expect(200)
+	m.Apply(t, groupDoc("sidecarScope: true", "server a", "frontend a b"))
+	expect(anyRefusal) // A proxy sends plain text to a host that it does not know.
+	m.Apply(t, groupDoc("sidecarScope: false", "server a", "frontend a b"))
+	expect(200)
+}

@@ -1,0 +1,222 @@
+package traffic
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestProtocols calls a service of each protocol and shape by both its names, from its own cluster and
+// from another one. Each Service maps its port.
+func TestProtocols(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	server := a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8000, 8001, 8002, 8003, 8010, 8011, 8012, 8013}, Hostname: "first", Subdomain: "headless"})
+	server.ServeGRPC(t, 8004)
+	serveAppTLS(t, server, 8005)
+	serveAppTLS(t, server, 8006)
+	serveGreeting(server.Listen(t, 8007))
+	serveGreeting(server.Listen(t, 8008))
+	near, far := a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
+	stranger := b.Pod(t, mesh.PodConfig{App: "stranger"})
+
+	intents := groupDoc("", "server a", "frontend a b")
+	var cases []callCase
+	expect := func(call string, refusal int) {
+		cases = append(cases, callCase{near, call, 200}, callCase{far, call, 200}, callCase{stranger, call, refusal})
+	}
+	for i, s := range []struct {
+		name, protocol, scheme string
+		port, refusal          int
+	}{
+		{"pages", "HTTP", "http", 80, 403},
+		{"streams", "HTTP2", "h2c", 80, 403},
+		{"stock", "TCP", "http", 5432, mesh.NoAnswer},
+		{"ledger", "TCP", "http", 5432, mesh.NoAnswer},
+		{"prices", "GRPC", "grpc", 9090, 403},
+		{"vault", "TLS", "https", 8443, mesh.NoAnswer},
+		{"safe", "HTTPS", "https", 443, mesh.NoAnswer},
+		{name: "mail", protocol: "TCP", port: 25},
+		{name: "mysql", protocol: "MYSQL", port: 3306},
+	} {
+		addServiceOf(t, a, s.name, "server", servicePort(strings.ToLower(s.protocol), s.port, 8000+i))
+		intents += inboundDoc(s.name, "server", fmt.Sprintf("port: %d, targetPort: %d, protocol: %s", s.port, 8000+i, s.protocol)) + clientDoc(s.name, "frontend")
+		if s.scheme != "" {
+			expect(fmt.Sprintf("GET %s://%s${DOMAIN}:%d/shop.Items/Get", s.scheme, s.name, s.port), s.refusal)
+		}
+	}
+
+	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: headless, namespace: "${NS}"}, spec: {clusterIP: None, selector: {app: server}, ports: [{name: tcp, port: 8010}]}}`)
+	intents += inboundDoc("headless", "server", "port: 8010, targetPort: 8010, protocol: TCP, headless: true") + clientDoc("headless", "frontend")
+	expect("GET http://headless${DOMAIN}:8010", mesh.NoAnswer)
+	const instance = "GET http://first.headless.${NS}.svc.cluster.local:8010"
+	cases = append(cases, callCase{near, instance, 200}, callCase{far, instance, mesh.NoAnswer})
+
+	addServiceOf(t, a, "named", "server", servicePort("http", 80, 8011))
+	intents += inboundDoc("named", "server", `port: 80, targetPort: 8011, protocol: HTTP, globalName: "api.${NS}.example"`) + clientDoc("named", "frontend")
+	expect("GET http://api.${NS}.example", 403)
+	cases = append(cases, callCase{far, "GET http://named.${NS}.mesh.internal", mesh.NoAnswer})
+
+	// Two intents describe one service, and each has its own port and client.
+	addServiceOf(t, a, "shared", "server", servicePort("http", 80, 8012), servicePort("tcp", 7000, 8013))
+	intents += inboundDoc("shared", "server", "port: 80, targetPort: 8012, protocol: HTTP") + clientDoc("shared", "frontend") +
+		intentDoc(inboundPath("shared-tcp"), "app: server, appLabel: app=server, serviceName: shared, port: 7000, targetPort: 8013, protocol: TCP") +
+		intentDoc(inboundPath("shared-tcp")+"/clients/other", "app: frontend, appLabel: app=stranger, serviceAccount: stranger, namespaces: [], cidrs: []")
+	expect("GET http://shared${DOMAIN}", 403)
+	cases = append(cases, callCase{stranger, "GET http://shared${DOMAIN}:7000", 200}, callCase{far, "GET http://shared${DOMAIN}:7000", mesh.NoAnswer})
+
+	m.Apply(t, intents)
+	expectCases(t, byBothNames(cases))
+
+	for _, domain := range bothNames {
+		for _, from := range []*mesh.Pod{near, far} {
+			for service, port := range map[string]int{"stock": 8002, "ledger": 8003} {
+				if got := makeCall(t, from, "GET http://"+service+domain+":5432"); got.Echo.Port != port {
+					t.Errorf("%s: %s got %v at port %d, want port %d", from.Name, service+domain, got, got.Echo.Port, port)
+				}
+			}
+			if got := makeCall(t, from, "GET h2c://streams"+domain); got.Echo.Proto != "HTTP/2.0" {
+				t.Errorf("%s: an HTTP2 service got %v with %q", from.Name, got, got.Echo.Proto)
+			}
+		}
+		for _, address := range []string{"mail" + domain + ":25", "mysql" + domain + ":3306"} {
+			// Envoy judges a connection at the client's first byte, so the stranger may get the greeting.
+			for _, from := range []*mesh.Pod{near, far, stranger} {
+				if err := greetAndAsk(t, from, address); (err != nil) != (from == stranger) {
+					t.Errorf("%s: the dialog with %s has ended with the error %v", from.Name, address, err)
+				}
+			}
+		}
+	}
+}
+
+// serveGreeting serves a protocol in which the server speaks first, and then answers one command, until
+// the listener is closed.
+func serveGreeting(l net.Listener) {
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			go func() {
+				defer conn.Close()
+				fmt.Fprintln(conn, "ready")
+				var command string
+				if _, err := fmt.Fscanln(conn, &command); err == nil {
+					fmt.Fprintln(conn, command)
+				}
+			}()
+		}
+	}()
+}
+
+// greetAndAsk waits for the greeting of [serveGreeting], and then for the answer to a command.
+func greetAndAsk(t *testing.T, from *mesh.Pod, address string) error {
+	conn, err := from.Dial(t.Context(), "tcp", mesh.Expand(t, address))
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := conn.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
+		return err
+	}
+	if _, err := fmt.Fscanf(conn, "ready\n"); err != nil {
+		return err
+	}
+	fmt.Fprintln(conn, "hello")
+	_, err = fmt.Fscanf(conn, "hello\n")
+	return err
+}
+
+// TestTLSModes checks management.tlsType, and services whose pods have no sidecar.
+func TestTLSModes(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	serveAppTLS(t, a.Pod(t, mesh.PodConfig{App: "server"}), 8443)
+	a.Pod(t, mesh.PodConfig{App: "legacy", NoSidecar: true})
+	near, far := a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
+	plain := a.Pod(t, mesh.PodConfig{App: "plain", NoSidecar: true})
+	addServiceOf(t, a, "mutual", "server", servicePort("http", 80, 8080))
+	addServiceOf(t, a, "none", "server", servicePort("http", 80, 9090))
+	addServiceOf(t, a, "simple", "server", servicePort("tls", 443, 8443))
+	addServiceOf(t, a, "legacy", "legacy", servicePort("http", 80, 8080))
+
+	intents := groupDoc("", "server a", "legacy a", "frontend a b")
+	for _, s := range [][3]string{
+		{"mutual", "server", "port: 80, targetPort: 8080, protocol: HTTP"},
+		{"none", "server", "port: 80, targetPort: 9090, protocol: HTTP, management: {tlsType: NONE}"},
+		{"simple", "server", "port: 443, targetPort: 8443, protocol: TLS, management: {tlsType: SIMPLE}"},
+		{"legacy", "legacy", `port: 80, targetPort: 8080, protocol: HTTP, management: {sidecarProxy: "no"}`},
+	} {
+		intents += inboundDoc(s[0], s[1], s[2]+", authorization: open") + clientDoc(s[0], "frontend")
+	}
+	m.Apply(t, intents)
+	const local = ".${NS}.svc.cluster.local"
+	expectCases(t, append(byBothNames([]callCase{
+		{near, "GET http://mutual${DOMAIN}", 200},
+		{far, "GET http://mutual${DOMAIN}", 200},
+		{near, "GET http://none${DOMAIN}", 200},
+		{far, "GET http://none${DOMAIN}", 200},
+		{near, "GET https://simple${DOMAIN}", 200},
+		{far, "GET https://simple${DOMAIN}", 200},
+		{near, "GET http://legacy${DOMAIN}", 200},
+		{far, "GET http://legacy${DOMAIN}", anyRefusal},
+	}),
+		callCase{plain, "GET http://mutual" + local, mesh.NoAnswer},
+		callCase{plain, "GET http://none" + local, 200},
+		callCase{plain, "GET https://simple" + local, 200},
+		callCase{plain, "GET http://legacy" + local, 200}))
+
+	// A sidecar tells its app the identity of a caller that has used mutual TLS.
+	for _, c := range []struct {
+		from     *mesh.Pod
+		service  string
+		isMutual bool
+	}{{near, "mutual", true}, {far, "mutual", true}, {near, "none", false}, {far, "none", true}} {
+		for _, domain := range bothNames {
+			got := makeCall(t, c.from, "GET http://"+c.service+domain)
+			if identity := got.Echo.Header.Get("X-Forwarded-Client-Cert"); got.Status != 200 || strings.Contains(identity, "/sa/frontend") != c.isMutual {
+				t.Errorf("%s: %s got %v with the identity %q, want mutual TLS: %v", c.from.Name, c.service+domain, got, identity, c.isMutual)
+			}
+		}
+	}
+}
+
+// TestWithoutMesh applies the bundles for a service with serviceMesh none. The clusters' network does
+// not enforce the NetworkPolicy.
+func TestWithoutMesh(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	a.Pod(t, mesh.PodConfig{App: "legacy", NoSidecar: true})
+	near, far := a.Pod(t, mesh.PodConfig{App: "frontend", NoSidecar: true}), b.Pod(t, mesh.PodConfig{App: "frontend", NoSidecar: true})
+	m.Apply(t, groupDoc("", "legacy a", "frontend a b")+
+		inboundDoc("legacy", "legacy", "port: 7070, targetPort: 8080, protocol: HTTP, serviceMesh: none")+clientDoc("legacy", "frontend"))
+	// The write's warning tells the user to forward this port from the address of the ingress gateway.
+	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: forward, namespace: "${NS}"},
+  spec: {selector: {app: legacy}, externalIPs: [`+a.IngressIP+`], ports: [{port: 7070, targetPort: 8080}]}}`)
+	const call = "GET http://legacy.${NS}.svc.cluster.local:7070"
+	expectCases(t, []callCase{{near, call, mesh.NoAnswer}, {far, call, mesh.NoAnswer}})
+
+	for _, c := range []*mesh.Cluster{a, b} {
+		var objects []json.RawMessage
+		mesh.Await(t, "the bundle to have the Service", func() error {
+			var bundle struct{ Items []json.RawMessage }
+			m.Hub.Get(t, "/v2/cluster-providers/edge/clusters/"+c.Name+"/bundle?kinds=Service,EndpointSlice,NetworkPolicy", &bundle)
+			objects = slices.DeleteFunc(bundle.Items, func(o json.RawMessage) bool { return !strings.Contains(string(o), mesh.Expand(t, prodPath)) })
+			if len(objects) != 2 {
+				return fmt.Errorf("it has %s", objects)
+			}
+			return nil
+		})
+		for _, o := range objects {
+			c.Apply(t, string(o))
+		}
+	}
+	expectCases(t, []callCase{{near, call, 200}, {far, call, 200}})
+}
