@@ -176,10 +176,12 @@ func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
 }
 
 // addNeighbors adds the calls of other workloads in the clients' namespaces, from clusters where the
-// service does not run. There are no others in a namespace that is a client as a whole.
+// service does not run, or where only its global name may give them an identity. There are no others
+// in a namespace that is a client as a whole.
 func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 	var clients []plan.Client
 	var whole []string
+	isMutual := c.inbound.Spec.(*intent.InboundSpec).TLSMode() == intent.TLSMutual
 	for o := range c.set.List(intent.KindClient, c.inbound.Path) {
 		if client := plan.NewClient(c.set, o); client.ServiceAccount == "" {
 			whole = append(whole, client.Namespaces...)
@@ -189,7 +191,7 @@ func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 	}
 	for _, client := range clients {
 		for _, cluster := range c.set.ClientClusters(c.set.Get(client.Path)) {
-			if _, isServer := slices.BinarySearch(c.servers, cluster); isServer || c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
+			if _, isServer := slices.BinarySearch(c.servers, cluster); isServer && isMutual || c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
 				continue
 			}
 			for _, namespace := range client.Namespaces {
