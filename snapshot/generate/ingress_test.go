@@ -29,7 +29,7 @@ func checkIngress(t testing.TB, resources []resource.Config) {
 	t.Helper()
 	claims := map[string]string{}
 	claim := func(gateway string, parts ...any) {
-		key := fmt.Sprint(parts)
+		key := strings.TrimSpace(fmt.Sprintln(parts...))
 		if claims[key] != "" {
 			t.Errorf("%s and %s both open %s", claims[key], gateway, key)
 		}

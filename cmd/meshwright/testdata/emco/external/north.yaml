@@ -275,10 +275,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/istio-system/sa/*
-    to:
-    - operation:
-        ports:
-        - "8000"
   selector:
     matchLabels:
       app: gauge
@@ -312,10 +308,6 @@ spec:
     - source:
         principals:
         - cluster.local/ns/istio-system/sa/*
-    to:
-    - operation:
-        ports:
-        - "8000"
   selector:
     matchLabels:
       app: gauge
