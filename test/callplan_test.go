@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/proxy"
@@ -63,7 +64,8 @@ func TestCallPlan(t *testing.T) {
 		i.WaitReady(t)
 	}
 	for client := range p.set.List(intent.KindClient, "") {
-		if p.isOnlyIdentity(client) {
+		// The graph has the calls of a client outside the mesh as those of the ingress gateway.
+		if p.isOnlyIdentity(client) && !plan.IsIngressClient(p.set, client) {
 			p.check(t, client)
 		}
 	}

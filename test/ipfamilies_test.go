@@ -45,7 +45,7 @@ func TestIPFamilies(t *testing.T) {
 	}{
 		{"IPv4", "[IPv4]", "10.0.0.1", "false", []string{v4}, []string{gw4}},
 		{"IPv6", "[IPv6]", "fd00::1", "false", []string{v6}, []string{gw6}},
-		{"dual stack", "[IPv4, IPv6]", "10.0.0.1,fd00::1", "true", []string{v6, v4}, []string{gw4, gw6}},
+		{"dual stack", "[IPv4, IPv6]", "10.0.0.1,fd00::1", "true", []string{v4, v6}, []string{gw4, gw6}},
 		// A stock istiod has dual stack off. A dual-stack cluster then needs a record without
 		// ipFamilies, so that each service has one address, which the proxies capture.
 		{"not stated", "[]", "10.0.0.1,fd00::1", "false", []string{v4}, []string{gw4}},
