@@ -1,0 +1,175 @@
+package traffic
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// randomFleet writes random intents and raw objects for the pods of TestPlan. Unlike the fleets of package
+// fleettest, these fit a few running pods.
+type randomFleet struct {
+	mesh  *mesh.Mesh
+	dice  *rand.Rand
+	specs map[string]string // by path below the traffic group
+}
+
+const (
+	randomGroup  = "/v2/projects/plan/composite-apps/shop/v1/deployment-intent-groups/prod"
+	randomPrefix = randomGroup + "/traffic-group-intents/main"
+	onClusterA   = "{clusterProvider: edge, cluster: a}"
+	onClusterB   = "{clusterProvider: edge, cluster: b}"
+	onBoth       = onClusterA + ", " + onClusterB
+)
+
+func newRandomFleet(t *testing.T, m *mesh.Mesh, dice *rand.Rand) *randomFleet {
+	m.Apply(t, fmt.Sprintf(`anchor: %s
+spec:
+  namespace: plan
+  placements:
+    - {app: orders, clusters: [%[2]s]}
+    - {app: web, clusters: [%[2]s]}
+    - {app: stock, clusters: [%s]}
+    - {app: report, clusters: [%s]}
+---
+anchor: %s`, randomGroup, onBoth, onClusterA, onClusterB, randomPrefix))
+	return &randomFleet{mesh: m, dice: dice, specs: map[string]string{}}
+}
+
+// String lists the intents.
+func (f *randomFleet) String() string {
+	var out strings.Builder
+	for _, path := range slices.Sorted(maps.Keys(f.specs)) {
+		fmt.Fprintf(&out, "%s: {%s}\n", path, f.specs[path])
+	}
+	return out.String()
+}
+
+func (f *randomFleet) one(of ...string) string { return of[f.dice.IntN(len(of))] }
+
+// sometimes returns a text in one of n cases, and else "".
+func (f *randomFleet) sometimes(n int, text string) string {
+	if f.dice.IntN(n) > 0 {
+		return ""
+	}
+	return text
+}
+
+// set writes an intent with the members of a spec in YAML, or deletes it if there are none.
+func (f *randomFleet) set(t *testing.T, path, spec string) {
+	t.Helper()
+	if f.specs[path] == spec {
+		return
+	}
+	if spec == "" {
+		f.mesh.Hub.Delete(t, randomPrefix+path)
+		delete(f.specs, path)
+		return
+	}
+	body, err := yaml.YAMLToJSON(fmt.Appendf(nil, "{metadata: {name: %s}, spec: {%s}}", path[strings.LastIndex(path, "/")+1:], spec))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.mesh.Hub.Put(t, randomPrefix+path, string(body))
+	f.specs[path] = spec
+}
+
+// setRaw writes a raw object for random clusters, or deletes it if it has no spec.
+func (f *randomFleet) setRaw(t *testing.T, kind, name, metadata, spec string) {
+	t.Helper()
+	group := "networking"
+	if kind == "AuthorizationPolicy" || kind == "PeerAuthentication" {
+		group = "security"
+	}
+	if spec != "" {
+		spec = fmt.Sprintf("clusters: {clusters: [%s]}, resource: {apiVersion: %s.istio.io/v1, kind: %s, metadata: {name: %s, %s}, spec: {%s}}",
+			f.one(onBoth, onBoth, onClusterA, onClusterB), group, kind, name, metadata, spec)
+	}
+	f.set(t, "/istio-resources/"+name, spec)
+}
+
+// change rolls all intents and raw objects again.
+func (f *randomFleet) change(t *testing.T) {
+	t.Helper()
+	mode := func() string {
+		return "{mode: " + f.one("STRICT", "PERMISSIVE", "PERMISSIVE", "PERMISSIVE", "UNSET", "DISABLE") + "}"
+	}
+	selector := func(apps ...string) string { return "selector: {matchLabels: {app: " + f.one(apps...) + "}}, " }
+	// This one is written first and never deleted, so it is older than the generated ones.
+	f.setRaw(t, "PeerAuthentication", "older", "namespace: plan", selector("orders", "stock", "none")+"mtls: "+mode()+f.sometimes(3, ", portLevelMtls: {9090: "+mode()+"}"))
+	f.changeService(t, "orders")
+	f.changeService(t, "stock")
+	f.setRaw(t, "PeerAuthentication", "younger", "namespace: plan", f.sometimes(3, selector("orders", "stock")+"mtls: "+mode()))
+	f.setRaw(t, "PeerAuthentication", "default", "namespace: "+f.one("plan", "istio-system"), f.sometimes(2, "mtls: "+mode()))
+	for _, name := range []string{"first", "second", "third"} {
+		pods := f.one("", "", selector("orders", "stock"), selector("orders", "stock"), f.sometimes(3, "selector: {matchLabels: {version: v1}}, "))
+		action := f.one("ALLOW", "ALLOW", "ALLOW", "DENY", "DENY", f.one("AUDIT", "CUSTOM, provider: {name: missing}"))
+		rule := f.authorizationRule(!strings.HasPrefix(action, "CUSTOM"))
+		metadata := "namespace: " + f.one("plan", "plan", "istio-system")
+		if action == "ALLOW" || action == "DENY" {
+			metadata += f.sometimes(8, `, annotations: {istio.io/dry-run: "true"}`)
+		}
+		f.setRaw(t, "AuthorizationPolicy", name, metadata, f.sometimes(2, pods+"action: "+action+", rules: ["+rule+"]"))
+	}
+	host := f.one("orders", "stock") + f.one(".plan.mesh.internal", ".plan.svc.cluster.local")
+	f.setRaw(t, "VirtualService", "teapot", "namespace: guests",
+		f.sometimes(4, "hosts: ["+host+"], exportTo: ["+f.one(".", `"*"`)+"], http: [{directResponse: {status: 418}}]"))
+	f.setRaw(t, "DestinationRule", "plaintext", "namespace: "+f.one("guests", "office", "istio-system"),
+		f.sometimes(4, `host: "`+f.one("*.mesh.internal", "*.plan.svc.cluster.local")+`", trafficPolicy: {tls: {mode: DISABLE}}`))
+}
+
+func (f *randomFleet) authorizationRule(hasSource bool) string {
+	source := f.one("namespaces: [guests]", "namespaces: [office, plan]", "notNamespaces: [plan]", `principals: ["*"]`, `principals: ["*/sa/web"]`,
+		"principals: [cluster.local/ns/guests/sa/guest]", "notPrincipals: [cluster.local/ns/plan/sa/web]", "serviceAccounts: [office/report]")
+	operation := f.one("methods: [DELETE]", "notMethods: [GET]", "paths: [/metrics]", `paths: ["/items/*"], methods: [GET, PUT]`, `notPaths: ["/admin*"]`,
+		`ports: ["9090"]`, `ports: ["8080"], methods: [POST]`)
+	from, to := "from: [{source: {"+source+"}}]", "to: [{operation: {"+operation+"}}]"
+	if !hasSource {
+		return "{" + to + "}"
+	}
+	return "{" + f.one(from, to, from+", "+to, from+", "+to, f.sometimes(2, from)) + "}"
+}
+
+// changeService rolls an inbound with its clients, access points and routing rules.
+func (f *randomFleet) changeService(t *testing.T, app string) {
+	t.Helper()
+	in := "/inbound-intents/" + app
+	// An ejected endpoint would stay away for the next rounds.
+	policy := "circuitBreaking: {consecutive5xxErrors: 0}"
+	if app == "orders" {
+		policy += f.one("", "", ", locality: {mode: none}", ", locality: {mode: weighted, weights: {edge/a: 30, edge/b: 70}}")
+	}
+	f.set(t, in, fmt.Sprintf("app: %s, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
+		"ports: [{name: tcp, port: 9090, targetPort: 9090, protocol: TCP}], authorization: %s, trafficPolicy: {%s}%s",
+		app, f.one("clients", "clients", "clients", "access-points", "open"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
+	f.set(t, in+"/routing-rules/some", "") // it may name a client
+	var clients []string
+	for _, client := range []struct{ app, namespace string }{{"web", "plan"}, {"report", "office"}} {
+		path := in + "/clients/" + client.app
+		if f.dice.IntN(5) == 0 {
+			f.set(t, path+"/access-points/allow", "")
+			f.set(t, path+"/access-points/deny", "")
+			f.set(t, path, "")
+			continue
+		}
+		clients = append(clients, client.app)
+		f.set(t, path, fmt.Sprintf("app: %s, appLabel: app=%[1]s, namespaces: [%s], cidrs: [], serviceAccount: %q", client.app, client.namespace, f.one(client.app, client.app, "")))
+		f.set(t, path+"/access-points/allow", "action: ALLOW, "+f.one(`url: [/items, "/items/*"], access: [GET, PUT]`, `url: ["*"], access: [GET, POST]`,
+			`url: ["*"], access: ["*"]`, `url: ["*"], access: ["*"], ports: [9090]`, `url: ["/items/{*}", "/admin*"], access: ["*"]`))
+		f.set(t, path+"/access-points/deny", f.sometimes(3, "action: DENY, "+f.one(`url: [/admin], access: ["*"]`, `url: ["*"], access: [DELETE]`)))
+	}
+	version, onA := "split: [{weight: 100, version: {labels: {version: v1}}}]", "split: [{weight: 100, cluster: edge/a}]"
+	match := f.one("path: {prefix: /items}", "path: {exact: /old}", "methods: [PUT]")
+	if len(clients) > 0 {
+		match += f.sometimes(2, ", clients: ["+f.one(clients...)+"]")
+	}
+	f.set(t, in+"/routing-rules/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {uri: /new}", version, onA, "split: [{weight: 100, cluster: edge/b}]")))
+	f.set(t, in+"/routing-rules/all", f.sometimes(4, f.one(version, onA, "split: [{weight: 50, cluster: edge/a}, {weight: 50, cluster: edge/b}]")))
+}
