@@ -226,7 +226,7 @@ func TestAmbientBundles(t *testing.T) {
 	t.Parallel()
 	node, s := meshwright.Start(t), &site{Cluster: Start(t)}
 	own := []string{"local", "remote", "spread", "public", "plain", "headless", "cart", "api", "canary", "open"}
-	for _, name := range []string{"istio-system", "shop"} {
+	for _, name := range []string{"istio-system", "edge", "shop"} {
 		s.Kubectl(t, "", "create", "namespace", name)
 	}
 	for _, name := range own {
