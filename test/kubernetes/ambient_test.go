@@ -240,10 +240,12 @@ func TestAmbientBundles(t *testing.T) {
 		for _, cluster := range golden.clusters {
 			node.Run(t, "", "install", "edge/"+path.Base(cluster), "--once", "--channel=all", "--accept-new-source", "--kubeconfig", s.Kubeconfig, "--namespace=default")
 		}
-		prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
-		prune.Stdin = strings.NewReader(readYAML(t, node, istiodCluster+"/bundle?kinds=Service"))
-		if out, err := prune.CombinedOutput(); err == nil || !strings.Contains(string(out), "part-of") {
-			t.Errorf("kubectl takes over Services that it would prune: %s", out)
+		if services := readYAML(t, node, istiodCluster+"/bundle?kinds=Service"); !strings.HasPrefix(services, "#") { // kubectl refuses an empty bundle
+			prune := s.Command(t, "kubectl", "apply", "--server-side", "--prune", "--applyset=mesh", "-n", "shop", "-f", "-")
+			prune.Stdin = strings.NewReader(services)
+			if out, err := prune.CombinedOutput(); err == nil || !strings.Contains(string(out), "part-of") {
+				t.Errorf("kubectl takes over Services that it would prune: %s", out)
+			}
 		}
 		golden.remove(t, node)
 	}
