@@ -183,6 +183,10 @@ test-traffic: build-demo ## Judge the intents by real calls, through Envoy sidec
 	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=40m ./traffic
 	$(TEST_SYSTEM) -count=1 -timeout=20m ./demo
 
+.PHONY: test-silent-link
+test-silent-link: build install-mesh ## Measure the failover from a link that drops packets. This needs root and an idle machine.
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestSilentLinkFigures$$' ./traffic
+
 .PHONY: test-kubernetes
 test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m ./kubernetes

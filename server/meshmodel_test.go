@@ -190,18 +190,28 @@ func findNotForwarded(k *configuration, chains map[string]map[string]bool) (out 
 				continue
 			}
 			to := fleetClusters[host/10]
-			subsets := []string{""}
-			for _, r := range k.findRules(namespaceOf(name), e.Hosts[0]) {
+			caller := namespaceOf(name)
+			if len(e.ExportTo) > 0 && e.ExportTo[0] != "." {
+				caller = e.ExportTo[0]
+			}
+			policies := map[string]*networking.TrafficPolicy{"": nil} // by subset
+			for _, r := range k.findRules(caller, e.Hosts[0]) {
+				policies[""] = r.TrafficPolicy
 				for _, s := range r.Subsets {
 					if selects(s, ep) {
-						subsets = append(subsets, s.Name)
+						policies[s.Name] = s.TrafficPolicy
 					}
 				}
 			}
 			for _, p := range e.Ports {
-				for _, subset := range subsets {
-					sni := fmt.Sprintf("outbound_.%d_.%s_.%s at %d", p.Number, subset, e.Hosts[0], ep.Ports[p.Name])
-					if chains[to] != nil && !chains[to][sni] {
+				for subset, policy := range policies {
+					sni := fmt.Sprintf("outbound_.%d_.%s_.%s", p.Number, subset, e.Hosts[0])
+					for _, setting := range policy.GetPortLevelSettings() {
+						if stated := setting.GetTls().GetSni(); stated != "" && setting.Port.Number == p.Number {
+							sni = stated
+						}
+					}
+					if sni += fmt.Sprint(" at ", ep.Ports[p.Name]); chains[to] != nil && !chains[to][sni] {
 						out = append(out, fmt.Sprintf("%s sends %s to %s", name, sni, to))
 					}
 				}

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -15,6 +16,7 @@ import (
 type hostIndex struct {
 	visible     map[string][]*newerEntry // by "namespace/host" for each namespace that sees the host, or "*/host"
 	inNamespace map[string][]*newerEntry // by "namespace/host" for the namespace of the entry
+	byName      map[string]*newerEntry
 	order       []*newerEntry
 }
 
@@ -23,11 +25,13 @@ type newerEntry struct {
 	object  *resource.Resource
 	spec    *networking.ServiceEntry
 	changed bool
+
+	retainedFor []string // the namespaces that were added to its exportTo
 }
 
 func (h *hostIndex) add(o *resource.Resource) {
 	e := &newerEntry{object: o, spec: specOf[*networking.ServiceEntry](o)}
-	h.order = append(h.order, e)
+	h.order, h.byName[o.FullName()] = append(h.order, e), e
 	for _, host := range e.spec.Hosts {
 		h.inNamespace[o.Namespace+"/"+host] = append(h.inNamespace[o.Namespace+"/"+host], e)
 		for _, namespace := range resource.VisibleNamespaces(o.Namespace, e.spec.ExportTo) {
@@ -46,10 +50,11 @@ func (h *hostIndex) visibleTo(namespace, host string) []*newerEntry {
 
 // retainHosts keeps the hosts and ports of ServiceEntries, for each namespace that saw
 // them. If a namespace now sees a host in another entry, retainHosts adds the missing
-// ports to that entry.
+// ports to that entry. An entry that stays also keeps the namespaces that saw it, and the labels by
+// which subsets selected its endpoints.
 func retainHosts(old, next *ResourceSet) (kept []objectChange) {
 	names := next.differingNames(old)
-	now := &hostIndex{visible: map[string][]*newerEntry{}, inNamespace: map[string][]*newerEntry{}}
+	now := &hostIndex{visible: map[string][]*newerEntry{}, inNamespace: map[string][]*newerEntry{}, byName: map[string]*newerEntry{}}
 	for _, name := range names {
 		if o := next.Get(name); o != nil {
 			now.add(o)
@@ -65,6 +70,10 @@ func retainHosts(old, next *ResourceSet) (kept []objectChange) {
 			continue
 		}
 		namespaces := resource.VisibleNamespaces(o.Namespace, spec.ExportTo)
+		if e := now.byName[name]; e != nil && slices.Equal(e.spec.Hosts, spec.Hosts) {
+			now.addMissingExports(e, namespaces)
+			e.addMissingLabels(spec)
+		}
 		hosts := slices.DeleteFunc(slices.Clone(spec.Hosts), func(host string) bool {
 			lost := slices.ContainsFunc(namespaces, func(ns string) bool { return len(now.visibleTo(ns, host)) == 0 })
 			if !lost {
@@ -75,7 +84,10 @@ func retainHosts(old, next *ResourceSet) (kept []objectChange) {
 		if len(hosts) == 0 {
 			continue
 		}
-		namespace := now.namespaceFor(o.Namespace, namespaces, hosts)
+		namespace := o.Namespace
+		if spec.WorkloadSelector == nil { // in another namespace, it would not find its pods
+			namespace = now.namespaceFor(o.Namespace, namespaces, hosts)
+		}
 		if next.Get(name) == nil && len(hosts) == len(spec.Hosts) && namespace == o.Namespace {
 			kept = append(kept, objectChange{new: o})
 			continue
@@ -92,6 +104,49 @@ func retainHosts(old, next *ResourceSet) (kept []objectChange) {
 		}
 	}
 	return kept
+}
+
+// addMissingExports exports an entry that selects pods, or is joined with one that does, to the
+// namespaces that would lose its host. A copy could not share the pods' namespace.
+func (h *hostIndex) addMissingExports(e *newerEntry, namespaces []string) {
+	host := e.spec.Hosts[0]
+	selectsPods := func(other *newerEntry) bool { return other.spec.WorkloadSelector != nil }
+	if len(e.spec.Hosts) > 1 || slices.Contains(e.spec.ExportTo, "~") || !slices.ContainsFunc(h.inNamespace[e.object.Namespace+"/"+host], selectsPods) {
+		return
+	}
+	for _, namespace := range namespaces {
+		hasHost := slices.ContainsFunc(h.visibleTo(namespace, host), func(other *newerEntry) bool {
+			return other == e || !slices.Contains(other.retainedFor, namespace)
+		})
+		if namespace != "*" && namespace != "~" && !hasHost {
+			e.spec.ExportTo, e.retainedFor, e.changed = append(e.spec.ExportTo, namespace), append(e.retainedFor, namespace), true
+			h.visible[namespace+"/"+host] = append(h.visible[namespace+"/"+host], e)
+		}
+	}
+}
+
+// addMissingLabels gives the endpoints that an older entry had, too, the labels that they had there.
+// If a label now has another value, it adds a copy of the endpoint.
+func (e *newerEntry) addMissingLabels(from *networking.ServiceEntry) {
+	for _, was := range from.Endpoints {
+		var same []*networking.WorkloadEntry
+		for _, ep := range e.spec.Endpoints {
+			if ep.Address == was.Address {
+				same = append(same, ep)
+			}
+		}
+		if len(same) == 0 || len(was.Labels) == 0 {
+			continue
+		}
+		i := slices.IndexFunc(same, func(ep *networking.WorkloadEntry) bool { return generate.CanMergeLabels(ep.Labels, was.Labels) })
+		if i < 0 {
+			i, same = len(same), append(same, proto.CloneOf(same[0]))
+			same[i].Labels, e.spec.Endpoints = nil, append(e.spec.Endpoints, same[i])
+		}
+		labels := maps.Clone(was.Labels)
+		maps.Copy(labels, same[i].Labels)
+		same[i].Labels, e.changed = labels, e.changed || len(labels) > len(same[i].Labels)
+	}
 }
 
 // namespaceFor returns the namespace for an entry that is kept: its own, unless that now

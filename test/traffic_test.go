@@ -87,6 +87,14 @@ func kubernetesService(t *testing.T, h *meshwright.Node, name string, port int) 
 	h.Put(t, trafficGroup+"/traffic-group-intents/t/istio-resources/"+intent, body)
 }
 
+// addLocalPod adds a pod of a service to cluster both. It is in another zone than the callers there.
+func addLocalPod(t *testing.T, h *meshwright.Node, service string) {
+	t.Helper()
+	intent, body := meshwright.Raw(t, "edge/both", fmt.Sprintf(`{apiVersion: networking.istio.io/v1, kind: WorkloadEntry, metadata: {name: %[1]s, namespace: shop},
+  spec: {address: 10.0.0.2, locality: eu/z3, labels: {app: %[1]s}}}`, service))
+	h.Put(t, trafficGroup+"/traffic-group-intents/t/istio-resources/"+intent, body)
+}
+
 // trafficView has the configurations of the proxies of one cluster.
 type trafficView struct{ sidecar *proxy.Config }
 
@@ -124,15 +132,19 @@ func TestTraffic(t *testing.T) {
 	trafficInbound(t, h, "limited-tcp", "pair", "web", "port: 8081, protocol: TCP"+allLimits)
 	trafficInbound(t, h, "failing", "here", "web", httpPolicy("circuitBreaking: {maxConnections: 11}"))
 	kubernetesService(t, h, "failing", 8080)
-	trafficInbound(t, h, "nearest", "wide", "web", httpPolicy("locality: {mode: local-first, failover: [{from: eu, to: us}]}"))
+	trafficInbound(t, h, "nearest", "wide", "web", "targetPort: 8080, "+httpPolicy("locality: {mode: local-first, failover: [{from: eu, to: us}]}"))
 	trafficInbound(t, h, "weighted", "pair", "web", httpPolicy("locality: {mode: weighted, weights: {edge/one: 60, edge/three: 40}}"))
-	trafficInbound(t, h, "weighted-here", "wide", "web", httpPolicy("locality: {mode: weighted, weights: {edge/one: 60, edge/both: 40}}"))
-	trafficInbound(t, h, "anywhere", "wide", "web", httpPolicy("locality: {mode: none}"))
+	trafficInbound(t, h, "weighted-here", "wide", "web", "targetPort: 8080, "+httpPolicy("locality: {mode: weighted, weights: {edge/one: 60, edge/both: 40}}"))
+	trafficInbound(t, h, "anywhere", "wide", "web", "targetPort: 8080, "+httpPolicy("locality: {mode: none}"))
 	trafficInbound(t, h, "behind-name", "behind-name", "web", httpPort)
-	trafficInbound(t, h, "grpc", "wide", "web", "port: 9090, protocol: GRPC")
-	trafficInbound(t, h, "tcp", "wide", "web", "port: 5432, protocol: TCP")
-	trafficInbound(t, h, "tls", "wide", "web", "port: 8443, protocol: TLS")
+	trafficInbound(t, h, "grpc", "wide", "web", "port: 9090, targetPort: 9090, protocol: GRPC")
+	trafficInbound(t, h, "tcp", "wide", "web", "port: 5432, targetPort: 5432, protocol: TCP")
+	trafficInbound(t, h, "tls", "wide", "web", "port: 8443, targetPort: 8443, protocol: TLS")
 	trafficInbound(t, h, "near", "here", "checkout", httpPort)
+
+	for _, name := range []string{"nearest", "weighted-here", "anywhere", "grpc", "tcp", "tls"} {
+		addLocalPod(t, h, name)
+	}
 
 	w := trafficViews{caller: readTraffic(t, h, 2, "caller", "eu/z1"), both: readTraffic(t, h, 3, "both", "eu/z2")}
 	t.Run("balancing", w.checkBalancing)
@@ -196,7 +208,7 @@ func (w *trafficViews) checkLimits(t *testing.T) {
 		"outbound|8081||limited-tcp.shop.mesh.internal": {proxy.CircuitBreakers{Connections: 11, ConnectTimeout: 3 * time.Second}, outlier},
 		"outbound|8080||round.shop.mesh.internal":       {proxy.CircuitBreakers{ConnectTimeout: 10 * time.Second}, nil},
 		// For a failover, proxies must detect failures, and be able to eject all endpoints.
-		"outbound|8080||nearest.shop.mesh.internal": {proxy.CircuitBreakers{ConnectTimeout: 10 * time.Second}, &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5, MaxEjectionPercent: 100}},
+		"outbound|8080||nearest.shop.mesh.internal": {proxy.CircuitBreakers{ConnectTimeout: 2 * time.Second}, &proxy.OutlierDetection{ConsecutiveGatewayErrors: 5, MaxEjectionPercent: 100}},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("limits and ejections (-want +got):\n%s", diff)
@@ -254,12 +266,13 @@ func (w *trafficViews) checkLocalities(t *testing.T) {
 		{
 			"weighted-here", 8080,
 			places{sixty, at("eu/z2", 0, 80, "192.0.2.4:15443")},
-			places{sixty, at("eu/z2", 0, 80, "weighted-here.shop.svc.cluster.local:8080")},
+			// A route gives this cluster its share.
+			places{at("eu/z3", 0, 1, "10.0.0.2:8080"), {Place: sixty.Place, Priority: 1, Weight: sixty.Weight, Endpoints: sixty.Endpoints}},
 		},
 		{
 			"anywhere", 8080,
 			places{one(0), at("eu/z2", 0, 2, "192.0.2.4:15443"), at("us/z1", 0, 2, "192.0.2.3:31443")},
-			places{one(0), at("eu/z2", 0, 2, "anywhere.shop.svc.cluster.local:8080"), at("us/z1", 0, 2, "192.0.2.3:31443")},
+			places{one(0), at("eu/z3", 0, 1, "10.0.0.2:8080"), at("us/z1", 0, 2, "192.0.2.3:31443")},
 		},
 		{
 			"behind-name", 8080,
@@ -269,11 +282,11 @@ func (w *trafficViews) checkLocalities(t *testing.T) {
 		{"near", 8080, nil, places{at("eu/z2", 0, 1, "near.shop.svc.cluster.local:8080")}},
 	}
 	for name, port := range map[string]int{"nearest": 8080, "grpc": 9090, "tcp": 5432, "tls": 8443} {
-		local := fmt.Sprintf("%s.shop.svc.cluster.local:%d", name, port)
+		local := fmt.Sprint("10.0.0.2:", port)
 		rows = append(rows, row{
 			name, port,
 			places{one(0), at("eu/z2", 1, 2, "192.0.2.4:15443"), at("us/z1", 2, 2, "192.0.2.3:31443")},
-			places{at("eu/z2", 0, 2, local), one(1), at("us/z1", 2, 2, "192.0.2.3:31443")},
+			places{at("eu/z3", 0, 1, local), one(1), at("us/z1", 2, 2, "192.0.2.3:31443")},
 		})
 	}
 	for _, test := range rows {

@@ -3,6 +3,7 @@ package importer
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 	networking "istio.io/api/networking/v1alpha3"
@@ -29,6 +30,7 @@ type Document struct {
 
 // Propose finds intents for the objects that a plan takes. It proposes an intent only if the
 // cluster has every object that Meshwright would generate for it there, whatever its name.
+// Only the route from a global name to its own Service may be missing.
 func (c *Cluster) Propose(plan Plan) []Proposal {
 	known := map[string][]*candidate{}
 	for _, item := range plan {
@@ -120,6 +122,9 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 			i := slices.IndexFunc(known[config.Namespace], func(k *candidate) bool {
 				return !used[k] && k.kind == config.Type && proto.Equal(k.spec, config.Spec)
 			})
+			if i < 0 && isRouteToService(config.Spec, c.Spec.ClusterDomain) {
+				continue
+			}
 			if i < 0 {
 				return nil, false
 			}
@@ -127,6 +132,29 @@ func (c *Cluster) match(namespace string, g guess, known map[string][]*candidate
 		}
 	}
 	return used, true
+}
+
+// isRouteToService reports whether a generated object only routes calls to a Kubernetes Service. A guess has
+// no routing rules, so that is the Service to which the global name's ServiceEntry leads anyway. The
+// route changes only how calls are spread over its pods.
+func isRouteToService(spec proto.Message, clusterDomain string) bool {
+	routes, ok := spec.(*networking.VirtualService)
+	if !ok || len(routes.Gateways)+len(routes.Tls) > 0 {
+		return false
+	}
+	var hosts []string
+	for _, r := range routes.Http {
+		for _, to := range r.Route {
+			hosts = append(hosts, to.Destination.Host)
+		}
+	}
+	for _, r := range routes.Tcp {
+		for _, to := range r.Route {
+			hosts = append(hosts, to.Destination.Host)
+		}
+	}
+	hosts = slices.Compact(hosts)
+	return len(hosts) == 1 && strings.HasSuffix(hosts[0], ".svc."+clusterDomain)
 }
 
 // documents returns the intents of a guess with those above them, parents first.

@@ -75,6 +75,7 @@ spec:
   appLabel: app=catalog
   serviceName: catalog
   port: 8080
+  targetPort: 8080
   protocol: HTTP
 ---
 # A client: only declared clients may call the service.

@@ -1,6 +1,9 @@
 # Values for Istio's istiod chart that every cluster needs. `meshwright cluster values` prints
 # them together with the values of one cluster.
 meshConfig:
+  # Proxies ask again after this time for a name that did not resolve. With Istio's default of a
+  # minute, an east-west gateway would find a new Service only that much later.
+  dnsRefreshRate: 2s
   defaultConfig:
     proxyMetadata:
       # Sidecars answer DNS queries for the hosts of ServiceEntries. No other name server knows

@@ -1132,6 +1132,12 @@ components:
             loadBalancing: { $ref: '#/components/schemas/LoadBalancing' }
             circuitBreaking: { $ref: '#/components/schemas/CircuitBreaking' }
             locality: { $ref: '#/components/schemas/Locality' }
+            tcpKeepalive: { $ref: '#/components/schemas/TCPKeepalive' }
+            idleTimeout:
+              $ref: '#/components/schemas/Duration'
+              description: >-
+                The time after which the proxies of callers close a connection without calls or, on a port without
+                HTTP, without data. The default is 1h.
         authorization:
           type: string
           enum: [clients, access-points, open]
@@ -1205,7 +1211,9 @@ components:
       additionalProperties: false
       properties:
         maxConnections: { type: integer, minimum: 0 }
-        connectTimeout: { $ref: '#/components/schemas/Duration' }
+        connectTimeout:
+          $ref: '#/components/schemas/Duration'
+          description: The default is 10s, or 2s for callers that can fail over to another cluster.
         http1MaxPendingRequests: { type: integer, minimum: 0 }
         http2MaxRequests: { type: integer, minimum: 0 }
         maxRequestsPerConnection: { type: integer, minimum: 0 }
@@ -1213,12 +1221,24 @@ components:
           type: integer
           minimum: 0
           description: >-
-            The number of consecutive 5xx responses that eject an endpoint. The default for pods is 5. An endpoint
-            that stands for a whole cluster, which is a gateway or the service's address, is by default ejected after
-            5 gateway errors: 502, 503, 504, or failed connections.
+            The number of consecutive 5xx responses that eject an endpoint. The default is 5 if all endpoints are pods.
+            Otherwise an endpoint may stand for a whole cluster, and is by default ejected after 5 gateway errors: 502,
+            503 or 504. Callers that can fail over also eject an endpoint after 2 failed connections in a row.
         interval: { $ref: '#/components/schemas/Duration' }
         baseEjectionTime: { $ref: '#/components/schemas/Duration' }
         maxEjectionPercent: { type: integer, minimum: 0, maximum: 100 }
+    TCPKeepalive:
+      type: object
+      additionalProperties: false
+      description: >-
+        Proxies probe a connection that has been silent for time, and close it after the given number of unanswered
+        probes. Calls between clusters always have keepalive. The defaults are 30s, 10s and 3, or 4s, 1s and 3 for callers
+        that can fail over to another cluster. These callers also close a connection whose peer has taken no data for
+        time plus probes times interval. Durations are whole seconds from 1s to 1h.
+      properties:
+        time: { $ref: '#/components/schemas/Duration' }
+        interval: { $ref: '#/components/schemas/Duration' }
+        probes: { type: integer, minimum: 0, maximum: 127 }
     Locality:
       type: object
       additionalProperties: false
@@ -1352,10 +1372,9 @@ components:
       additionalProperties: false
       description: >-
         A version of the service: the pods that have these labels and the inbound intent's appLabel. Meshwright does
-        not know on which clusters such pods run. With the locality mode local-first, which is the default, a call
-        from a serving cluster stays there, and fails if no pod has the labels. With another mode, the calls are
-        distributed like all calls of the service. Behind an east-west gateway, Envoy selects the pods itself, so
-        targetPort is required if the Kubernetes service has another port than its pods.
+        not know on which clusters such pods run. Calls to a version are distributed and fail over like all calls of
+        the service. Behind an east-west gateway, Envoy selects the pods itself, so targetPort is required if the
+        Kubernetes service has another port than its pods.
       properties:
         labels: { $ref: '#/components/schemas/Labels' }
     HeaderChange:

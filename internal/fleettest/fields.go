@@ -280,6 +280,10 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 			Interval: b.one("interval", "", "10s"), BaseEjectionTime: b.one("ejection", "", "1m"), MaxEjectionPercent: 50 * b.roll("percent", 3),
 		}
 	}},
+	{"keepalive", 15, func(_ *FleetBuilder, s *intent.InboundSpec) {
+		trafficPolicy(s).TCPKeepalive = &routing.TCPKeepalive{Time: "20s", Interval: "5s", Probes: 4}
+	}},
+	{"idle timeout", 15, func(b *FleetBuilder, s *intent.InboundSpec) { trafficPolicy(s).IdleTimeout = b.one("idle", "5m", "8h") }},
 	{"failover", 25, func(_ *FleetBuilder, s *intent.InboundSpec) {
 		trafficPolicy(s).Locality = &routing.Locality{Mode: "local-first", Failover: []routing.Failover{{From: "eu", To: "us"}}}
 	}},

@@ -69,6 +69,37 @@ func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []i
 	return out
 }
 
+// InboundsRoutedBy returns the inbounds whose calls an Istio resource may route.
+func (s *Set) InboundsRoutedBy(resource *intent.Object) []intent.Path {
+	return s.inboundsRoutedBy(&resource.Spec.(*intent.IstioResourceSpec).Resource, s.ResourceNamespace(resource))
+}
+
+// virtualServicesOf yields the Istio resources that route calls of an inbound's service, each
+// with the host that it names.
+func (s *Set) virtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
+	return func(yield func(*intent.Object, string) bool) {
+		service := in.Spec.(*intent.InboundSpec).ServiceName + "." + s.Namespace(in.Path) + ".svc"
+		for _, host := range []string{routedHost(s.Host(in), ""), service} {
+			for resource := range s.lookup(byRouteHost, host) {
+				if !yield(s.Get(resource), host) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// HasVirtualService reports whether an Istio resource in one of some namespaces of a cluster
+// routes calls of an inbound's service.
+func (s *Set) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
+	for o := range s.virtualServicesOf(in) {
+		if slices.Contains(namespaces, s.ResourceNamespace(o)) && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) {
+			return true
+		}
+	}
+	return false
+}
+
 // routedHosts returns the hosts whose calls inside the mesh a VirtualService
 // routes. It returns nothing for other kinds, and for a VirtualService that
 // applies only to gateways.

@@ -178,13 +178,9 @@ func (s *Set) isRouted(in *intent.Object) bool {
 // namespace has two VirtualServices for one host, proxies follow the older one.
 func (tx *txn) competingVirtualService(in *intent.Object) (resource intent.Path, host string) {
 	namespaces, clusters := tx.next.callers(in)
-	service := in.Spec.(*intent.InboundSpec).ServiceName + "." + tx.next.Namespace(in.Path) + ".svc"
-	for _, host := range []string{routedHost(tx.next.Host(in), ""), service} {
-		for resource := range tx.next.lookup(byRouteHost, host) {
-			o := tx.next.Get(resource)
-			if namespaces[tx.next.ResourceNamespace(o)] && firstCommon(tx.next.SelectClusters(o.Spec.(*intent.IstioResourceSpec).Clusters), clusters) != "" {
-				return resource, host
-			}
+	for o, host := range tx.next.virtualServicesOf(in) {
+		if namespaces[tx.next.ResourceNamespace(o)] && firstCommon(tx.next.SelectClusters(o.Spec.(*intent.IstioResourceSpec).Clusters), clusters) != "" {
+			return o.Path, host
 		}
 	}
 	return "", ""

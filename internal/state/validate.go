@@ -142,7 +142,7 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
 		resources.add(o.Path, cause)
-		for _, in := range tx.next.inboundsRoutedBy(&o.Spec.(*intent.IstioResourceSpec).Resource, tx.next.ResourceNamespace(o)) {
+		for _, in := range tx.next.InboundsRoutedBy(o) {
 			inbounds.add(in, cause)
 		}
 		return

@@ -70,6 +70,7 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 			}
 		}
 	}
+	f.addRoutedInbounds(old, next)
 	f.addRelatedUnits(old, next)
 	f.addSidecarGroups(old, next)
 	return f
@@ -149,6 +150,18 @@ func (f *finder) addRelatedUnits(sets ...*state.Set) {
 				for other := range set.OutboundsWithSameHost(o) {
 					f.units[other.Path] = true
 				}
+			}
+		}
+	}
+}
+
+// addRoutedInbounds adds the inbounds whose calls an affected Istio resource routes: their own
+// routes give way to it.
+func (f *finder) addRoutedInbounds(sets ...*state.Set) {
+	for _, unit := range slices.Collect(maps.Keys(f.units)) {
+		for _, set := range sets {
+			if o := set.Get(unit); o != nil && o.Kind() == intent.KindIstioResource {
+				f.add(set.InboundsRoutedBy(o)...)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -16,8 +17,21 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// defaultConsecutiveErrors is how many failures in a row eject an endpoint.
-const defaultConsecutiveErrors = 5
+const (
+	// defaultConsecutiveErrors is how many error responses in a row eject an endpoint.
+	defaultConsecutiveErrors = 5
+
+	// failoverConnectFailures is how many failed connections in a row eject an endpoint where
+	// another cluster can take its calls. Istio tries a call three times, so the call that finds
+	// the endpoint dead still succeeds.
+	failoverConnectFailures = 2
+
+	// failoverConnectTimeout is long enough for a TLS handshake across the world after a lost SYN.
+	failoverConnectTimeout = 2 * time.Second
+
+	// DefaultIdleTimeout is the time after which Envoy closes an idle connection.
+	DefaultIdleTimeout = time.Hour
+)
 
 // addDestinationRules adds the rules that say how callers connect: one for the service's
 // Kubernetes name where the service runs, and one for the global name in every namespace
@@ -27,44 +41,60 @@ const defaultConsecutiveErrors = 5
 // must have every subset that a client on any cluster may ask for, or there is no chain
 // for the subset.
 func addDestinationRules(s *plan.Service, out output) {
-	add := func(namespace string, role naming.Role, spec *networking.DestinationRule, subsets []plan.Subset, origins ...intent.Path) {
-		for _, subset := range subsets {
-			spec.Subsets = append(spec.Subsets, &networking.Subset{Name: subset.Name, Labels: subsetLabels(subset)})
-		}
-		if len(subsets) > 0 {
+	add := func(namespace string, role naming.Role, spec *networking.DestinationRule, subsets []*networking.Subset, origins ...intent.Path) {
+		if spec.Subsets = subsets; len(subsets) > 0 {
 			origins = slices.Concat(origins, s.RoutingRules)
 		}
 		out.add(resource.DestinationRule, namespace, role, spec, origins...)
 	}
 	if s.IsLocal {
-		add(s.Namespace, roleService, podRule(s, s.KubernetesHost), s.Subsets)
+		add(s.Namespace, roleService, podRule(s, s.KubernetesHost), newSubsets(s.Subsets))
 	}
 	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
-		add(s.Namespace, roleMain, podRule(s, s.Host), s.Ambient.Subsets)
+		add(s.Namespace, roleMain, podRule(s, s.Host), newSubsets(s.Ambient.Subsets))
 	}
-	for _, e := range s.Entries {
-		spec := &networking.DestinationRule{Host: s.Host, TrafficPolicy: entryTrafficPolicy(s, &e), ExportTo: []string{"."}}
-		add(e.VisibleTo, entryRole(&e), spec, e.Subsets, e.Clients...)
+	for _, e := range slices.Concat(s.Entries, s.IngressEntries) {
+		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{}), ExportTo: []string{"."}}
+		add(e.VisibleTo, entryRole(&e), spec, entrySubsets(s, &e), e.Clients...)
 		if s.Alias() != "" {
 			add(e.VisibleTo, roleKubernetesAlias, aliasRule(s), nil, e.Clients...)
 		}
 	}
 }
 
+func newSubsets(subsets []plan.Subset) []*networking.Subset {
+	var out []*networking.Subset
+	for _, subset := range subsets {
+		out = append(out, &networking.Subset{Name: subset.Name, Labels: subsetLabels(subset)})
+	}
+	return out
+}
+
+// entrySubsets returns the subsets of an entry's host, with the traffic policies that differ from the host's.
+func entrySubsets(s *plan.Service, e *plan.Entry) []*networking.Subset {
+	out := newSubsets(e.Subsets)
+	for i, subset := range e.Subsets {
+		if subset.IsRemote || e.IsForIngress {
+			out[i].TrafficPolicy = entryTrafficPolicy(s, e, subset)
+		}
+		if subset.IsRemote && !e.IsOrderedByLabels() {
+			out[i].Labels = map[string]string{remoteLabel: "true"} // pods can't come last, so they are left out
+		}
+	}
+	return out
+}
+
 // subsetLabels returns the labels of the endpoints that a subset selects.
 func subsetLabels(subset plan.Subset) map[string]string {
-	switch {
-	case subset.Cluster != "":
+	if subset.Cluster != "" {
 		return map[string]string{clusterLabel: naming.Cluster(subset.Cluster)}
-	case subset.IsRemote:
-		return map[string]string{remoteLabel: "true"}
 	}
 	return subset.Version
 }
 
 // podRule returns the rule for a host whose endpoints are the pods on this cluster.
 func podRule(s *plan.Service, host string) *networking.DestinationRule {
-	policy := trafficPolicy(s, clientTLSMode(s.TLSMode), true)
+	policy := trafficPolicy(s, clientTLSMode(s.TLSMode), s.Keepalive, true)
 	if lb := s.LoadBalancing; lb != nil {
 		policy.LoadBalancer = loadBalancerSettings(lb)
 	}
@@ -81,10 +111,15 @@ func aliasRule(s *plan.Service) *networking.DestinationRule {
 	for _, port := range s.Ports {
 		spec.TrafficPolicy.PortLevelSettings = append(spec.TrafficPolicy.PortLevelSettings, portTLS(port.Port, &networking.ClientTLSSettings{
 			Mode: networking.ClientTLSSettings_ISTIO_MUTUAL,
-			Sni:  fmt.Sprintf("outbound_.%d_._.%s", port.Port, s.Host),
+			Sni:  serverName(s, port, ""),
 		}))
 	}
 	return spec
+}
+
+// serverName returns the SNI by which east-west gateways know a port and a subset of a service.
+func serverName(s *plan.Service, port intent.ServicePort, subset string) string {
+	return fmt.Sprintf("outbound_.%d_.%s_.%s", port.Port, subset, s.Host)
 }
 
 // clientTLSMode returns the TLS mode for a mode of [intent.Management].
@@ -98,28 +133,50 @@ func clientTLSMode(mode string) networking.ClientTLSSettings_TLSmode {
 	return networking.ClientTLSSettings_ISTIO_MUTUAL
 }
 
-// entryTrafficPolicy returns the traffic policy for the global name in a namespace.
-func entryTrafficPolicy(s *plan.Service, e *plan.Entry) *networking.TrafficPolicy {
+// entryTrafficPolicy returns the traffic policy for a subset of an entry's host. A subset without
+// a name stands for the whole host.
+func entryTrafficPolicy(s *plan.Service, e *plan.Entry, subset plan.Subset) *networking.TrafficPolicy {
 	mode := clientTLSMode(e.TLSMode)
 	if e.IsForGateway {
-		// Callers have the limits and the outlier detection, not the gateway.
-		return &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
+		// Callers have the limits and the outlier detection, not the gateway. It sees no calls, so
+		// a short idle timeout would cut off slow answers.
+		policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
+		if idle := protoDuration(s.IdleTimeout); idle.AsDuration() > DefaultIdleTimeout {
+			tcpSettings(policy).IdleTimeout = idle
+		}
+		return policy
 	}
-	// DNS answers the Kubernetes name of a headless service with the addresses of its pods.
-	policy := trafficPolicy(s, mode, s.IsHeadless && !e.CrossesClusters())
+	policy := trafficPolicy(s, mode, e.Keepalive, e.SelectsPods && !e.CrossesClusters())
 	if e.LoadBalancing != nil {
 		policy.LoadBalancer = loadBalancerSettings(e.LoadBalancing)
 	}
-	if len(e.Endpoints) > 1 {
-		balanceClusters(s, policy)
+	if e.CanFailOver() {
+		detectFailures(policy)
+		if policy.LoadBalancer == nil {
+			policy.LoadBalancer = &networking.LoadBalancerSettings{}
+		}
+		policy.LoadBalancer.LocalityLbSetting = localitySetting(s, e, subset)
+	}
+	if e.IsForIngress { // gateways don't know its host
+		for _, port := range s.Ports {
+			setPortTLS(policy, port, &networking.ClientTLSSettings{Mode: mode, Sni: serverName(s, port, subset.Name)})
+		}
 	}
 	passThroughTLS(s, policy)
 	return policy
 }
 
+// setPortTLS gives a port other TLS settings. Port settings replace the whole policy, so the
+// rest of it is repeated there.
+func setPortTLS(policy *networking.TrafficPolicy, port intent.ServicePort, tls *networking.ClientTLSSettings) {
+	policy.PortLevelSettings = append(policy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
+		Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: tls,
+		LoadBalancer: policy.LoadBalancer, ConnectionPool: policy.ConnectionPool, OutlierDetection: policy.OutlierDetection,
+	})
+}
+
 // passThroughTLS turns off TLS of the proxies on ports where the apps themselves use TLS:
-// it would wrap one TLS connection in another. Port settings replace the whole
-// policy, so the rest of it is repeated there.
+// it would wrap one TLS connection in another.
 func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 	none := &networking.ClientTLSSettings{Mode: networking.ClientTLSSettings_DISABLE}
 	switch {
@@ -131,46 +188,80 @@ func passThroughTLS(s *plan.Service, policy *networking.TrafficPolicy) {
 	}
 	for _, port := range s.Ports {
 		if port.Protocol.IsTLS() {
-			policy.PortLevelSettings = append(policy.PortLevelSettings, &networking.TrafficPolicy_PortTrafficPolicy{
-				Port: &networking.PortSelector{Number: uint32(port.Port)}, Tls: none,
-				LoadBalancer: policy.LoadBalancer, ConnectionPool: policy.ConnectionPool, OutlierDetection: policy.OutlierDetection,
-			})
+			setPortTLS(policy, port, none)
 		}
 	}
 }
 
-// balanceClusters sets how calls are spread over several clusters. Failover needs
-// outlier detection that may eject every gateway of a cluster: Envoy's default
-// limit of 10 % would keep the only one forever.
-func balanceClusters(s *plan.Service, policy *networking.TrafficPolicy) {
-	l := s.Locality
+// detectFailures makes proxies leave a cluster that fails, also if its link only drops packets.
+// Keepalive and [addUserTimeouts] end the connections that are open.
+//
+// Every gateway of a cluster may be ejected: Envoy's default limit of 10 % would keep the only one
+// forever. If all endpoints are ejected, proxies use all, so that an ejection never causes an outage.
+func detectFailures(policy *networking.TrafficPolicy) {
+	if tcp := tcpSettings(policy); tcp.ConnectTimeout == nil {
+		tcp.ConnectTimeout = durationpb.New(failoverConnectTimeout)
+	}
 	if policy.OutlierDetection == nil {
 		policy.OutlierDetection = outlierDetection(&routing.CircuitBreaking{}, false)
 	}
-	if policy.OutlierDetection.MaxEjectionPercent == 0 {
-		policy.OutlierDetection.MaxEjectionPercent = 100
-	}
-	setting := &networking.LocalityLoadBalancerSetting{Enabled: wrapperspb.Bool(l.Mode == "local-first")}
-	if l.Mode == "local-first" {
-		for _, f := range l.Failover {
+	d := policy.OutlierDetection
+	d.MaxEjectionPercent, d.MinHealthPercent = cmp.Or(d.MaxEjectionPercent, 100), 1
+	d.SplitExternalLocalOriginErrors, d.ConsecutiveLocalOriginFailures = true, wrapperspb.UInt32(failoverConnectFailures)
+}
+
+// localitySetting returns the order in which proxies use the endpoints of a subset.
+func localitySetting(s *plan.Service, e *plan.Entry, subset plan.Subset) *networking.LocalityLoadBalancerSetting {
+	setting := &networking.LocalityLoadBalancerSetting{Enabled: wrapperspb.Bool(true)}
+	isOrdered := s.Locality.Mode == "local-first" || s.Locality.Mode == "weighted" && e.HasPodsAndGateways()
+	switch {
+	case !isOrdered, subset.IsRemote && !e.IsOrderedByLabels():
+		setting.Enabled = wrapperspb.Bool(false)
+	case subset.IsRemote:
+		setting.FailoverPriority = []string{remoteLabel + "=true"}
+	case e.IsOrderedByLabels():
+		// The earlier an endpoint differs from the caller in these labels, the later it is used.
+		// Callers and pods have none of them.
+		farthest := slices.MaxFunc(e.Endpoints, func(a, b plan.Endpoint) int { return a.Distance - b.Distance })
+		for distance := farthest.Distance; distance >= 0; distance-- {
+			setting.FailoverPriority = append(setting.FailoverPriority, distanceLabel(distance))
+		}
+	default:
+		for _, f := range s.Locality.Failover {
 			setting.Failover = append(setting.Failover, &networking.LocalityLoadBalancerSetting_Failover{From: f.From, To: f.To})
 		}
 	}
-	if policy.LoadBalancer == nil {
-		policy.LoadBalancer = &networking.LoadBalancerSettings{}
-	}
-	policy.LoadBalancer.LocalityLbSetting = setting
+	return setting
 }
 
-// trafficPolicy returns a policy with a TLS mode and the intent's circuit
-// breaking.
-func trafficPolicy(s *plan.Service, mode networking.ClientTLSSettings_TLSmode, endpointsArePods bool) *networking.TrafficPolicy {
+// trafficPolicy returns a policy with a TLS mode, a keepalive that may be nil, and the intent's
+// circuit breaking and idle timeout.
+func trafficPolicy(s *plan.Service, mode networking.ClientTLSSettings_TLSmode, k *plan.Keepalive, endpointsArePods bool) *networking.TrafficPolicy {
 	policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
 	if s.CircuitBreaking != nil {
 		policy.ConnectionPool = connectionPool(s.CircuitBreaking, s.IsHTTP)
 		policy.OutlierDetection = outlierDetection(s.CircuitBreaking, endpointsArePods)
 	}
+	if k != nil {
+		tcpSettings(policy).TcpKeepalive = &networking.ConnectionPoolSettings_TCPSettings_TcpKeepalive{
+			Time: durationpb.New(k.Time), Interval: durationpb.New(k.Interval), Probes: uint32(k.Probes),
+		}
+	}
+	if s.IdleTimeout != "" {
+		tcpSettings(policy).IdleTimeout = protoDuration(s.IdleTimeout)
+	}
 	return policy
+}
+
+// tcpSettings returns the TCP settings of a policy, and adds them if it has none.
+func tcpSettings(policy *networking.TrafficPolicy) *networking.ConnectionPoolSettings_TCPSettings {
+	if policy.ConnectionPool == nil {
+		policy.ConnectionPool = &networking.ConnectionPoolSettings{}
+	}
+	if policy.ConnectionPool.Tcp == nil {
+		policy.ConnectionPool.Tcp = &networking.ConnectionPoolSettings_TCPSettings{}
+	}
+	return policy.ConnectionPool.Tcp
 }
 
 func loadBalancerSettings(lb *routing.LoadBalancing) *networking.LoadBalancerSettings {

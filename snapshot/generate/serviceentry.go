@@ -2,8 +2,8 @@ package generate
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 
 	networking "istio.io/api/networking/v1alpha3"
@@ -21,6 +21,18 @@ const (
 	remoteLabel  = "meshwright.io/remote"  // "true" on endpoints that are gateways
 )
 
+// distanceLabel returns the label that is "true" on gateways at a distance, see [plan.Endpoint.Distance].
+func distanceLabel(distance int) string {
+	if distance == 0 {
+		return remoteLabel
+	}
+	return fmt.Sprint("meshwright.io/distance-", distance)
+}
+
+// dummyAddress is the address of a host that no app calls (RFC 7600). Without one, sidecars that
+// see the host would take all connections to its TCP ports.
+const dummyAddress = "192.0.0.8"
+
 // addServiceEntries adds the ServiceEntries for the global name, and for the Kubernetes
 // name where the service does not run.
 func addServiceEntries(s *plan.Service, out output) {
@@ -30,51 +42,95 @@ func addServiceEntries(s *plan.Service, out output) {
 	case len(s.Ambient.Callers) > 0:
 		addRootEntries(s, out)
 	default:
-		for _, e := range s.Entries {
-			exportTo := "."
-			if e.VisibleTo != e.Namespace {
-				exportTo = e.VisibleTo
-			}
-			addEntry(s, &e, e.Namespace, []string{exportTo}, out)
-		}
+		addEntries(s, s.Entries, out)
+		addEntries(s, s.IngressEntries, out)
 	}
 }
 
-// addEntry adds the ServiceEntry for the global name, and that for the alias if there is one.
+// addEntries adds the ServiceEntries of some entries. The entries of callers are alike, so those
+// in one namespace share them.
+func addEntries(s *plan.Service, entries []plan.Entry, out output) {
+	for len(entries) > 0 {
+		shared, exportTo := entries[0], []string{}
+		shared.Clients = nil
+		entries = slices.DeleteFunc(slices.Clone(entries), func(e plan.Entry) bool {
+			if e.Namespace != shared.Namespace || e.IsForGateway != shared.IsForGateway {
+				return false
+			}
+			if shared.Clients = append(shared.Clients, e.Clients...); e.VisibleTo == e.Namespace {
+				e.VisibleTo = "."
+			}
+			exportTo = append(exportTo, e.VisibleTo)
+			return true
+		})
+		addEntry(s, &shared, shared.Namespace, exportTo, out)
+	}
+}
+
+// addEntry adds the ServiceEntries for the host of an entry, and that for the alias if there is
+// one. A ServiceEntry either selects pods or lists endpoints, but istiod joins the endpoints of all
+// those for one host in one namespace.
 func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []string, out output) {
-	spec, origins := newServiceEntry(s, s.Host), e.Clients
-	if spec.ExportTo = exportTo; e.SelectsPods {
-		selectPods(s, spec)
-		origins = slices.Concat(origins, s.RoutingRules)
-	} else {
-		spec.Endpoints = workloadEntries(s, e)
-	}
-	// A host name among the endpoints needs resolution DNS, which also takes IP addresses.
-	for _, ep := range spec.Endpoints {
-		if _, err := netip.ParseAddr(ep.Address); err != nil {
-			spec.Resolution = networking.ServiceEntry_DNS
+	newSpec := func() *networking.ServiceEntry {
+		spec := newServiceEntry(s, e.Host)
+		if spec.ExportTo = exportTo; e.NeedsDNS() {
+			spec.Resolution = networking.ServiceEntry_DNS // which also takes IP addresses
 		}
+		switch {
+		case e.IsForIngress:
+			spec.Addresses = []string{dummyAddress}
+		case e.IsForGateway && len(e.Clients) == 0 && len(spec.Addresses) > 1:
+			// No app calls the global name from there, and istiod repeats the endpoints
+			// for each address.
+			spec.Addresses = spec.Addresses[:1]
+		}
+		return spec
 	}
-	if e.IsForGateway && len(e.Clients) == 0 && len(spec.Addresses) > 1 {
-		// No app calls the global name from there, and istiod repeats the endpoints
-		// for each address.
-		spec.Addresses = spec.Addresses[:1]
+	if e.SelectsPods {
+		spec, role := newSpec(), rolePods
+		switch selectPods(s, spec); {
+		case e.IsForGateway:
+			renameGatewayPorts(s, spec)
+			role = roleGateway
+		case e.IsForIngress:
+			role = roleFailover + "-" + rolePods
+		}
+		out.add(resource.ServiceEntry, namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
 	}
-	out.add(resource.ServiceEntry, namespace, entryRole(e), spec, origins...)
+	if endpoints := workloadEntries(s, e); len(endpoints) > 0 {
+		spec := newSpec()
+		spec.Endpoints = endpoints
+		out.add(resource.ServiceEntry, namespace, entryRole(e), spec, e.Clients...)
+	}
 	if s.Alias() != "" {
 		out.add(resource.ServiceEntry, namespace, roleKubernetesAlias, aliasEntry(s, exportTo), e.Clients...)
 	}
 }
 
+// renameGatewayPorts gives the ports of an east-west gateway's entry names that those of callers don't
+// have. istiod joins the endpoints of both entries, but gives a proxy only those for the port names
+// that it knows. So the gateway does not get the gateways of other clusters.
+func renameGatewayPorts(s *plan.Service, spec *networking.ServiceEntry) {
+	for _, port := range spec.Ports {
+		port.Name = fmt.Sprint("gateway-", port.Number)
+		for i := 2; slices.ContainsFunc(s.Ports, func(p intent.ServicePort) bool { return p.Name == port.Name }); i++ {
+			port.Name = fmt.Sprint("gateway-", port.Number, "-", i)
+		}
+	}
+}
+
 func entryRole(e *plan.Entry) naming.Role {
-	if e.IsForGateway {
+	switch {
+	case e.IsForGateway:
 		return roleGateway
+	case e.IsForIngress:
+		return roleFailover
 	}
 	return roleMain
 }
 
 // addPodEntry makes the global name lead to the pods on this cluster, for ztunnel, sidecars and gateways
-// alike. Behind the ClusterIP that a [plan.Entry] has, ztunnel would see no pod, and send plain text.
+// alike. Behind the ClusterIP that a [plan.Entry] may have, ztunnel would see no pod, and send plain text.
 func addPodEntry(s *plan.Service, out output) {
 	if s.HasKubernetesHost() {
 		return
@@ -138,33 +194,72 @@ func spiffeIDs(identities []plan.Identity) []string {
 	return out
 }
 
-// workloadEntries returns the addresses of an entry's endpoints. The tlsMode label says that an
-// endpoint accepts mutual TLS: without it istiod does not give the endpoint to
-// gateways that pass TLS through.
+// workloadEntries returns the addresses of an entry's endpoints, without the pods that it selects.
 func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry {
 	weights := e.AddressWeights()
 	var out []*networking.WorkloadEntry
 	for i, endpoint := range e.Endpoints {
-		labels, ports := map[string]string{}, endpoint.TargetPorts
-		if e.TLSMode == intent.TLSMutual {
-			labels["security.istio.io/tlsMode"] = "istio"
+		if endpoint.IsLocal() && e.SelectsPods {
+			continue
 		}
+		var ports map[string]uint32
 		if !endpoint.IsLocal() {
 			ports = map[string]uint32{}
 			for _, port := range s.Ports {
 				ports[port.Name] = uint32(endpoint.Port)
 			}
-			for _, subset := range e.Subsets { // only the labels by which some subset selects
-				if subset.IsRemote || subset.Cluster == endpoint.Cluster.ClusterName() {
-					maps.Copy(labels, subsetLabels(subset))
-				}
-			}
 		}
-		for _, address := range endpoint.Addresses {
-			out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
+		for _, labels := range endpointLabels(e, &endpoint) {
+			for _, address := range endpoint.Addresses {
+				out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
+			}
 		}
 	}
 	return out
+}
+
+// endpointLabels returns the labels of each copy of an endpoint. A gateway stands for the pods of
+// all versions, so it needs the labels of every subset that selects a version, and a copy for
+// each value of a label. Envoy keeps one of those that a subset selects.
+//
+// The tlsMode label says that an endpoint accepts mutual TLS: without it istiod does not give the
+// endpoint to gateways that pass TLS through.
+func endpointLabels(e *plan.Entry, endpoint *plan.Endpoint) []map[string]string {
+	common := map[string]string{}
+	if e.TLSMode == intent.TLSMutual {
+		common["security.istio.io/tlsMode"] = "istio"
+	}
+	if endpoint.IsLocal() {
+		return []map[string]string{common}
+	}
+	if e.HasPodsAndGateways() {
+		common[remoteLabel], common[distanceLabel(endpoint.Distance)] = "true", "true"
+	} else if slices.ContainsFunc(e.Subsets, func(s plan.Subset) bool { return s.IsRemote }) {
+		common[remoteLabel] = "true"
+	}
+	copies := []map[string]string{maps.Clone(common)}
+	for _, subset := range e.Subsets {
+		if subset.IsLocal || subset.Cluster != "" && subset.Cluster != endpoint.Cluster.ClusterName() {
+			continue
+		}
+		labels := subsetLabels(subset)
+		i := slices.IndexFunc(copies, func(has map[string]string) bool { return CanMergeLabels(has, labels) })
+		if i < 0 {
+			i, copies = len(copies), append(copies, maps.Clone(common))
+		}
+		maps.Copy(copies[i], labels)
+	}
+	return copies
+}
+
+// CanMergeLabels reports whether two sets of labels have the same value for each common key.
+func CanMergeLabels(a, b map[string]string) bool {
+	for key, value := range a {
+		if other, ok := b[key]; ok && other != value {
+			return false
+		}
+	}
+	return true
 }
 
 // aliasEntry returns the ServiceEntry for the Kubernetes name. With it,

@@ -1,6 +1,7 @@
 package generate_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -63,24 +64,34 @@ func (f *generatedFleet) checkSNIs(t testing.TB, cluster *intent.Object) {
 func (f *generatedFleet) sentSNIs(entry *networking.ServiceEntry, host string, rule *networking.DestinationRule, ep *networking.WorkloadEntry) []sni {
 	var out []sni
 	for _, port := range entry.Ports {
-		out = append(out, sni{port.Number, "", host})
+		out = append(out, statedSNI(rule.GetTrafficPolicy(), sni{port.Number, "", host}))
 		for _, s := range rule.GetSubsets() {
 			if hasLabels(ep.Labels, s.Labels) {
-				out = append(out, sni{port.Number, s.Name, host})
+				out = append(out, statedSNI(cmp.Or(s.TrafficPolicy, rule.TrafficPolicy), sni{port.Number, s.Name, host}))
 			}
 		}
 	}
 	return out
 }
 
-// checkStatedSNIs checks that an SNI that a DestinationRule sets is one that callers in
-// its namespace send anyway. So checkSNIs has checked it.
+// statedSNI returns the SNI that a traffic policy sets in place of Istio's, or else Istio's.
+func statedSNI(policy *networking.TrafficPolicy, sent sni) sni {
+	for _, p := range policy.GetPortLevelSettings() {
+		if parts := strings.SplitN(p.GetTls().GetSni(), "_.", 4); p.Port.Number == sent.port && len(parts) == 4 && parts[1] == fmt.Sprint(sent.port) {
+			return sni{sent.port, parts[2], parts[3]}
+		}
+	}
+	return sent
+}
+
+// checkStatedSNIs checks that an SNI that the DestinationRule of an alias sets is one that
+// callers in its namespace send anyway. So checkSNIs has checked it.
 func (f *generatedFleet) checkStatedSNIs(t testing.TB, cluster *intent.Object) {
 	t.Helper()
 	for r, rule := range specsOf[*networking.DestinationRule](f, cluster.Path) {
 		for _, p := range rule.GetTrafficPolicy().GetPortLevelSettings() {
 			stated := p.GetTls().GetSni()
-			if !strings.HasPrefix(stated, "outbound_.") {
+			if !strings.HasPrefix(stated, "outbound_.") || !isKubernetesName(rule.Host) {
 				continue
 			}
 			host := stated[strings.LastIndex(stated, "_.")+len("_."):]
@@ -92,8 +103,8 @@ func (f *generatedFleet) checkStatedSNIs(t testing.TB, cluster *intent.Object) {
 	}
 }
 
-// findOtherTLS returns why calls by a DestinationRule may not use mutual TLS with Istio's
-// SNI, or "".
+// findOtherTLS returns why calls by a DestinationRule may not use mutual TLS with an SNI of
+// Istio's form, or "".
 func findOtherTLS(rule *networking.DestinationRule) string {
 	policies := []*networking.TrafficPolicy{rule.GetTrafficPolicy()}
 	if rule.GetTrafficPolicy().GetTls() == nil {
@@ -108,7 +119,7 @@ func findOtherTLS(rule *networking.DestinationRule) string {
 			tls = append(tls, port.Tls)
 		}
 		for _, setting := range tls {
-			if setting != nil && (setting.Mode != networking.ClientTLSSettings_ISTIO_MUTUAL || setting.Sni != "") {
+			if setting != nil && (setting.Mode != networking.ClientTLSSettings_ISTIO_MUTUAL || setting.Sni != "" && !strings.HasPrefix(setting.Sni, "outbound_.")) {
 				return fmt.Sprint("its DestinationRule has ", setting)
 			}
 		}
@@ -142,10 +153,10 @@ func (f *generatedFleet) refusalReason(to remoteGateway, sent sni, port uint32) 
 	if entry == nil || portName(entry, sent.port) == "" {
 		return "the gateway's namespace does not know the host and port"
 	}
+	if address := f.joinedGateway(to.cluster.Path, entry, sent.port); address != "" {
+		return "istiod would join its endpoints with those of another entry, such as " + address
+	}
 	if entry.WorkloadSelector != nil {
-		if !isOnlyEntry(f.objects[to.cluster.Path], sent.host) {
-			return "istiod would join the pods with the endpoints of another entry in the namespace"
-		}
 		return ""
 	}
 	inside := false
@@ -157,6 +168,30 @@ func (f *generatedFleet) refusalReason(to remoteGateway, sent sni, port uint32) 
 	}
 	if !inside {
 		return "the gateway knows no instance that accepts mutual TLS"
+	}
+	return ""
+}
+
+// joinedGateway returns the address of a gateway that istiod adds to the endpoints of an entry's
+// port, or "". It joins the entries for a host in one namespace: by the port's name, or with
+// resolution DNS by its number.
+func (f *generatedFleet) joinedGateway(cluster intent.Path, entry *networking.ServiceEntry, port uint32) string {
+	namespace := ""
+	for r, spec := range specsOf[*networking.ServiceEntry](f, cluster) {
+		if spec == entry {
+			namespace = r.Namespace
+		}
+	}
+	for r, other := range specsOf[*networking.ServiceEntry](f, cluster) {
+		isJoined := entry.Resolution == networking.ServiceEntry_DNS || portName(other, port) == portName(entry, port)
+		if other == entry || r.Namespace != namespace || other.Hosts[0] != entry.Hosts[0] || !isJoined {
+			continue
+		}
+		for _, ep := range other.Endpoints {
+			if _, isGateway := f.gateways[ep.Address]; isGateway {
+				return ep.Address
+			}
+		}
 	}
 	return ""
 }

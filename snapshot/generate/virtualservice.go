@@ -19,7 +19,7 @@ import (
 // namespace has one for the Kubernetes name, which all namespaces see.
 func addVirtualServices(s *plan.Service, out output) {
 	role := roleMain
-	if len(s.RoutingRules) == 0 {
+	if len(s.RoutingRules) == 0 && !s.IsLocal {
 		role = roleKubernetesAlias
 	}
 	for _, e := range s.Entries {

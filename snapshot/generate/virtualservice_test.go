@@ -29,8 +29,7 @@ func (f *generatedFleet) checkDestinations(t testing.TB, cluster intent.Path, r 
 			case d.Subset == "":
 			case subset < 0:
 				t.Errorf("%s on %s routes calls from namespace %s to the unknown subset %q of %s", r.Name, cluster, ns, d.Subset, d.Host)
-			case entry != nil && entry.WorkloadSelector == nil &&
-				!slices.ContainsFunc(entry.Endpoints, func(ep *networking.WorkloadEntry) bool { return hasLabels(ep.Labels, rule.Subsets[subset].Labels) }):
+			case entry != nil && !f.hasEndpoint(cluster, ns, d.Host, rule.Subsets[subset]):
 				t.Errorf("%s on %s: subset %s of %s has no endpoint", r.Name, cluster, d.Subset, d.Host)
 			}
 		}
@@ -88,17 +87,17 @@ func matchedNamespaces(sources, all []string) []string {
 	return sources
 }
 
-// isOnlyEntry reports whether the ServiceEntry that selects pods is the only one for its
-// host in its namespace. istiod would join the endpoints of several.
-func isOnlyEntry(resources []resource.Config, host string) bool {
-	namespaces := map[string]int{}
-	selecting := ""
-	for _, r := range resources {
-		if entry, ok := r.Spec.(*networking.ServiceEntry); ok && entry.Hosts[0] == host {
-			if namespaces[r.Namespace]++; entry.WorkloadSelector != nil {
-				selecting = r.Namespace
-			}
+// hasEndpoint reports whether a subset of a host that a namespace sees has an endpoint. Selected pods
+// may have any label except ours.
+func (f *generatedFleet) hasEndpoint(cluster intent.Path, namespace, host string, subset *networking.Subset) bool {
+	for r, entry := range specsOf[*networking.ServiceEntry](f, cluster) {
+		if !slices.Contains(entry.Hosts, host) || !canSee(namespace, r.Namespace, entry.ExportTo) {
+			continue
+		}
+		if entry.WorkloadSelector != nil && subset.Labels["meshwright.io/cluster"]+subset.Labels["meshwright.io/remote"] == "" ||
+			slices.ContainsFunc(entry.Endpoints, func(ep *networking.WorkloadEntry) bool { return hasLabels(ep.Labels, subset.Labels) }) {
+			return true
 		}
 	}
-	return namespaces[selecting] == 1
+	return false
 }

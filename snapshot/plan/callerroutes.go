@@ -173,7 +173,11 @@ func (r *CallerRoutes) OfIngress(port intent.ServicePort) []CallRoute {
 			table.HTTP, table.Connections = l.HTTP, []ConnectionRoute{{Port: port.Port, Destinations: l.Destinations}}
 		}
 	}
-	return readRoutes(p, table, Caller{}, p.KubernetesHost, []Endpoint{p.localEndpoint()}, port)
+	caller, servers := ingressLocation(p), []Endpoint{p.localEndpoint()}
+	if caller.reachesOtherClusters {
+		servers = p.Endpoints
+	}
+	return readRoutes(p, table, Caller{}, caller.host, servers, port)
 }
 
 // Ingresses lists where callers outside the mesh reach the inbound on this cluster.
@@ -296,21 +300,30 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	if p.IsInMesh && hasRemoteEndpoint(servers) {
 		share.TLSMode = intent.TLSMutual
 	}
-	if to.Subset != "" { // it selects gateways, not the pods on this cluster
-		servers = slices.DeleteFunc(slices.Clone(servers), func(s Endpoint) bool {
-			return s.IsLocal() || selected.cluster != "" && s.Cluster.ClusterName() != selected.cluster
-		})
+	if to.Subset != "" && !p.knowsPodPorts() { // it selects gateways, see [serviceDestinations]
+		servers = slices.DeleteFunc(slices.Clone(servers), func(s Endpoint) bool { return s.IsLocal() })
 	}
-	if p.Locality.Mode != "weighted" || len(servers) < 2 {
+	isWeighted := p.Locality.Mode == "weighted" && len(servers) > 1
+	switch {
+	case selected.cluster != "" && selected.cluster != otherClusters:
+		share.Clusters = [][]intent.Path{{intent.ParseClusterName(selected.cluster)}}
+		return []CallShare{share}
+	case !isWeighted:
 		share.Clusters = failoverOrder(p, servers)
 		return []CallShare{share}
 	}
 	var weights []int
 	for _, s := range servers {
+		if p.knowsPodPorts() && servers[0].IsLocal() && s.IsLocal() == (selected.cluster == otherClusters) {
+			s.Weight = 0 // the other destination has its share
+		}
 		weights = append(weights, s.Weight)
 	}
 	var out []CallShare
 	for i, weight := range apportion(to.Weight, weights) {
+		if weights[i] == 0 {
+			continue
+		}
 		one := share
 		one.Weight, one.Clusters = weight, [][]intent.Path{{servers[i].Cluster}, nil}
 		for j, other := range servers { // they take the share when all instances on the cluster fail
@@ -331,7 +344,11 @@ func failoverOrder(p *service, servers []Endpoint) [][]intent.Path {
 	byPriority := map[int][]intent.Path{}
 	for _, s := range servers {
 		priority := 0
-		if policy.Mode == "local-first" {
+		switch {
+		case policy.Mode != "local-first":
+		case s.IsLocal() && p.knowsPodPorts() && !hasGatewayHostName(servers):
+			priority = -1
+		default:
 			priority = localityPriority(localityName(p.clusterSpec, ""), s.Locality, policy.Failover)
 		}
 		byPriority[priority] = append(byPriority[priority], s.Cluster)

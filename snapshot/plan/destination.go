@@ -38,6 +38,9 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 		}
 		places, weights = append(places, to), append(weights, s.Weight)
 	}
+	if len(places) == 0 {
+		places, weights = append(places, reachableDestinations(p, caller, nil, "")), append(weights, 100)
+	}
 	var all []Destination
 	for i, weight := range apportion(100, weights) {
 		shares := make([]int, len(places[i]))
@@ -61,15 +64,12 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 }
 
 // reachableDestinations returns the destinations at which callers reach the instances of
-// a version, of a cluster, or of both: local ones first, each with its share. If the
-// service runs on this cluster, calls to a version stay here, unless the service's
-// locality spreads calls over clusters.
+// a version, of a cluster, or of both: local ones first, each with its share.
 //
-// Callers reach local instances by the Kubernetes name, whose subsets select pods. They
-// reach others by the global name, whose endpoints are gateways. A subset of the global
-// name selects gateways, and its name in the SNI tells the gateway which pods to use.
+// A subset of the Kubernetes name selects pods. A subset of an entry's host selects pods and
+// gateways, and its name in the SNI tells a gateway which pods to use. Pods can't have weights, so
+// a locality with weights takes two destinations: one prefers the pods, and one the gateways.
 func reachableDestinations(p *service, caller callerLocation, version *routing.Version, cluster string) []Destination {
-	own := p.cluster.Path.ClusterName()
 	var local, remote int
 	for _, s := range p.Endpoints {
 		switch {
@@ -80,34 +80,38 @@ func reachableDestinations(p *service, caller callerLocation, version *routing.V
 			remote += s.Weight
 		}
 	}
-	if p.IsLocal && (cluster == own || cluster == "" && !caller.reachesOtherClusters) {
-		local = max(local, 1)
-	}
-	if local > 0 && cluster == "" && p.Locality.Mode == "local-first" {
-		remote = 0
-	}
-	var out []Destination
-	if local > 0 {
-		out = append(out, Destination{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: local})
-	}
-	if remote > 0 {
-		out = append(out, Destination{Host: p.Host, Subset: naming.Subset(version, cluster), Weight: remote})
-	}
-	return out
-}
-
-// checkFailover reports the rules that take away failover to other clusters from callers
-// of the global name: a subset can select the pods of a version on this cluster or
-// gateways, not both.
-func checkFailover(p *service, e *Entry, out *report) {
-	if !p.IsLocal || !hasRemoteEndpoint(e.Endpoints) || p.Locality.Mode != "local-first" {
-		return
-	}
-	for _, r := range p.rules {
-		if slices.ContainsFunc(r.Spec.Split, func(s routing.Split) bool { return s.Version != nil && s.Cluster == "" }) {
-			out.problem(r.Path, "calls that split routes only by version stay on this cluster, even when its instances fail: to use other clusters, name them in split or set trafficPolicy.locality to weighted")
+	host := caller.host
+	isOwn, isKubernetesHost := cluster == p.cluster.Path.ClusterName(), p.IsLocal && host == p.KubernetesHost
+	switch {
+	case isKubernetesHost && cluster == "" && (version == nil || remote == 0 || p.knowsPodPorts()), p.IsLocal && isOwn && (isKubernetesHost || local == 0):
+		return []Destination{{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: 1}}
+	case p.IsLocal && !p.knowsPodPorts() && (isOwn || cluster == "" && version != nil):
+		return serviceDestinations(p, version, local, remote)
+	case remote == 0 && !(p.IsLocal && (isOwn || cluster == "")):
+		return nil
+	case isKubernetesHost:
+		host = p.Host
+	case local > 0 && remote > 0 && p.Locality.Mode == "weighted" && p.knowsPodPorts():
+		return []Destination{
+			{Host: host, Subset: naming.Subset(version, ""), Weight: local},
+			{Host: host, Subset: naming.Subset(version, otherClusters), Weight: remote},
 		}
 	}
+	return []Destination{{Host: host, Subset: naming.Subset(version, cluster), Weight: 1}}
+}
+
+// serviceDestinations returns the destinations for a version or for this cluster, if the pods' ports are
+// unknown. Only the Kubernetes name leads to the pods then, and a subset of the global name has only gateways.
+func serviceDestinations(p *service, version *routing.Version, local, remote int) []Destination {
+	here := Destination{Host: p.KubernetesHost, Subset: naming.Subset(version, ""), Weight: max(local, 1)}
+	if remote == 0 || p.Locality.Mode == "local-first" {
+		return []Destination{here}
+	}
+	there := Destination{Host: p.Host, Subset: here.Subset, Weight: remote}
+	if local == 0 {
+		return []Destination{there}
+	}
+	return []Destination{here, there}
 }
 
 // apportion divides a total into whole numbers in proportion to shares. It uses the

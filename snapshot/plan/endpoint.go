@@ -17,26 +17,39 @@ type Endpoint struct {
 	Weight    int      // of the calls, relative to the other endpoints
 
 	Pods *Pods // nil on another cluster
-	// TargetPorts has, by name, the ports at which the addresses of pods take calls, where they
-	// differ from those of the service. They do only if the service is headless.
-	TargetPorts map[string]uint32
 
 	Gateway *intent.Gateway // nil on this cluster
 	Port    int             // of an east-west gateway
 	Network string
+	// Distance orders the gateways for callers on a cluster that has pods, too. They use a
+	// gateway only when the pods and all gateways at a smaller distance fail. The first is 0.
+	Distance int
 }
 
 // IsLocal reports whether the endpoint is on this cluster.
 func (e *Endpoint) IsLocal() bool { return e.Pods != nil }
 
 // HasHostName reports whether the endpoint has a host name instead of IP addresses.
-func (e *Endpoint) HasHostName() bool {
-	_, err := netip.ParseAddr(e.Addresses[0])
-	return err != nil
-}
+func (e *Endpoint) HasHostName() bool { return isHostName(e.Addresses[0]) }
 
 func hasRemoteEndpoint(endpoints []Endpoint) bool {
 	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return !e.IsLocal() })
+}
+
+func hasLocalEndpoint(endpoints []Endpoint) bool {
+	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return e.IsLocal() })
+}
+
+// hasGatewayHostName reports whether the gateway of another cluster has a host name.
+func hasGatewayHostName(endpoints []Endpoint) bool {
+	return slices.ContainsFunc(endpoints, func(e Endpoint) bool {
+		return !e.IsLocal() && slices.ContainsFunc(e.Addresses, isHostName)
+	})
+}
+
+func isHostName(address string) bool {
+	_, err := netip.ParseAddr(address)
+	return err != nil
 }
 
 // findEndpoints finds the clusters to which calls from this cluster can go.
@@ -57,7 +70,10 @@ func findEndpoints(p *service, servers []intent.Path, out *report) {
 	case "weighted":
 		p.Endpoints = applyWeights(p, p.Endpoints, locality.Weights, out)
 	case "local-first":
-		checkLocalityOrder(p, out)
+		if p.IsLocal {
+			setDistances(p)
+			checkLocalityOrder(p, out)
+		}
 	}
 	sharesGatewayNamespace := func(c CallerNamespace) bool {
 		return p.EastWestGateway != nil && c.Namespace == p.EastWestGateway.Namespace
@@ -68,16 +84,20 @@ func findEndpoints(p *service, servers []intent.Path, out *report) {
 }
 
 func (p *service) localEndpoint() Endpoint {
-	e := Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec, "")}
-	for _, port := range p.Ports {
-		if p.IsHeadless && port.PodPort() != port.Port {
-			if e.TargetPorts == nil {
-				e.TargetPorts = map[string]uint32{}
-			}
-			e.TargetPorts[port.Name] = uint32(port.PodPort())
-		}
+	return Endpoint{Cluster: p.cluster.Path, Pods: new(p.Pods), Weight: 1, Addresses: []string{p.KubernetesHost}, Locality: localityName(p.clusterSpec, "")}
+}
+
+// setDistances numbers the gateways by their locality, without gaps. The first endpoint is local.
+func setDistances(p *service) {
+	gateways := p.Endpoints[1:]
+	priorities := make([]int, len(gateways))
+	for i, e := range gateways {
+		priorities[i] = localityPriority(p.Endpoints[0].Locality, e.Locality, p.Locality.Failover)
 	}
-	return e
+	used := slices.Compact(slices.Sorted(slices.Values(priorities)))
+	for i := range gateways {
+		gateways[i].Distance = slices.Index(used, priorities[i])
+	}
 }
 
 // remoteEndpoint returns another cluster, which is reached through its east-west
@@ -132,10 +152,10 @@ func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *repo
 // roleNouns names the gateway roles in messages.
 var roleNouns = map[intent.GatewayRole]string{intent.EastWest: "east-west", intent.AmbientEastWest: "eastwest-ambient", intent.Ingress: "ingress", intent.Egress: "egress"}
 
-// checkLocalityOrder reports why local instances don't come first: Istio orders
-// endpoints only by region and zone.
+// checkLocalityOrder reports why local instances don't come first. With a host name among the
+// endpoints, such as the Kubernetes name, Istio orders them only by region and zone, see [Entry.IsOrderedByLabels].
 func checkLocalityOrder(p *service, out *report) {
-	if !p.IsLocal {
+	if p.knowsPodPorts() && !hasGatewayHostName(p.Endpoints) {
 		return
 	}
 	for _, s := range p.Endpoints {

@@ -1,40 +1,97 @@
 package plan
 
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
 // A callerLocation describes where calls come from, which decides where they can be
 // routed.
 type callerLocation struct {
-	host                 string // the host name that callers use; calls go there by default
+	host                 string // to which routes lead the calls
 	namespace            string // of the callers; "" is any namespace
-	reachesOtherClusters bool   // from there, the global name leads to other clusters
+	reachesOtherClusters bool   // from there, the service's endpoints on other clusters can be called
 	isShared             bool   // callers of other namespaces see the same routes
 	isOutsideMesh        bool   // calls come from outside the mesh, through an ingress gateway
 }
 
-// entryLocation returns the location of callers that call the global name.
+// entryLocation returns the location of callers that call the host of an entry. If the entry has
+// only the local instances, routes lead to the Kubernetes name, which has the Service's own endpoints.
 func entryLocation(p *service, e *Entry) callerLocation {
-	return callerLocation{host: p.Host, namespace: e.VisibleTo, reachesOtherClusters: hasRemoteEndpoint(e.Endpoints)}
+	l := callerLocation{host: e.Host, namespace: e.VisibleTo, reachesOtherClusters: hasRemoteEndpoint(e.Endpoints)}
+	if !l.reachesOtherClusters && !p.usesCalledAddress() {
+		l.host = p.KubernetesHost
+	}
+	return l
+}
+
+// usesCalledAddress reports whether proxies send calls for the Kubernetes name to the address that
+// the app has called. They must not be routed from one name to the other then.
+func (p *service) usesCalledAddress() bool {
+	return p.IsHeadless || p.LoadBalancing != nil && p.LoadBalancing.Type == "PASSTHROUGH"
+}
+
+// hasOwnVirtualService reports whether an Istio resource routes the service's calls on this
+// cluster. The service has no routing rule then, and gets no route that would hide the resource.
+func (p *service) hasOwnVirtualService() bool {
+	namespaces := []string{p.Namespace}
+	for _, c := range p.Callers {
+		namespaces = append(namespaces, c.Namespace)
+	}
+	return p.set.HasVirtualService(p.inbound, p.cluster, namespaces)
 }
 
 // kubernetesHostLocations returns the locations of callers on this cluster that call the
 // service by its Kubernetes name: each namespace from which clients call, then all
-// others. The others reach only the instances on this cluster.
-func kubernetesHostLocations(p *service) []callerLocation {
-	host := p.KubernetesHost
+// others. If the global name leads to other clusters, too, the calls of clients are routed to
+// it. The others reach only the instances on this cluster.
+func kubernetesHostLocations(p *service, out *report) []callerLocation {
 	reach := map[string]bool{}
 	for _, e := range p.Entries {
 		reach[e.VisibleTo] = len(e.Clients) > 0 && hasRemoteEndpoint(e.Endpoints)
 	}
-	var out []callerLocation
+	var locations []callerLocation
 	for _, c := range p.Callers {
-		out = append(out, callerLocation{host: host, namespace: c.Namespace, reachesOtherClusters: reach[c.Namespace], isShared: true})
+		l := callerLocation{host: p.KubernetesHost, namespace: c.Namespace, reachesOtherClusters: reach[c.Namespace], isShared: true}
+		if l.reachesOtherClusters && canLeaveKubernetesHost(p, out) {
+			l.host = p.Host
+		}
+		locations = append(locations, l)
 	}
-	return append(out, callerLocation{host: host, isShared: true})
+	return append(locations, callerLocation{host: p.KubernetesHost, isShared: true})
+}
+
+// canLeaveKubernetesHost reports whether calls to the Kubernetes name can be routed to the global
+// name. It reports those that can't.
+func canLeaveKubernetesHost(p *service, out *report) bool {
+	stay := func(calls, reason string) {
+		out.problem(p.inbound.Path, "%s to %s stay on this cluster, because %s: call %s to reach other clusters, too", calls, p.KubernetesHost, reason, p.Host)
+	}
+	switch {
+	case !p.knowsPodPorts():
+		return false // the write has warned of it
+	case p.usesCalledAddress():
+		stay("calls", "they go to the address that the app has chosen")
+	case p.needsSimpleTLS():
+		stay("calls", "management.tlsType is SIMPLE")
+	case len(p.rules) == 0 && p.hasOwnVirtualService():
+		stay("calls", "an Istio resource routes them")
+	default:
+		if connectionRule(p.rules) == defaultRule && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
+			stay("TLS connections", "a route would refuse unknown server names")
+		}
+		return true
+	}
+	return false
 }
 
 // ingressLocation returns the location of calls through an ingress gateway of this
-// cluster. They come from no declared client, and go to the instances on this
-// cluster.
+// cluster. They come from no declared client.
 func ingressLocation(p *service) callerLocation {
+	if p.ingressReachesOtherClusters() {
+		return callerLocation{host: p.ingressHost(), reachesOtherClusters: true, isOutsideMesh: true}
+	}
 	return callerLocation{host: p.KubernetesHost, isOutsideMesh: true}
 }
 

@@ -46,8 +46,8 @@ type ConnectionRoute struct {
 }
 
 // entryRoutes returns the routes of a caller namespace for the global name and the alias.
-// Without routing rules the global name has none, so that users can write their own as an
-// Istio resource.
+// Without routing rules the global name has routes only if its entry alone would not do, and
+// users have not written their own as an Istio resource.
 //
 // Calls to the alias are routed to the global name, so that every call has the global name's
 // SNI, which the gateways accept. (Endpoints for the alias would get the SNI of the alias. With
@@ -55,27 +55,33 @@ type ConnectionRoute struct {
 // same endpoints twice.)
 func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 	var hosts []string
-	if len(p.rules) > 0 {
+	caller := entryLocation(p, e)
+	needsRoutes := caller.host != p.Host && !e.SelectsPods || e.HasPodsAndGateways() && p.Locality.Mode == "weighted"
+	if len(p.rules) > 0 || needsRoutes && !p.hasOwnVirtualService() {
 		hosts = append(hosts, p.Host)
 	}
 	if alias := p.Alias(); alias != "" {
 		hosts = append(hosts, alias)
 	}
-	return routeTable(p, hosts, []callerLocation{entryLocation(p, e)}, out)
+	return routeTable(p, hosts, []callerLocation{caller}, out)
 }
 
 // kubernetesHostRoutes returns the routes that all sidecars have for the Kubernetes name where
-// the service runs. There are none without routing rules.
+// the service runs. There are none if no routing rule applies and all calls stay on this cluster.
 func kubernetesHostRoutes(p *service, out *report) *RouteTable {
-	if len(p.rules) == 0 || p.Ambient.IsServed() {
+	if p.Ambient.IsServed() {
+		return nil
+	}
+	from := kubernetesHostLocations(p, out)
+	if len(p.rules) == 0 && !slices.ContainsFunc(from, func(l callerLocation) bool { return l.host != p.KubernetesHost }) {
 		return nil
 	}
 	hosts := []string{p.KubernetesHost}
-	if !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
+	if len(p.rules) > 0 && !p.IsHTTP && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {
 		// TLS is routed by its server name only, and callers may use a shorter one.
 		hosts = append(hosts, p.Name+"."+p.Namespace+".svc", p.Name+"."+p.Namespace)
 	}
-	return routeTable(p, hosts, kubernetesHostLocations(p), out)
+	return routeTable(p, hosts, from, out)
 }
 
 // routeTable returns the routes for hosts, or nil when there is nothing to route. The last
@@ -93,7 +99,7 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 			// Istio routes no datagrams.
 		case port.Protocol.IsTLS():
 			for _, route := range connectionRoutes(p, from, port, out) {
-				if route.ServerNames = tlsHosts(p, hosts); len(route.ServerNames) > 0 {
+				if route.ServerNames = tlsHosts(p, hosts, &route); len(route.ServerNames) > 0 {
 					t.Connections = append(t.Connections, route)
 				}
 			}
@@ -107,11 +113,11 @@ func routeTable(p *service, hosts []string, from []callerLocation, out *report) 
 	return t
 }
 
-// tlsHosts returns the hosts that need a TLS route. Without a routing rule for
-// connections, the global name and the Kubernetes name need none: proxies then accept any
+// tlsHosts returns the hosts that need a TLS route. Without a routing rule for connections,
+// the Kubernetes name needs none, and the global name only for weights: proxies then accept any
 // server name at their addresses, and a route would accept only the listed ones.
-func tlsHosts(p *service, hosts []string) []string {
-	if connectionRule(p.rules) != defaultRule {
+func tlsHosts(p *service, hosts []string, route *ConnectionRoute) []string {
+	if connectionRule(p.rules) != defaultRule || hosts[0] == p.Host && len(route.Destinations) > 1 {
 		return hosts
 	}
 	return slices.DeleteFunc(slices.Clone(hosts), func(h string) bool { return h != p.Alias() })

@@ -31,11 +31,14 @@ type Service struct {
 	TLSMode         string // of calls inside a cluster, as in [intent.Management]
 	LoadBalancing   *routing.LoadBalancing
 	CircuitBreaking *routing.CircuitBreaking
+	Keepalive       *Keepalive       // of connections to the Kubernetes name; it may be nil
+	IdleTimeout     string           // a duration, or ""
 	Locality        routing.Locality // how callers choose between clusters; its mode is always set
 
 	Callers         []CallerNamespace // on this cluster, in namespace order
 	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
 	Entries         []Entry           // for the global name
+	IngressEntries  []Entry           // by which ingress gateways reach other clusters, too
 	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
 
 	RoutingRules []intent.Path
@@ -78,7 +81,8 @@ type service struct {
 
 	clients          []Client      // in the order of their inbounds, then in path order
 	rules            []RoutingRule // in the order in which proxies try them
-	hasRemoteClients bool          // sidecars on other clusters reach the service on this one
+	statedKeepalive  *routing.TCPKeepalive
+	hasRemoteClients bool // sidecars on other clusters reach the service on this one
 }
 
 // newService finds the clients and the endpoints of an inbound's service. It leaves out
@@ -95,6 +99,7 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain
 	if t := spec.TrafficPolicy; t != nil {
 		p.LoadBalancing, p.CircuitBreaking = t.LoadBalancing, t.CircuitBreaking
+		p.statedKeepalive, p.Keepalive, p.IdleTimeout = t.TCPKeepalive, newKeepalive(t.TCPKeepalive, nil), t.IdleTimeout
 		if t.Locality != nil {
 			p.Locality = *t.Locality
 		}
@@ -123,14 +128,14 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 		findIngressGateways(p, servers, out)
 	default:
 		if planAmbient(p, servers, out); p.IsLocal {
-			findEastWestGateway(p, out)
+			findEastWestGateway(p, servers, out)
 		}
 		if len(p.Callers) > 0 {
 			findEndpoints(p, servers, out)
 			findNameConflict(p, out)
-		}
-		if p.IsHeadless {
 			checkHeadless(p, out)
+		} else if p.IsLocal && p.hasSpanningIngress() {
+			findEndpoints(p, servers, nil) // an ingress works without the other clusters
 		}
 	}
 	return p
@@ -164,6 +169,10 @@ func planRoutes(p *service, out *report) {
 		for i := range p.Entries {
 			planEntry(p, &p.Entries[i], out)
 		}
+		p.IngressEntries = findIngressEntries(p)
+		for i := range p.IngressEntries {
+			planEntry(p, &p.IngressEntries[i], out)
+		}
 		if p.IsLocal {
 			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
 		}
@@ -186,12 +195,16 @@ func (p *service) ofInbound() *service {
 	return &own
 }
 
-// findEastWestGateway finds the gateway through which clients on other clusters call, if there
-// are such clients.
-func findEastWestGateway(p *service, out *report) {
-	p.hasRemoteClients = p.Ambient.Plane.HasSidecars() && p.hasRemoteClient(intent.DataPlane.HasSidecars)
-	if !p.hasRemoteClients {
+// findEastWestGateway finds the gateway through which the clients and the ingress gateways of other
+// clusters call, if there are any.
+func findEastWestGateway(p *service, servers []intent.Path, out *report) {
+	if !p.Ambient.Plane.HasSidecars() {
 		return
+	}
+	if p.hasRemoteClients = p.hasRemoteClient(intent.DataPlane.HasSidecars); !p.hasRemoteClients {
+		if p.hasRemoteClients = len(remoteIngressClusters(p, servers)) > 0; !p.hasRemoteClients {
+			return
+		}
 	}
 	if !p.spec.HasSidecar() {
 		p.hasRemoteClients = false
@@ -206,6 +219,33 @@ func findEastWestGateway(p *service, out *report) {
 	} else {
 		out.problem(p.inbound.Path, "this cluster no longer has an east-west gateway: the last known one is kept")
 	}
+}
+
+// remoteIngressClusters lists the other clusters whose ingress gateways may call the service on this one.
+func remoteIngressClusters(p *service, servers []intent.Path) []*intent.Object {
+	if !HasEastWestGateway(p.cluster) || !p.hasSpanningIngress() {
+		return nil
+	}
+	var out []*intent.Object
+	for _, path := range servers {
+		if path != p.cluster.Path {
+			out = append(out, p.set.Get(path))
+		}
+	}
+	return out
+}
+
+// addRemoteIngresses adds to some identities those of the ingress gateways that fail over to this cluster.
+func addRemoteIngresses(p *service, known []Identity) []Identity {
+	for _, cluster := range remoteIngressClusters(p, p.set.ServerClusters(p.inbound)) {
+		spec := cluster.Spec.(*intent.ClusterSpec)
+		for _, id := range identities([]string{spec.TrustDomain}, GatewayNamespaces(spec.GatewaysOf(intent.Ingress)), AnyAccount) {
+			if !slices.Contains(known, id) {
+				known = append(known, id)
+			}
+		}
+	}
+	return known
 }
 
 // findNameConflict looks for another inbound that concerns this cluster and whose
@@ -239,10 +279,7 @@ func namesake(set *state.Set, inbound, cluster *intent.Object) intent.Path {
 // clients call each instance that way. This needs no object of ours: istiod routes such a
 // call to that pod, with the TLS mode of the DestinationRule for the Kubernetes name.
 //
-// The global name leads to any instance. On a cluster where the service runs, the
-// endpoint of the global name is the Kubernetes name, which resolves to all pods, so
-// proxies and gateways balance by instance. No ClusterIP maps the service's port to the
-// pods' port, so the endpoint has the pods' ports (see [Endpoint.TargetPorts]).
+// The global name leads to any instance.
 //
 // Clients can't call a particular instance on another cluster. The SNI of *.{global name}
 // would be outbound_.{port}_._.*.{global name}. Envoy refuses a filter chain with a
@@ -251,18 +288,7 @@ func namesake(set *state.Set, inbound, cluster *intent.Object) intent.Path {
 
 // checkHeadless reports the limits of a headless service for callers on this cluster.
 func checkHeadless(p *service, out *report) {
-	remote, local := 0, false
-	for _, s := range p.Endpoints {
-		if s.IsLocal() {
-			local = true
-		} else {
-			remote++
-		}
-	}
-	if remote > 0 {
+	if p.IsHeadless && hasRemoteEndpoint(p.Endpoints) {
 		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: %s leads to any of them", p.Host)
-	}
-	if local && remote > 0 && p.Locality.Mode == "weighted" {
-		out.problem(p.inbound.Path, "each local instance of a headless service gets the whole share of its cluster in trafficPolicy.locality.weights: give this cluster a smaller weight")
 	}
 }

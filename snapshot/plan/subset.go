@@ -13,8 +13,13 @@ type Subset struct {
 	Name     string
 	Version  map[string]string // selects the pods with these labels
 	Cluster  string            // selects the gateway of provider/cluster
-	IsRemote bool              // selects the gateways of all other clusters
+	IsLocal  bool              // it has no gateways
+	IsRemote bool              // its calls go to gateways, and only if all of them fail to pods
 }
+
+// otherClusters stands in a [subsetSelector] for all clusters but that of the caller. No cluster
+// has a name without a slash.
+const otherClusters = "others"
 
 // A subsetSelector selects the instances for a share of a routing rule: those of a version,
 // of a cluster, or of a version on a cluster.
@@ -26,15 +31,20 @@ type subsetSelector struct {
 // name returns the subset's name, or "" when every instance is selected.
 func (s subsetSelector) name() string { return naming.Subset(s.version, s.cluster) }
 
-// subsetSelectors lists the selectors of the routing rules, each once, in the order of the subset
-// names.
+// subsetSelectors lists the selectors of the routing rules and of the locality's weights, each
+// once, in the order of the subset names.
 func subsetSelectors(p *service) []subsetSelector {
 	byName := map[string]subsetSelector{}
 	add := func(selector subsetSelector) {
 		if name := selector.name(); name != "" {
 			byName[name] = selector
 		}
+		if selector.cluster == "" && p.Locality.Mode == "weighted" && p.knowsPodPorts() {
+			selector.cluster = otherClusters
+			byName[selector.name()] = selector
+		}
 	}
+	add(subsetSelector{})
 	for _, r := range p.rules {
 		for _, s := range r.Spec.Split {
 			add(subsetSelector{s.Version, s.Cluster})
@@ -96,20 +106,44 @@ func instanceSubsets(selectors map[string]subsetSelector) []Subset {
 	return out
 }
 
-// callerSubsets returns the subsets of the global name that the routes of a caller
-// namespace name. They select gateways. A subset without labels selects every endpoint.
+// callerSubsets returns the subsets of an entry's host that the routes of its callers can name.
 func callerSubsets(p *service, e *Entry) []Subset {
-	caller, hasLocal := entryLocation(p, e), slices.ContainsFunc(e.Endpoints, func(s Endpoint) bool { return s.IsLocal() })
-	var out []Subset
-	for _, selector := range subsetSelectors(p) {
+	caller, selectors, isNamed := entryLocation(p, e), subsetSelectors(p), map[string]bool{}
+	for _, selector := range append(selectors, subsetSelector{}) {
 		for _, to := range reachableDestinations(p, caller, selector.version, selector.cluster) {
-			if to.Host != p.Host || to.Subset == "" {
-				continue
-			}
-			out = append(out, Subset{Name: to.Subset, Cluster: selector.cluster, IsRemote: selector.cluster == "" && hasLocal})
+			isNamed[to.Subset] = isNamed[to.Subset] || to.Host == e.Host
+		}
+	}
+	var out []Subset
+	for _, selector := range selectors {
+		if isNamed[selector.name()] {
+			out = append(out, callerSubset(p, e, selector))
 		}
 	}
 	return out
+}
+
+// callerSubset returns the subset of an entry's host for a selector. Only pods are selected by
+// their version: a gateway learns it from the subset's name.
+func callerSubset(p *service, e *Entry, selector subsetSelector) Subset {
+	s := Subset{Name: selector.name(), IsRemote: selector.cluster == otherClusters}
+	switch selector.cluster {
+	case p.cluster.Path.ClusterName():
+		s.Version, s.IsLocal = map[string]string{}, true
+		if selector.version != nil {
+			maps.Copy(s.Version, selector.version.Labels)
+		}
+		maps.Copy(s.Version, p.Pods.Labels)
+	case "", otherClusters:
+		if selector.version != nil && e.SelectsPods {
+			s.Version = selector.version.Labels
+		} else if hasLocalEndpoint(e.Endpoints) && !e.SelectsPods {
+			s.IsRemote = true // the ClusterIP leads to all versions
+		}
+	default:
+		s.Cluster = selector.cluster
+	}
+	return s
 }
 
 // selectorOf returns the selector of a subset. The subsets of the Kubernetes name select only a version.

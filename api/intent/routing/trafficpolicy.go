@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -14,6 +15,16 @@ type TrafficPolicy struct {
 	LoadBalancing   *LoadBalancing   `json:"loadBalancing,omitempty"`
 	CircuitBreaking *CircuitBreaking `json:"circuitBreaking,omitempty"`
 	Locality        *Locality        `json:"locality,omitempty"`
+	TCPKeepalive    *TCPKeepalive    `json:"tcpKeepalive,omitempty"`
+	IdleTimeout     string           `json:"idleTimeout,omitempty"` // duration; Istio's default is one hour
+}
+
+// TCPKeepalive tells how proxies probe a silent connection. They close it when they have
+// heard nothing for Time plus Probes times Interval.
+type TCPKeepalive struct {
+	Time     string `json:"time,omitempty"`     // duration of silence before the first probe
+	Interval string `json:"interval,omitempty"` // duration between probes
+	Probes   int    `json:"probes,omitempty"`
 }
 
 // LoadBalancing is either a simple algorithm or a consistent hash.
@@ -93,6 +104,21 @@ func (t *TrafficPolicy) Validate(v *field.Violations) {
 	if t.Locality != nil {
 		t.Locality.Validate(v.In("locality"))
 	}
+	if t.TCPKeepalive != nil {
+		t.TCPKeepalive.Validate(v.In("tcpKeepalive"))
+	}
+	v.In("idleTimeout").Check(field.CheckDuration(t.IdleTimeout))
+}
+
+// Validate adds everything that is wrong with it. Linux refuses other values, and each
+// connection would fail.
+func (k *TCPKeepalive) Validate(v *field.Violations) {
+	for _, f := range []struct{ name, value string }{{"time", k.Time}, {"interval", k.Interval}} {
+		if d, err := time.ParseDuration(f.value); f.value != "" && (err != nil || d < time.Second || d > time.Hour || d%time.Second != 0) {
+			v.In(f.name).Add("must be from 1s to 1h in whole seconds, is %q", field.Clip(f.value))
+		}
+	}
+	v.In("probes").Check(field.CheckRange(k.Probes, 0, 127))
 }
 
 // Validate adds everything that is wrong with it.

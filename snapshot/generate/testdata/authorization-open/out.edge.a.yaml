@@ -71,6 +71,29 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  http:
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 9080
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

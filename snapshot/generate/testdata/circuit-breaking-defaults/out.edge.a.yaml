@@ -82,6 +82,29 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/db/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-db-25latrvdywdka6gb
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - db.shop.mesh.internal
+  tcp:
+  - match:
+    - port: 5432
+    route:
+    - destination:
+        host: db.shop.svc.cluster.local
+        port:
+          number: 5432
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

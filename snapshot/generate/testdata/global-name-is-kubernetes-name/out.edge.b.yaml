@@ -56,5 +56,11 @@ spec:
   - .
   host: reviews.shop.svc.cluster.local
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL

@@ -19,17 +19,40 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: reviews.shop.svc.cluster.local
+  exportTo:
+  - istio-system
+  hosts:
+  - reviews.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: gateway-9080
+    number: 9080
+    protocol: HTTP
+    targetPort: 8080
+  - name: gateway-7000
+    number: 7000
+    protocol: TCP
+  resolution: STATIC
+  workloadSelector:
     labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/eu-1
-    ports:
-      http-9080: 8080
+      app: reviews
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
   exportTo:
   - .
   hosts:
@@ -39,10 +62,14 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
+    targetPort: 8080
   - name: peer
     number: 7000
     protocol: TCP
-  resolution: DNS
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -57,14 +84,9 @@ spec:
   addresses:
   - 240.241.0.1
   endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/eu-1
-    ports:
-      http-9080: 8080
   - address: 192.0.2.20
     labels:
+      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
     locality: us/us-1
     ports:
@@ -82,7 +104,7 @@ spec:
   - name: peer
     number: 7000
     protocol: TCP
-  resolution: DNS
+  resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -132,14 +154,26 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
     loadBalancer:
       localityLbSetting:
         enabled: true
+        failoverPriority:
+        - meshwright.io/remote
       simple: LEAST_REQUEST
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -164,6 +198,32 @@ spec:
       protocol: TLS
     tls:
       mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

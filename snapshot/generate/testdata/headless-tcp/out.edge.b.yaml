@@ -19,30 +19,27 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: us/us-1
-    ports:
-      tcp-9080: 8080
   exportTo:
-  - .
+  - istio-system
   hosts:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: tcp-9080
+  - name: gateway-9080
     number: 9080
     protocol: TCP
-  - name: peer
+    targetPort: 8080
+  - name: gateway-7000
     number: 7000
     protocol: TCP
-  resolution: DNS
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -57,6 +54,8 @@ spec:
   exportTo:
   - .
   host: reviews.shop.mesh.internal
+  subsets:
+  - name: on-others--l4u5tvkg
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

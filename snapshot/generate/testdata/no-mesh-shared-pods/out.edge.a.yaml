@@ -18,15 +18,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/dns/clients/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-dns-3s3f25iw34liusjg
+  name: mw-shop-prod-dns-pods-mfqs5cmymr6iztn7
   namespace: shop
 spec:
   addresses:
   - 240.241.0.2
-  endpoints:
-  - address: dns.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -36,7 +32,11 @@ spec:
   - name: tcp-53
     number: 53
     protocol: TCP
-  resolution: DNS
+    targetPort: 5353
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: dns
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

@@ -45,13 +45,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
   namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: reviews.shop.svc.cluster.local
   exportTo:
   - .
   hosts:
@@ -61,7 +59,11 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

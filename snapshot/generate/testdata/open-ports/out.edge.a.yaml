@@ -71,15 +71,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/closed/clients/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-closed-uxc2f6widcefm3yi
+  name: mw-shop-prod-closed-pods-yzg5zrkntjghqv2w
   namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: closed.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -89,7 +85,11 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: closed
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

@@ -19,29 +19,26 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-headless-gateway-dm2qds3hpuwla7kb
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.6
-  endpoints:
-  - address: headless.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/a
-    ports:
-      http-80: 8080
   exportTo:
-  - .
+  - istio-system
   hosts:
   - headless.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: http-80
+  - name: gateway-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
+  workloadSelector:
+    labels:
+      app: headless
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -183,19 +180,14 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local/clients/near
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local/clients/near,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/local/routing-rules/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-local-zp2ppqd4hmfy5tg4
+  name: mw-shop-prod-local-pods-hw6iq7ioezq3t44v
   namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: local.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/a
   exportTo:
   - .
   hosts:
@@ -205,9 +197,13 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
+  workloadSelector:
+    labels:
+      app: local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -328,7 +324,7 @@ spec:
     - port: 80
     route:
     - destination:
-        host: local.shop.mesh.internal
+        host: local.shop.svc.cluster.local
         port:
           number: 80
 ---
@@ -374,14 +370,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/near
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  name: mw-shop-prod-plain-pods-b24tpd2k2pqtjjwf
   namespace: shop
 spec:
   addresses:
   - 240.241.0.5
-  endpoints:
-  - address: plain.shop.svc.cluster.local
-    locality: eu/a
   exportTo:
   - .
   hosts:
@@ -391,9 +384,13 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
+  workloadSelector:
+    labels:
+      app: plain
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -454,16 +451,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/public/clients/near
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-public-ilcssc6ey2n3tilu
+  name: mw-shop-prod-public-pods-hrex2hodnlpt2utf
   namespace: shop
 spec:
   addresses:
   - 240.241.0.4
-  endpoints:
-  - address: public.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/a
   exportTo:
   - .
   hosts:
@@ -473,9 +465,13 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
+  workloadSelector:
+    labels:
+      app: public
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -653,27 +649,26 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-remote-gateway-3ugqao5l3bm6pnxi
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.2
-  endpoints:
-  - address: remote.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/a
   exportTo:
-  - .
+  - istio-system
   hosts:
   - remote.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: http-80
+  - name: gateway-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/server
+  workloadSelector:
+    labels:
+      app: remote
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -806,27 +801,26 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-gateway-gi4i6sim4tpgwupv
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.3
-  endpoints:
-  - address: spread.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/a
   exportTo:
-  - .
+  - istio-system
   hosts:
   - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: tcp-80
+  - name: gateway-80
     number: 80
     protocol: TCP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/spread
+  workloadSelector:
+    labels:
+      app: spread
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

@@ -19,27 +19,26 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-spread-gateway-gi4i6sim4tpgwupv
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.3
-  endpoints:
-  - address: spread.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/c
   exportTo:
-  - .
+  - istio-system
   hosts:
   - spread.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: tcp-80
+  - name: gateway-80
     number: 80
     protocol: TCP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
   subjectAltNames:
   - spiffe://cluster.local/ns/shop/sa/spread
+  workloadSelector:
+    labels:
+      app: spread
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

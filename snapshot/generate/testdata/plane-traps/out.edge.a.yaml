@@ -408,7 +408,7 @@ spec:
     name: slow
     route:
     - destination:
-        host: bare.shop.mesh.internal
+        host: bare.shop.svc.cluster.local
         port:
           number: 80
     timeout: 5s

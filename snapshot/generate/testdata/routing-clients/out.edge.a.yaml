@@ -208,7 +208,7 @@ spec:
     name: beta
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
     timeout: 1s
@@ -216,7 +216,7 @@ spec:
     - port: 9080
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
 ---
@@ -245,7 +245,7 @@ spec:
     name: beta
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
     timeout: 1s
@@ -253,7 +253,7 @@ spec:
     - port: 9080
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
 ---

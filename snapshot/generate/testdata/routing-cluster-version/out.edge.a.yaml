@@ -15,42 +15,6 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
-  namespace: front
-spec:
-  addresses:
-  - 240.241.0.1
-  endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/eu-1
-  - address: 192.0.2.20
-    labels:
-      meshwright.io/cluster: edge.b
-      security.istio.io/tlsMode: istio
-    locality: us/us-1
-    network: net-b
-    ports:
-      http-9080: 15443
-  exportTo:
-  - .
-  hosts:
-  - reviews.shop.mesh.internal
-  location: MESH_INTERNAL
-  ports:
-  - name: http-9080
-    number: 9080
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/shift
   labels:
     app.kubernetes.io/managed-by: meshwright
@@ -65,13 +29,74 @@ spec:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: http-9080
+  - name: gateway-9080
     number: 9080
     protocol: HTTP
+    targetPort: 9080
   resolution: STATIC
   workloadSelector:
     labels:
       app: reviews
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/shift
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - front
+  hosts:
+  - reviews.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-9080
+    number: 9080
+    protocol: HTTP
+    targetPort: 9080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  endpoints:
+  - address: 192.0.2.20
+    labels:
+      meshwright.io/cluster: edge.b
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+    locality: us/us-1
+    network: net-b
+    ports:
+      http-9080: 15443
+  exportTo:
+  - front
+  hosts:
+  - reviews.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-9080
+    number: 9080
+    protocol: HTTP
+  resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -88,16 +113,31 @@ spec:
   host: reviews.shop.mesh.internal
   subsets:
   - labels:
+      app: reviews
+    name: on-edge-a--i32mzjiy
+  - labels:
       meshwright.io/cluster: edge.b
     name: version-v2-on-edge-b--mjzzdsyk
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
     loadBalancer:
       localityLbSetting:
         enabled: true
+        failoverPriority:
+        - meshwright.io/remote
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -185,9 +225,10 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
+        subset: on-edge-a--i32mzjiy
       weight: 63
     - destination:
         host: reviews.shop.mesh.internal
@@ -215,9 +256,10 @@ spec:
     name: shift
     route:
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
+        subset: on-edge-a--i32mzjiy
       weight: 63
     - destination:
         host: reviews.shop.mesh.internal
@@ -233,6 +275,32 @@ spec:
         host: reviews.shop.svc.cluster.local
         port:
           number: 9080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: front
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

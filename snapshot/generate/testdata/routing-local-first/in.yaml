@@ -39,6 +39,7 @@ spec:
   appLabel: app=reviews
   serviceName: reviews
   port: 9080
+  targetPort: 9080
   protocol: HTTP
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web

@@ -15,6 +15,33 @@ apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-pods-tjsuzhnxt4z57om2
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-9080
+    number: 9080
+    protocol: HTTP
+    targetPort: 9080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
   labels:
     app.kubernetes.io/managed-by: meshwright
@@ -24,13 +51,20 @@ spec:
   addresses:
   - 240.241.0.1
   endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   - address: 192.0.2.20
     labels:
+      meshwright.io/remote: "true"
       security.istio.io/tlsMode: istio
+      version: v1
+    locality: us/us-1
+    network: net-b
+    ports:
+      http-9080: 15443
+  - address: 192.0.2.20
+    labels:
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+      version: v2
     locality: us/us-1
     network: net-b
     ports:
@@ -44,7 +78,7 @@ spec:
   - name: http-9080
     number: 9080
     protocol: HTTP
-  resolution: DNS
+  resolution: STATIC
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -72,7 +106,7 @@ apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/routing-rules/canary
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
@@ -81,14 +115,33 @@ spec:
   exportTo:
   - .
   host: reviews.shop.mesh.internal
+  subsets:
+  - labels:
+      version: v1
+    name: version-v1
+  - labels:
+      version: v2
+    name: version-v2
   trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
     loadBalancer:
       localityLbSetting:
         enabled: true
+        failoverPriority:
+        - meshwright.io/remote
     outlierDetection:
       consecutive5xxErrors: 0
       consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
       maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -105,6 +158,23 @@ spec:
   hosts:
   - reviews.shop.svc.cluster.local
   http:
+  - match:
+    - port: 9080
+      sourceNamespace: shop
+    name: canary
+    route:
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: reviews.shop.mesh.internal
+        port:
+          number: 9080
+        subset: version-v2
+      weight: 10
   - match:
     - port: 9080
     name: canary
@@ -142,17 +212,43 @@ spec:
     name: canary
     route:
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v1
       weight: 90
     - destination:
-        host: reviews.shop.svc.cluster.local
+        host: reviews.shop.mesh.internal
         port:
           number: 9080
         subset: version-v2
       weight: 10
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: reviews.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

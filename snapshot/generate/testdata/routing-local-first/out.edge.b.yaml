@@ -29,9 +29,10 @@ spec:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: http-9080
+  - name: gateway-9080
     number: 9080
     protocol: HTTP
+    targetPort: 9080
   resolution: STATIC
   workloadSelector:
     labels:

@@ -100,6 +100,12 @@ spec:
   - .
   host: ratings.shop.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -318,7 +324,7 @@ spec:
     name: copy
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
 ---
@@ -348,7 +354,7 @@ spec:
     name: copy
     route:
     - destination:
-        host: reviews.shop.mesh.internal
+        host: reviews.shop.svc.cluster.local
         port:
           number: 9080
 ---

@@ -138,6 +138,29 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-ratings-obf7rcpxtisgplfz
+  namespace: front
+spec:
+  exportTo:
+  - .
+  hosts:
+  - ratings.shop.mesh.internal
+  http:
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: ratings.shop.svc.cluster.local
+        port:
+          number: 9080
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -316,6 +339,12 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -354,6 +383,12 @@ spec:
   - .
   host: reviews.shop.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---

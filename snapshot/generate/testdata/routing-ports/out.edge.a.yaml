@@ -29,16 +29,16 @@ spec:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: http-9080
+  - name: gateway-9080
     number: 9080
     protocol: HTTP
-  - name: grpc-9090
+  - name: gateway-9090
     number: 9090
     protocol: GRPC
-  - name: tcp-5432
+  - name: gateway-5432
     number: 5432
     protocol: TCP
-  - name: tls-8443
+  - name: gateway-8443
     number: 8443
     protocol: TLS
   resolution: STATIC

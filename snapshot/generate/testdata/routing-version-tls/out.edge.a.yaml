@@ -29,7 +29,7 @@ spec:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: tls-9080
+  - name: gateway-9080
     number: 9080
     protocol: TLS
     targetPort: 8080

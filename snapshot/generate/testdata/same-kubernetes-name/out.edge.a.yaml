@@ -85,5 +85,11 @@ spec:
   - .
   host: reviews-two.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL

@@ -63,14 +63,14 @@ spec:
   - cart.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: tcp-5432
+  - name: gateway-5432
     number: 5432
     protocol: TCP
-  - name: http-80
+  - name: gateway-80
     number: 80
     protocol: HTTP
     targetPort: 8080
-  - name: http-9090
+  - name: gateway-9090
     number: 9090
     protocol: HTTP
   resolution: STATIC
@@ -192,7 +192,7 @@ spec:
     name: slow
     route:
     - destination:
-        host: cart.shop.mesh.internal
+        host: cart.shop.svc.cluster.local
         port:
           number: 80
     timeout: 7s
@@ -201,7 +201,7 @@ spec:
     name: slow
     route:
     - destination:
-        host: cart.shop.mesh.internal
+        host: cart.shop.svc.cluster.local
         port:
           number: 9090
     timeout: 7s
@@ -210,7 +210,7 @@ spec:
     - port: 5432
     route:
     - destination:
-        host: cart.shop.mesh.internal
+        host: cart.shop.svc.cluster.local
         port:
           number: 5432
 ---

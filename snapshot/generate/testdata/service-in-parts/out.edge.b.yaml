@@ -95,6 +95,10 @@ spec:
     connectionPool:
       tcp:
         maxConnections: 9
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     loadBalancer:
       simple: LEAST_REQUEST
     outlierDetection:

@@ -117,6 +117,37 @@ spec:
         port:
           number: 80
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/one/clients/front,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/two/clients/back
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-one-y7nals5zezyy4nlk
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 80
+  tcp:
+  - match:
+    - port: 5432
+    route:
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 5432
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

@@ -120,6 +120,29 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/front
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-mxcji2xanxtqx7fc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - web.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: web.shop.svc.cluster.local
+        port:
+          number: 80
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

@@ -68,6 +68,29 @@ spec:
     tls:
       mode: DISABLE
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics,/v2/projects/ops/composite-apps/watch/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/metrics/clients/scraper
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-ops-prod-metrics-e22utwo5wltuuxht
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog-metrics.shop.mesh.internal
+  http:
+  - match:
+    - port: 9090
+    route:
+    - destination:
+        host: catalog-metrics.shop.svc.cluster.local
+        port:
+          number: 9090
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -117,15 +140,11 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  name: mw-shop-prod-catalog-pods-oboxqsnfculyqfan
   namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: catalog.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
   exportTo:
   - .
   hosts:
@@ -135,7 +154,11 @@ spec:
   - name: http-80
     number: 80
     protocol: HTTP
-  resolution: DNS
+    targetPort: 8080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: catalog
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule

@@ -70,3 +70,26 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog.istio-system.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: catalog.istio-system.svc.cluster.local
+        port:
+          number: 80

@@ -148,6 +148,52 @@ spec:
     tls:
       mode: ISTIO_MUTUAL
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/job
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: catalog.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/probe
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  namespace: tools
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: catalog.shop.svc.cluster.local
+        port:
+          number: 80
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -261,6 +307,29 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/tools/traffic-group-intents/main/inbound-intents/metrics/clients/probe
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-tools-metrics-gvfjyltor6mygnuz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - metrics.tools.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: metrics.tools.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -121,6 +121,12 @@ spec:
   - .
   host: ledger.depot.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -236,6 +242,12 @@ spec:
   - .
   host: stock.depot.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---
@@ -388,6 +400,29 @@ spec:
       protocol: TLS
     tls:
       mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-catalog-4zu4txpa44mhcfp5
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: catalog.shop.svc.cluster.local
+        port:
+          number: 80
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication

@@ -171,6 +171,29 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/ledger/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-depot-ledger-sj4bwd75a4kk6f7r
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - ledger.depot.mesh.internal
+  tcp:
+  - match:
+    - port: 5432
+    route:
+    - destination:
+        host: ledger.depot.svc.cluster.local
+        port:
+          number: 5432
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -333,6 +356,29 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/depot/traffic-group-intents/main/inbound-intents/stock/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-depot-stock-s4il3funys3m3mk4
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - stock.depot.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: stock.depot.svc.cluster.local
+        port:
+          number: 80
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:
@@ -436,6 +482,12 @@ spec:
   - .
   host: catalog.shop.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---

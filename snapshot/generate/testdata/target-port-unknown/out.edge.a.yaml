@@ -96,6 +96,29 @@ spec:
       mode: DISABLE
 ---
 apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-plain-edxlwhbav7lklfvh
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - plain.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: plain.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:
   annotations:
@@ -159,6 +182,44 @@ spec:
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/several/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-several-pknaari5nfso3d2e
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - several.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: several.shop.svc.cluster.local
+        port:
+          number: 80
+  - match:
+    - port: 81
+    route:
+    - destination:
+        host: several.shop.svc.cluster.local
+        port:
+          number: 81
+  tcp:
+  - match:
+    - port: 82
+    route:
+    - destination:
+        host: several.shop.svc.cluster.local
+        port:
+          number: 82
 ---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
@@ -327,6 +388,29 @@ spec:
   - single.example.com
   http:
   - route:
+    - destination:
+        host: single.shop.svc.cluster.local
+        port:
+          number: 80
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/single/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-single-k6mhwkx3hcoovyrr
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - single.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
     - destination:
         host: single.shop.svc.cluster.local
         port:

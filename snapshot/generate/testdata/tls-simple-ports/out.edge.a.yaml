@@ -109,6 +109,44 @@ spec:
     tls:
       mode: SIMPLE
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  http:
+  - match:
+    - port: 9080
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 9080
+  - match:
+    - port: 9090
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 9090
+  tcp:
+  - match:
+    - port: 5432
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 5432
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

@@ -108,6 +108,10 @@ spec:
       tcp:
         connectTimeout: 0.500s
         maxConnections: 100
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     loadBalancer:
       consistentHash:
         httpCookie:

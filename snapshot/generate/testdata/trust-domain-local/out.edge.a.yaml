@@ -138,6 +138,29 @@ spec:
     tls:
       mode: AUTO_PASSTHROUGH
 ---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/everywhere
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-vvasrh6vufzwmr5t
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reviews.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    route:
+    - destination:
+        host: reviews.shop.svc.cluster.local
+        port:
+          number: 80
+---
 apiVersion: security.istio.io/v1
 kind: PeerAuthentication
 metadata:

@@ -49,6 +49,7 @@ spec:
   appLabel: app=reviews
   serviceName: reviews
   port: 9080
+  targetPort: 9080
   protocol: HTTP
   trafficPolicy:
     locality:

@@ -19,25 +19,24 @@ metadata:
   labels:
     app.kubernetes.io/managed-by: meshwright
   name: mw-shop-prod-reviews-gateway-uk5dl4tl4l5nd7sb
-  namespace: istio-system
+  namespace: shop
 spec:
   addresses:
   - 240.241.0.1
-  endpoints:
-  - address: reviews.shop.svc.cluster.local
-    labels:
-      security.istio.io/tlsMode: istio
-    locality: us/us-2
   exportTo:
-  - .
+  - istio-system
   hosts:
   - reviews.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
-  - name: http-9080
+  - name: gateway-9080
     number: 9080
     protocol: HTTP
-  resolution: DNS
+    targetPort: 9080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: reviews
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -52,6 +51,8 @@ spec:
   exportTo:
   - .
   host: reviews.shop.mesh.internal
+  subsets:
+  - name: on-others--l4u5tvkg
   trafficPolicy:
     tls:
       mode: ISTIO_MUTUAL

@@ -99,6 +99,12 @@ spec:
   - .
   host: gauge.tides.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---

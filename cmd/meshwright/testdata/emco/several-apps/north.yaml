@@ -141,6 +141,12 @@ spec:
   - .
   host: store.default.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---

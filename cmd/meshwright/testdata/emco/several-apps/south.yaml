@@ -126,6 +126,12 @@ spec:
   - .
   host: gauge.default.mesh.internal
   trafficPolicy:
+    connectionPool:
+      tcp:
+        tcpKeepalive:
+          interval: 10s
+          probes: 3
+          time: 30s
     tls:
       mode: ISTIO_MUTUAL
 ---

@@ -1,0 +1,45 @@
+# With a host name among the endpoints, proxies order them by locality: failoverPriority would make istiod panic.
+anchor: /v2/cluster-providers/edge/clusters/a
+spec:
+  network: net-a
+  region: eu
+  zone: eu-1
+  gateways:
+    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}
+---
+anchor: /v2/cluster-providers/edge/clusters/b
+spec:
+  network: net-b
+  region: eu
+  zone: eu-2
+  gateways:
+    - {name: eastwestgateway, role: eastwest, addresses: [gateway.b.example]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  serviceAccounts: {cart: cart}
+  placements:
+    - {app: cart, clusters: [{clusterProvider: edge, cluster: a}, {clusterProvider: edge, cluster: b}]}
+    - {app: web, clusters: [{clusterProvider: edge, cluster: a}]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+spec: {}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+spec:
+  app: cart
+  appLabel: app=cart
+  serviceName: cart
+  port: 80
+  protocol: HTTP
+  targetPort: 8080
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+spec:
+  split:
+    - {weight: 90, version: {labels: {version: v1}}}
+    - {weight: 10, version: {labels: {version: v2}}}

@@ -1,0 +1,707 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-failover-pods-grx2xxtjtq3dudki
+  namespace: shop
+spec:
+  addresses:
+  - 192.0.0.8
+  exportTo:
+  - istio-system
+  hosts:
+  - cart.shop.ingress.meshwright
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://b.example/ns/shop/sa/cart
+  - spiffe://cluster.local/ns/shop/sa/cart
+  workloadSelector:
+    labels:
+      app: cart
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
+  namespace: shop
+spec:
+  addresses:
+  - 192.0.0.8
+  endpoints:
+  - address: 192.0.2.20
+    labels:
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+      version: v1
+    locality: eu/eu-2
+    network: net-b
+    ports:
+      http-80: 15443
+  - address: 192.0.2.20
+    labels:
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+      version: v2
+    locality: eu/eu-2
+    network: net-b
+    ports:
+      http-80: 15443
+  exportTo:
+  - istio-system
+  hosts:
+  - cart.shop.ingress.meshwright
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://b.example/ns/shop/sa/cart
+  - spiffe://cluster.local/ns/shop/sa/cart
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - istio-system
+  hosts:
+  - cart.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: gateway-80
+    number: 80
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://b.example/ns/shop/sa/cart
+  - spiffe://cluster.local/ns/shop/sa/cart
+  workloadSelector:
+    labels:
+      app: cart
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-pods-5iymnbtmrmd7idcj
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://b.example/ns/shop/sa/cart
+  - spiffe://cluster.local/ns/shop/sa/cart
+  workloadSelector:
+    labels:
+      app: cart
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  endpoints:
+  - address: 192.0.2.20
+    labels:
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+      version: v1
+    locality: eu/eu-2
+    network: net-b
+    ports:
+      http-80: 15443
+  - address: 192.0.2.20
+    labels:
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+      version: v2
+    locality: eu/eu-2
+    network: net-b
+    ports:
+      http-80: 15443
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://b.example/ns/shop/sa/cart
+  - spiffe://cluster.local/ns/shop/sa/cart
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: cart.shop.ingress.meshwright
+  subsets:
+  - labels:
+      version: v1
+    name: version-v1
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 1s
+            probes: 3
+            time: 4s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+          failoverPriority:
+          - meshwright.io/remote
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            tcpKeepalive:
+              interval: 1s
+              probes: 3
+              time: 4s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+            failoverPriority:
+            - meshwright.io/remote
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v1_.cart.shop.mesh.internal
+      tls:
+        mode: ISTIO_MUTUAL
+  - labels:
+      version: v2
+    name: version-v2
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 1s
+            probes: 3
+            time: 4s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+          failoverPriority:
+          - meshwright.io/remote
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            tcpKeepalive:
+              interval: 1s
+              probes: 3
+              time: 4s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+            failoverPriority:
+            - meshwright.io/remote
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 80
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.80_.version-v2_.cart.shop.mesh.internal
+      tls:
+        mode: ISTIO_MUTUAL
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+        failoverPriority:
+        - meshwright.io/remote
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 1s
+            probes: 3
+            time: 4s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+          failoverPriority:
+          - meshwright.io/remote
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 80
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.80_._.cart.shop.mesh.internal
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-gateway-5yihq2flfdok7pu7
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: cart.shop.mesh.internal
+  subsets:
+  - labels:
+      version: v1
+    name: version-v1
+  - labels:
+      version: v2
+    name: version-v2
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  namespace: shop
+spec:
+  host: cart.shop.svc.cluster.local
+  subsets:
+  - labels:
+      version: v1
+    name: version-v1
+  - labels:
+      version: v2
+    name: version-v2
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: cart.shop.mesh.internal
+  subsets:
+  - labels:
+      version: v1
+    name: version-v1
+  - labels:
+      version: v2
+    name: version-v2
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+        failoverPriority:
+        - meshwright.io/remote
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-external-ingressgateway-yrlwtpz2n26mfkal
+  namespace: istio-system
+spec:
+  selector:
+    istio: ingressgateway
+  servers:
+  - hosts:
+    - ./cart.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - cart.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-external-ingressgateway-yrlwtpz2n26mfkal
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  gateways:
+  - istio-system/mw-shop-prod-cart-external-ingressgateway-yrlwtpz2n26mfkal
+  hosts:
+  - cart.example.com
+  http:
+  - name: canary
+    route:
+    - destination:
+        host: cart.shop.ingress.meshwright
+        port:
+          number: 80
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: cart.shop.ingress.meshwright
+        port:
+          number: 80
+        subset: version-v2
+      weight: 10
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-service-yu4avm2zndxcx7nd
+  namespace: shop
+spec:
+  hosts:
+  - cart.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 80
+      sourceNamespace: shop
+    name: canary
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v2
+      weight: 10
+  - match:
+    - port: 80
+    name: canary
+    route:
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 80
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: cart.shop.svc.cluster.local
+        port:
+          number: 80
+        subset: version-v2
+      weight: 10
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - cart.shop.mesh.internal
+  http:
+  - match:
+    - port: 80
+    name: canary
+    route:
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v1
+      weight: 90
+    - destination:
+        host: cart.shop.mesh.internal
+        port:
+          number: 80
+        subset: version-v2
+      weight: 10
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-failover-qmlxiktqaifl2ipo
+  namespace: istio-system
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: cart.shop.ingress.meshwright
+      context: GATEWAY
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: cart.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-wokhlfuo5ok3g3vu
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: cart
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-external-sqrtqtajlueixwfd
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
+        - b.example/ns/istio-system/sa/*
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: cart
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-cart-web-allow-mdhqecotl4u7wah5
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/web
+  selector:
+    matchLabels:
+      app: cart

@@ -1,0 +1,48 @@
+package plan
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent/routing"
+)
+
+// A Keepalive says how proxies probe a connection on which they hear nothing.
+type Keepalive struct {
+	Time, Interval time.Duration
+	Probes         int
+}
+
+var (
+	// defaultKeepalive keeps a connection in the tables of NAT gateways and load balancers, which
+	// forget idle ones after a few minutes. The connection survives a short outage.
+	defaultKeepalive = Keepalive{Time: 30 * time.Second, Interval: 10 * time.Second, Probes: 3}
+
+	// failoverKeepalive gives up early, because another cluster can take the calls.
+	failoverKeepalive = Keepalive{Time: 4 * time.Second, Interval: time.Second, Probes: 3}
+)
+
+// Timeout returns the time of silence after which a connection is closed.
+func (k *Keepalive) Timeout() time.Duration { return k.Time + time.Duration(k.Probes)*k.Interval }
+
+// newKeepalive returns the keepalive of connections to some endpoints, or nil for none. Those
+// that stay inside the cluster have one only if the intent states it.
+func newKeepalive(stated *routing.TCPKeepalive, endpoints []Endpoint) *Keepalive {
+	if stated == nil && !hasRemoteEndpoint(endpoints) {
+		return nil
+	}
+	k := defaultKeepalive
+	if len(endpoints) > 1 {
+		k = failoverKeepalive
+	}
+	if stated != nil {
+		if d, err := time.ParseDuration(stated.Time); err == nil {
+			k.Time = d
+		}
+		if d, err := time.ParseDuration(stated.Interval); err == nil {
+			k.Interval = d
+		}
+		k.Probes = cmp.Or(stated.Probes, k.Probes)
+	}
+	return &k
+}

@@ -1,0 +1,149 @@
+package traffic
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// A namedCall is one way to call a service. It returns the answer to a method.
+type namedCall func(method string) mesh.Response
+
+// callsFrom returns the calls of a host to some URLs, by URL.
+func callsFrom(t *testing.T, from *mesh.Host, urls ...string) map[string]namedCall {
+	calls := map[string]namedCall{}
+	for _, url := range urls {
+		url = mesh.Expand(t, url)
+		calls[url] = func(method string) mesh.Response { return from.Call(method, url) }
+	}
+	return calls
+}
+
+// awaitServers waits until a series of each call gets 200 from exactly some pods.
+func awaitServers(t *testing.T, calls map[string]namedCall, pods ...*mesh.Pod) {
+	t.Helper()
+	var want []string
+	for _, pod := range pods {
+		want = append(want, pod.Name)
+	}
+	slices.Sort(want)
+	for name, call := range calls {
+		mesh.Await(t, fmt.Sprintf("%s to be answered by %v", name, want), func() error {
+			got := map[string]int{}
+			for range 8 * len(pods) {
+				r := call("GET")
+				if r.Status != http.StatusOK || !slices.Contains(want, r.Echo.Server) {
+					return fmt.Errorf("a call gets %v", r)
+				}
+				got[r.Echo.Server]++
+			}
+			if !slices.Equal(slices.Sorted(maps.Keys(got)), want) {
+				return fmt.Errorf("the answers are %v", got)
+			}
+			return nil
+		})
+	}
+}
+
+// TestReadyPods checks that calls and their settings reach the ready pods of a Service that maps its
+// ports and is newer than its intent, whether or not the intent states the pods' ports.
+func TestReadyPods(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	near, far := a.Pod(t, mesh.PodConfig{App: "web"}), b.Pod(t, mesh.PodConfig{App: "web"})
+	one, two := a.Pod(t, mesh.PodConfig{App: "cart"}), a.Pod(t, mesh.PodConfig{App: "cart"})
+	const (
+		unstatedPorts = "port: 80, protocol: HTTP, ports: [{port: 90, protocol: TCP}]"
+		statedPorts   = "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}]"
+	)
+	m.Apply(t, groupDoc("", "cart a", "web a b")+inboundDoc("cart", "cart", unstatedPorts)+clientDoc("cart", "web"))
+	host := mesh.Expand(t, "cart.${NS}.mesh.internal")
+	url := "http://" + host
+
+	// The gateway has looked for the Service in vain. With Istio's default it would look again after a minute.
+	mesh.Await(t, "the gateway to know the service", func() error {
+		if !strings.Contains(a.Gateway(t, "eastwest").Admin(t, "clusters"), host) {
+			return errors.New("it has no cluster for it")
+		}
+		return nil
+	})
+	far.Expect(t, http.StatusServiceUnavailable, "GET", url)
+	a.Service(t, "cart", mesh.Port{Name: "http", Port: 80, TargetPort: 8080}, mesh.Port{Name: "tcp", Port: 90, TargetPort: 9090})
+	created := time.Now()
+	far.Expect(t, http.StatusOK, "GET", url)
+	if took := time.Since(created); took > 40*time.Second {
+		t.Errorf("calls from another cluster worked only %v after the Service was created", took)
+	} else {
+		t.Logf("calls from another cluster worked %v after the Service was created", took)
+	}
+
+	calls := callsFrom(t, near.Host, url, url+":90", "http://cart.${NS}.svc.cluster.local")
+	for _, ports := range []string{unstatedPorts, statedPorts} {
+		m.Apply(t, inboundDoc("cart", "cart", ports))
+		awaitServers(t, calls, one, two)
+		one.SetReady(t, false)
+		awaitServers(t, calls, two)
+		awaitServers(t, callsFrom(t, far.Host, url+":90"), two)
+		one.SetReady(t, true)
+
+		out := m.Apply(t, inboundDoc("cart", "cart", ports+", trafficPolicy: {loadBalancing: {consistentHash: {httpHeader: x-user}}}"))
+		if !strings.Contains(out, "consistentHash does not choose the pod for calls from edge/b ") {
+			t.Errorf("the write does not warn of the client behind the gateway:\n%s", out)
+		}
+		mesh.Await(t, "each user to keep to one pod", func() error { return checkAffinity(near, url) })
+	}
+
+	m.Apply(t, inboundDoc("cart", "cart", statedPorts+", trafficPolicy: {idleTimeout: 1s, tcpKeepalive: {time: 20m}}"))
+	mesh.Await(t, "an idle connection to be closed", func() error {
+		conn, err := far.Dial(t.Context(), "tcp", host+":90")
+		if err != nil {
+			return err
+		}
+		defer conn.Close()
+		fmt.Fprint(conn, "GET / HTTP/1.1\r\nHost: cart\r\n\r\n")
+		if err := conn.SetReadDeadline(time.Now().Add(5 * time.Second)); err != nil {
+			return err
+		}
+		if answer, err := io.ReadAll(conn); errors.Is(err, os.ErrDeadlineExceeded) || !strings.Contains(string(answer), "200 OK") {
+			return fmt.Errorf("the connection has had %q and %v", answer, err)
+		}
+		return nil
+	})
+	m.Apply(t, inboundDoc("cart", "cart", statedPorts+", trafficPolicy: {tcpKeepalive: {time: 20m}}"))
+	mesh.Await(t, "Linux to time the stated keepalive", func() error {
+		far.Call("GET", url)
+		if sockets := far.Run(t, "ss -Htno dst "+a.EastWestIP); !strings.Contains(sockets, "keepalive,19min") {
+			return fmt.Errorf("the connections to the gateway are %q", sockets)
+		}
+		return nil
+	})
+}
+
+// checkAffinity checks that all calls of a user reach one pod, and that users reach several pods.
+func checkAffinity(from *mesh.Pod, url string) error {
+	pods := map[string]bool{}
+	for user := range 16 {
+		header := fmt.Sprint("x-user: ", user)
+		first := from.Call("GET", url, header)
+		for range 2 {
+			if r := from.Call("GET", url, header); r.Status != http.StatusOK || r.Echo.Server != first.Echo.Server {
+				return fmt.Errorf("user %d gets %v, and then %v", user, first, r)
+			}
+		}
+		pods[first.Echo.Server] = true
+	}
+	if len(pods) < 2 {
+		return fmt.Errorf("all users reach %v", pods)
+	}
+	return nil
+}

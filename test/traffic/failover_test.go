@@ -1,0 +1,174 @@
+package traffic
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestFailover checks that a service fails over alike by its global name, by its Kubernetes name and through
+// the ingress: as a whole, by version and with weights. Cluster b is nearer to a than c is.
+func TestFailover(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b, c := m.Cluster(t, "a"), m.Cluster(t, "b"), m.Cluster(t, "c")
+	start := func(cluster *mesh.Cluster, version string) *mesh.Pod {
+		cluster.Service(t, "catalog", mesh.Port{Name: "http", Port: 80, TargetPort: 8080}, mesh.Port{Name: "tcp", Port: 90, TargetPort: 9090})
+		return cluster.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": version}})
+	}
+	own, near, far := start(a, "v1"), start(b, "v1"), start(c, "v2")
+	web, outside := a.Pod(t, mesh.PodConfig{App: "web"}), m.Outside(t, "")
+	a.Gateway(t, "ingress")
+	m.AddName(t, "failover.example.com", a.IngressIP)
+	catalog := func(more string) string {
+		return inboundDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}],
+  externalSupport: true, externalName: failover.example.com, `+more)
+	}
+	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web")+
+		accessPointDoc("catalog", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
+
+	const globalName, kubernetesName = "http://catalog.${NS}.mesh.internal", "http://catalog.${NS}.svc.cluster.local"
+	calls := callsFrom(t, web.Host, globalName, globalName+":90", kubernetesName, kubernetesName+":90")
+	maps.Copy(calls, callsFrom(t, outside.Host, "http://failover.example.com"))
+	awaitServers(t, calls, own)
+
+	own.SetReady(t, false)
+	awaitServers(t, calls, near)
+	web.Expect(t, http.StatusForbidden, "DELETE", mesh.Expand(t, kubernetesName))
+
+	// The gateway shares the host with callers that know other gateways, and must not send calls to these.
+	for line := range strings.Lines(a.Gateway(t, "eastwest").Admin(t, "clusters")) {
+		if strings.HasPrefix(line, mesh.Expand(t, "outbound_.80_._.catalog.${NS}.mesh.internal")) && strings.Contains(line, ":15443") {
+			t.Fatalf("the east-west gateway leads to another one: %s", line)
+		}
+	}
+
+	// Only the farthest cluster has v2.
+	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 50, version: {labels: {version: v1}}}, {weight: 50, version: {labels: {version: v2}}}]"))
+	awaitServers(t, calls, near, far)
+	own.SetReady(t, true)
+	awaitServers(t, calls, own, far)
+
+	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v1}}}]")+
+		catalog("trafficPolicy: {locality: {mode: weighted, weights: {edge/a: 50, edge/b: 50}}}"))
+	awaitServers(t, calls, own, near)
+	own.SetReady(t, false)
+	awaitServers(t, calls, near)
+	own.SetReady(t, true)
+	near.Delete(t)
+	awaitServers(t, calls, own)
+}
+
+// TestFailoverByService checks that each name leads through a Service that maps its ports, if the intent
+// does not state the pods' ports, and that the global name still fails over.
+func TestFailoverByService(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
+	start := func(cluster *mesh.Cluster) *mesh.Pod {
+		cluster.Service(t, "catalog", mesh.Port{Name: "http", Port: 80, TargetPort: 8080}, mesh.Port{Name: "tcp", Port: 91, TargetPort: 9090})
+		return cluster.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": "v1"}})
+	}
+	own, near := start(a), start(b)
+	web, outside := a.Pod(t, mesh.PodConfig{App: "web"}), m.Outside(t, "")
+	a.Gateway(t, "ingress")
+	m.AddName(t, "mapped.example.com", a.IngressIP)
+	out := m.Apply(t, groupDoc("", "catalog a b", "web a")+
+		inboundDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 91, protocol: TCP}], externalSupport: true, externalName: mapped.example.com")+
+		clientDoc("catalog", "web"))
+	if !strings.Contains(out, "state targetPort to balance each call") {
+		t.Errorf("the write does not say what targetPort is good for:\n%s", out)
+	}
+	const globalName, kubernetesName = "http://catalog.${NS}.mesh.internal", "http://catalog.${NS}.svc.cluster.local"
+	calls := callsFrom(t, web.Host, globalName, globalName+":91", kubernetesName, kubernetesName+":91")
+	maps.Copy(calls, callsFrom(t, outside.Host, "http://mapped.example.com"))
+	awaitServers(t, calls, own)
+
+	own.Delete(t)
+	awaitServers(t, callsFrom(t, web.Host, globalName, globalName+":91"), near)
+
+	next := a.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": "v2"}})
+	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v2}}}]"))
+	awaitServers(t, calls, next)
+}
+
+// TestSilentLink checks that a caller leaves a cluster whose link drops packets, but not one that answers
+// slowly. TestSilentLinkFigures also checks how fast, which takes an idle machine.
+func TestSilentLink(t *testing.T) {
+	t.Parallel()
+	cutLinkUnderCalls(t, 25*time.Second)
+}
+
+// cutLinkUnderCalls cuts the link to the nearer of a service's two clusters for some time.
+func cutLinkUnderCalls(t *testing.T, duration time.Duration) silenceFigures {
+	m := mesh.Shared(t)
+	a, b, c := m.Cluster(t, "a"), m.Cluster(t, "b"), m.Cluster(t, "c")
+	b.Service(t, "catalog")
+	c.Service(t, "catalog")
+	near, far := b.Pod(t, mesh.PodConfig{App: "catalog"}), c.Pod(t, mesh.PodConfig{App: "catalog"})
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog b c", "web a")+
+		inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "web"))
+	url := mesh.Expand(t, "http://catalog.${NS}.mesh.internal:8080/")
+	calls := callsFrom(t, web.Host, url)
+	awaitServers(t, calls, near)
+	if r := web.Call("GET", url+"?sleep=10s"); r.Status != http.StatusOK {
+		t.Errorf("a slow call over a sound link gets %v", r)
+	}
+	awaitServers(t, calls, near)
+
+	// Other tests use the same link, so it drops only this pod's packets.
+	setRules := func(verb string) {
+		a.Run(t, fmt.Sprintf("iptables -w %[1]s FORWARD -s %[2]s -d %[3]s -j DROP; iptables -w %[1]s FORWARD -s %[3]s -d %[2]s -j DROP", verb, web.IP, b.EastWestIP))
+	}
+	setRules("-I")
+	defer setRules("-D")
+	got := measureSilence(t, web, url, far.Name, duration)
+	t.Logf("the longest call took %v; after the first %v, %d of %d calls failed, and the caller waited %.1f%% of its time",
+		got.longest, failoverTime, got.failed, got.calls, 100*got.waitingShare)
+	awaitServers(t, calls, far)
+	return got
+}
+
+// failoverTime is the time after which callers have left a cluster whose link is silent.
+const failoverTime = 15 * time.Second
+
+// silenceFigures describe the calls while a link is cut. All but the longest call are of the time after [failoverTime].
+type silenceFigures struct {
+	longest       time.Duration
+	calls, failed int
+	waitingShare  float64 // of the time, in calls that took over a second
+}
+
+// measureSilence calls a URL for some time, one call after the other. A call fails unless a server
+// answers it. One that the proxy leaves hanging until the client gives up fails the test.
+func measureSilence(t *testing.T, from *mesh.Pod, url, server string, duration time.Duration) (got silenceFigures) {
+	t.Helper()
+	cut, pace := time.Now(), time.NewTicker(50*time.Millisecond)
+	defer pace.Stop()
+	var waited time.Duration
+	for ; time.Since(cut) < duration; <-pace.C {
+		begin := time.Now()
+		r := from.Call("GET", url)
+		took := time.Since(begin)
+		if r.Status == mesh.NoAnswer {
+			t.Errorf("%v after the cut, a call has hung for %v: %v", begin.Sub(cut), took, r)
+		}
+		if got.longest = max(got.longest, took); time.Since(cut) < failoverTime {
+			continue
+		}
+		if got.calls++; r.Status != http.StatusOK || r.Echo.Server != server {
+			got.failed++
+		}
+		if took > time.Second {
+			waited += took
+		}
+	}
+	got.waitingShare = waited.Seconds() / (time.Since(cut) - failoverTime).Seconds()
+	return got
+}
