@@ -1,0 +1,172 @@
+package traffic
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestSteadyCalls changes the intents and breaks the control plane while calls go on, and no call may
+// fail. Cluster a has a relay, and the istiod of b dials the three nodes of the hub.
+//
+// It does not run in parallel: the hub gives istiod a second to tell its proxies, and other tests
+// could keep the machine busy for longer.
+func TestSteadyCalls(t *testing.T) {
+	m := mesh.NewReplicated(t)
+	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", Region: "north", Zone: "north-1", HasRelay: true})
+	b := m.Cluster(t, "b")
+	for _, c := range []*mesh.Cluster{a, b} {
+		c.Service(t, "catalog", servicePort("http", 80, 8080), servicePort("tcp", 5432, 9090))
+	}
+	pod := func(c *mesh.Cluster, version string) *mesh.Pod {
+		return c.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": version}})
+	}
+	v1, v2, onB := pod(a, "v1"), pod(a, "v2"), pod(b, "v1")
+	callers := []*mesh.Pod{a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})}
+	batch := b.Pod(t, mesh.PodConfig{App: "batch"})
+	placeOn := func(cluster string) string { return groupDoc("", "catalog "+cluster, "frontend a b", "batch b") }
+	m.Apply(t, placeOn("a")+inboundDoc("catalog", "catalog", "port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 5432, targetPort: 9090, protocol: TCP}]")+
+		clientDoc("catalog", "frontend")+clientDoc("catalog", "batch"))
+
+	var cases []callCase
+	for _, from := range callers {
+		cases = append(cases, byBothNames([]callCase{{from, "POST http://catalog${DOMAIN}", 200}, {from, "POST http://catalog${DOMAIN}:5432", 200}})...)
+	}
+	const batchCall = "GET http://catalog.${NS}.mesh.internal"
+	expectCases(t, append(cases, callCase{batch, batchCall, 200}))
+	load := startSteadyLoad(t, cases)
+
+	// step makes a change, and waits until the clusters are in sync and the calls are answered by some pods.
+	step := func(name string, change func(), servers ...*mesh.Pod) {
+		load.step.Store(name)
+		change()
+		mesh.Await(t, "the clusters to be in sync after "+name, func() error {
+			var status struct{ Clusters struct{ Behind, Unknown int } }
+			if m.Hub.Get(t, "/v2/status?consistency=linearizable", &status); status.Clusters.Behind+status.Clusters.Unknown > 0 {
+				return fmt.Errorf("they are %+v", status.Clusters)
+			}
+			return nil
+		})
+		load.awaitAnswers(t, servers)
+	}
+	split := func(v2 int) func() {
+		return func() { m.Apply(t, routingRuleDoc("catalog", "canary", splitByVersion(v2))) }
+	}
+	removeRule := func() { m.Hub.Delete(t, mesh.Expand(t, inboundPath("catalog")+"/routing-rules/canary")) }
+	move := func(cluster string) func() {
+		return func() {
+			m.Apply(t, placeOn(cluster), "--rollout", testfile.Write(t, t.TempDir()+"/strategy.yaml", "waves: [{percent: 100}]"))
+			var rollouts []struct{ Name, Phase string }
+			mesh.Await(t, "the rollout to succeed", func() error {
+				m.Hub.Get(t, "/v2/rollouts", &rollouts)
+				for _, r := range rollouts {
+					if r.Phase != "Succeeded" {
+						return fmt.Errorf("the rollouts are %v", rollouts)
+					}
+				}
+				return nil
+			})
+		}
+	}
+
+	step("adding the first routing rule", split(0), v1)
+	step("shifting the split", split(50), v1, v2)
+	step("completing the split", split(100), v2)
+	step("removing the routing rule", removeRule, v1, v2)
+	step("adding an intent that renames the service's objects", func() {
+		m.Apply(t, intentDoc(inboundPath("a-catalog"), "app: catalog, appLabel: app=catalog, serviceName: catalog, port: 80, targetPort: 8080, protocol: HTTP"))
+	}, v1, v2)
+	step("killing the leader", func() {
+		nodes := m.Nodes(t)
+		nodes[0].Kill()
+		m.Hub = nodes[1]
+		m.Nodes(t) // It waits for the next leader.
+		split(0)()
+		nodes[0].Launch(t)
+		nodes[0].WaitReady(t)
+	}, v1)
+	step("restarting the relay", func() {
+		a.Relay.Kill()
+		a.Relay.Launch(t)
+		a.Relay.WaitReady(t)
+		removeRule()
+	}, v1, v2)
+	step("moving the service", move("b"), onB)
+	step("moving the service back", move("a"), v1, v2)
+	step("revoking another client", func() {
+		m.Hub.Delete(t, mesh.Expand(t, inboundPath("catalog")+"/clients/batch"))
+		batch.Expect(t, http.StatusForbidden, "GET", mesh.Expand(t, batchCall[len("GET "):]))
+	}, v1, v2)
+}
+
+// steadyLoad repeats calls, and fails the test for each one that does not succeed.
+type steadyLoad struct {
+	step atomic.Value // names the change that is being made
+
+	mu      sync.Mutex // guards answers
+	answers [][]string // the servers so far, for each call
+}
+
+// startSteadyLoad makes each call 20 times a second, each on a new connection, until the test ends.
+func startSteadyLoad(t *testing.T, cases []callCase) *steadyLoad {
+	l := &steadyLoad{answers: make([][]string, len(cases))}
+	l.step.Store("no change")
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	var calls atomic.Int64
+	for i, c := range cases {
+		running.Go(func() {
+			for ticks := time.Tick(50 * time.Millisecond); ctx.Err() == nil; <-ticks {
+				got := makeCall(t, c.from, c.call)
+				if calls.Add(1); got.Status != http.StatusOK {
+					t.Errorf("%s, at %s: %q from %s got %v", l.step.Load(), time.Now().UTC().Format("15:04:05.000"), c.call, c.from.Name, got)
+				}
+				l.mu.Lock()
+				l.answers[i] = append(l.answers[i], got.Echo.Server)
+				l.mu.Unlock()
+			}
+		})
+	}
+	t.Cleanup(func() {
+		cancel()
+		running.Wait()
+		t.Logf("%d calls were made", calls.Load())
+	})
+	return l
+}
+
+// awaitAnswers waits until some pods have answered all of the last 20 calls of each kind, and each pod some of them.
+func (l *steadyLoad) awaitAnswers(t *testing.T, pods []*mesh.Pod) {
+	t.Helper()
+	const window = 20
+	l.mu.Lock()
+	clear(l.answers)
+	l.mu.Unlock()
+	mesh.Await(t, fmt.Sprint("the calls to follow after ", l.step.Load()), func() error {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		counts := map[string]int{}
+		for _, servers := range l.answers {
+			for _, server := range servers[max(0, len(servers)-window):] {
+				counts[server]++
+			}
+		}
+		missing := window * len(l.answers)
+		for _, pod := range pods {
+			if missing -= counts[pod.Name]; counts[pod.Name] == 0 {
+				return fmt.Errorf("%s has not answered: %v", pod.Name, counts)
+			}
+		}
+		if missing > 0 {
+			return fmt.Errorf("the last answers came from %v", counts)
+		}
+		return nil
+	})
+}
