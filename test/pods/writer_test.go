@@ -85,7 +85,8 @@ func (w *writer) during(t *testing.T, f func()) {
 func (w *writer) check(t *testing.T) {
 	t.Helper()
 	wait.Every(t, time.Second, patience, "a write to be acknowledged", w.write)
-	list, err := w.send(http.MethodGet, groupsURL, "")
+	// The Service may choose a follower, whose own copy lacks the latest writes.
+	list, err := w.send(http.MethodGet, groupsURL+"?consistency=linearizable", "")
 	if err != nil {
 		t.Fatal(err)
 	}
