@@ -137,7 +137,7 @@ func (i *impact) candidates() []intent.Path {
 // namedClusters returns the clusters that a wave lists or selects, in path order. A misspelled
 // name is an error: it would make a later wave larger.
 func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
-	out := set.SelectClusters(intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: w.MatchLabels}})
+	out := slices.Clone(set.SelectClusters(intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: w.MatchLabels}}))
 	if len(w.MatchLabels) > 0 && len(out) == 0 {
 		return nil, errors.New("selects labels that no cluster has")
 	}

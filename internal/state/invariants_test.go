@@ -66,6 +66,7 @@ func checkInvariants(t testingT, s *Set) {
 		t.Fatalf("the set differs from the one that its records restore (-set +restored):\n%s", diff)
 	}
 	checkExternals(t, s)
+	checkSelections(t, s)
 	hosts := map[string]intent.Path{}
 	for _, k := range intent.AllKinds {
 		for o := range s.List(k, "") {

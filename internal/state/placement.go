@@ -9,7 +9,7 @@ import (
 )
 
 // ClustersOfApp returns the clusters on which a group's app runs, in path
-// order.
+// order. Callers must not modify the list, see [Set.SelectClusters].
 func (s *Set) ClustersOfApp(group intent.Path, app string) []intent.Path {
 	return s.SelectClusters(s.Placement(group, app))
 }
@@ -31,22 +31,6 @@ func (s *Set) Placement(group intent.Path, app string) intent.ClusterChoice {
 		}
 	}
 	return intent.ClusterChoice{}
-}
-
-// SelectClusters returns the existing clusters that a choice names or selects,
-// in path order.
-func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
-	var out []intent.Path
-	for _, r := range choice.Clusters {
-		if r.ClusterLabel != "" {
-			out = append(out, s.LabeledClusters(r.ClusterProvider, r.ClusterLabel)...)
-		} else if p := r.Path(); s.Get(p) != nil {
-			out = append(out, p)
-		}
-	}
-	out = append(out, s.clustersByLabel(choice.Selector)...)
-	slices.Sort(out)
-	return slices.Compact(out)
 }
 
 // clustersByLabel returns the clusters that match a selector. It looks up the

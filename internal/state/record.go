@@ -230,6 +230,9 @@ func (s *Set) add(r Record) error {
 }
 
 func (s *Set) load(o *intent.Object) {
+	if o.Kind() == intent.KindCluster {
+		s.selections = &selections{}
+	}
 	open(s.tree(o.Kind())).Load(o.Path, o) // Load is fast because records are in path order
 	for _, key := range s.keysOf(o) {
 		open(s.index).Set(key, o.Path)

@@ -179,6 +179,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 		}
 	}
 	tx.next.objects, tx.next.index, tx.next.vips = backup.objects, backup.index, backup.vips
+	tx.next.selections = &selections{}
 	tx.next.restrictions = backup.restrictions
 	tx.next.nextVIP = cmp.Or(s.nextVIP, backup.nextVIP)
 	for _, k := range intent.AllKinds {

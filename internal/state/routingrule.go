@@ -190,17 +190,16 @@ func (tx *txn) competingVirtualService(in *intent.Object) (resource intent.Path,
 // called, its own included.
 func (s *Set) callers(in *intent.Object) (namespaces map[string]bool, clusters []intent.Path) {
 	namespaces = map[string]bool{s.Namespace(in.Path): true}
-	clusters = slices.Clone(s.ServerClusters(in))
+	lists := [][]intent.Path{s.ServerClusters(in)}
 	for _, inbound := range s.InboundsOfService(in) {
 		for client := range s.List(intent.KindClient, inbound.Path) {
 			for _, ns := range s.ClientNamespaces(client) {
 				namespaces[ns] = true
 			}
-			clusters = append(clusters, s.ClientClusters(client)...)
+			lists = append(lists, s.ClientClusters(client))
 		}
 	}
-	slices.Sort(clusters)
-	return namespaces, clusters
+	return namespaces, UniteClusters(lists...)
 }
 
 // rulesOfService yields the routing rules of all inbounds of a service.

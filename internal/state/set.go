@@ -36,6 +36,8 @@ type Set struct {
 	leases       tree[string, intent.Lease]            // by name
 	restrictions tree[intent.Path, struct{}]           // see restrictions.go
 
+	selections *selections // of the clusters in objects
+
 	history        history         // the newest changes
 	pendingRestore *PendingRestore // nil unless a restore is in progress
 
@@ -67,6 +69,7 @@ func NewSet() *Set {
 		leases:       newTree[string, intent.Lease](0),
 		restrictions: newTree[intent.Path, struct{}](0),
 		staged:       &stagedSets{},
+		selections:   &selections{},
 	}
 	for k := range s.objects {
 		s.objects[k] = newTree[intent.Path, *intent.Object](treeDegree)

@@ -51,6 +51,9 @@ func normalizeTime(at time.Time) time.Time {
 }
 
 func (tx *txn) tree(k intent.Kind) *btree.Map[intent.Path, *intent.Object] {
+	if k == intent.KindCluster {
+		tx.next.selections = &selections{}
+	}
 	return writable(tx, &tx.next.objects[slices.Index(intent.AllKinds, k)])
 }
 

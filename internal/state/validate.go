@@ -197,6 +197,9 @@ func (tx *txn) checkUnreferenced(c Change) error {
 // firstCommon returns the first path that two sorted lists have in common, or
 // "".
 func firstCommon(a, b []intent.Path) intent.Path {
+	if len(b) < len(a) {
+		a, b = b, a
+	}
 	for _, p := range a {
 		if _, ok := slices.BinarySearch(b, p); ok {
 			return p

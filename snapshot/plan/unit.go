@@ -14,7 +14,7 @@ import (
 // is treated like an intent. After a change, whole units are generated again.
 var UnitKinds = []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult}
 
-// UnitClusters lists the clusters that get objects of a unit, in path order.
+// UnitClusters lists the clusters that get objects of a unit, in path order. Callers must not modify the list.
 func UnitClusters(set *state.Set, unit *intent.Object) []intent.Path {
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
@@ -26,30 +26,32 @@ func UnitClusters(set *state.Set, unit *intent.Object) []intent.Path {
 	case *intent.GeneratorResultSpec:
 		return []intent.Path{unit.Path.ResultCluster()}
 	}
-	clusters := set.ServerClusters(unit)
+	lists := [][]intent.Path{set.ServerClusters(unit)}
 	for _, in := range set.InboundsOfService(unit) {
 		for client := range set.List(intent.KindClient, in.Path) {
-			clusters = append(clusters, set.ClientClusters(client)...)
+			lists = append(lists, set.ClientClusters(client))
 		}
 	}
-	return sorted.Unique(clusters)
+	return state.UniteClusters(lists...)
 }
 
 // GroupClusters lists the clusters on which a group's apps run, in path order.
 func GroupClusters(set *state.Set, group *intent.Object) []intent.Path {
-	var clusters []intent.Path
+	var lists [][]intent.Path
 	for _, p := range group.Spec.(*intent.GroupSpec).Placements {
-		clusters = append(clusters, set.ClustersOfApp(group.Path, p.App)...)
+		lists = append(lists, set.SelectClusters(p.Choice()))
 	}
-	return sorted.Unique(clusters)
+	return state.UniteClusters(lists...)
 }
 
-// Concerns reports whether a cluster is among the [UnitClusters], mostly without listing them.
+// Concerns reports whether a cluster is among the [UnitClusters], without listing them.
 func Concerns(set *state.Set, unit, cluster *intent.Object) bool {
 	if cluster == nil {
 		return false
 	}
 	switch spec := unit.Spec.(type) {
+	case *intent.GroupSpec:
+		return slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool { return p.Choice().Includes(cluster) })
 	case *intent.IstioResourceSpec:
 		return spec.Clusters.Includes(cluster)
 	case *intent.OutboundSpec:
@@ -64,7 +66,7 @@ func Concerns(set *state.Set, unit, cluster *intent.Object) bool {
 		}
 		return set.IsAppOnCluster(unit.Path.Group(), spec.App, cluster)
 	}
-	return slices.Contains(UnitClusters(set, unit), cluster.Path)
+	return unit.Path.ResultCluster() == cluster.Path
 }
 
 // ClusterUnits lists the units that have objects on a cluster, in path order. It is the

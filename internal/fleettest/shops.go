@@ -1,0 +1,111 @@
+package fleettest
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A Chain describes a retail chain. Each shop has the label tier=shop and runs the apps local-0 to
+// local-19, each of which serves the two after it. The data centers dc-0 and dc-1 have the label tier=dc
+// and run central-0 to central-9. Each of these serves the next one, and the local app with its number.
+type Chain struct {
+	Shops           int
+	HasGateways     bool // each shop has an east-west gateway; the data centers always have one
+	HasTrustDomains bool // each cluster has its own, such as shop-17.shops.example
+}
+
+// The numbers of a chain's services and data centers.
+const (
+	LocalServices   = 20
+	CentralServices = 10
+	DataCenters     = 2
+)
+
+// ChainGroup is the deployment intent group with all apps of a chain. Its namespace is shop.
+const ChainGroup intent.Path = "/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod"
+
+// Shops returns a store with a chain.
+func Shops(t testing.TB, c Chain) *MemoryStore {
+	t.Helper()
+	m := NewMemoryStore()
+	for ops := range slices.Chunk(c.Ops(t), intent.MaxOps) {
+		m.MustApply(t, ops...)
+	}
+	return m
+}
+
+// ShopPath returns the path of a shop, shop-0, shop-1 and so on.
+func ShopPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("shop-", i)) }
+
+// DataCenterPath returns the path of a data center, dc-0 or dc-1.
+func DataCenterPath(i int) intent.Path { return intent.ClusterPath("edge", fmt.Sprint("dc-", i)) }
+
+// ChainInbound returns the path of the inbound of an app, such as local-3 or central-0. Its clients have
+// the names of their apps, too.
+func ChainInbound(app string) intent.Path {
+	return ChainGroup + "/traffic-group-intents/web/inbound-intents/" + intent.Path(app)
+}
+
+// ChainInboundSpec returns the spec of a [ChainInbound].
+func ChainInboundSpec(app string) *intent.InboundSpec {
+	return &intent.InboundSpec{App: app, AppLabel: "app=" + app, ServiceName: app, Port: 8080, Protocol: "HTTP"}
+}
+
+// Ops returns the operations that store the chain: first the clusters, then the intents. They may be more
+// than one transaction holds.
+func (c Chain) Ops(t testing.TB) []intent.Op {
+	t.Helper()
+	var ops []intent.Op
+	for i := range DataCenters {
+		spec := c.clusterSpec(DataCenterPath(i), i, "centers.example", fmt.Sprint("203.0.113.", i+1))
+		ops = append(ops, PutOp(t, DataCenterPath(i), spec, "tier", "dc"))
+	}
+	for i := range c.Shops {
+		ops = append(ops, c.ShopOp(t, i))
+	}
+	local := func(i int) string { return fmt.Sprint("local-", i%LocalServices) }
+	central := func(i int) string { return fmt.Sprint("central-", i%CentralServices) }
+	group := &intent.GroupSpec{Namespace: "shop"}
+	var services []intent.Op
+	add := func(app, tier string, clients ...string) {
+		group.Placements = append(group.Placements, intent.Placement{App: app, Selector: &intent.Selector{MatchLabels: map[string]string{"tier": tier}}})
+		services = append(services, PutOp(t, ChainInbound(app), ChainInboundSpec(app)))
+		for _, client := range clients {
+			spec := &intent.ClientSpec{App: client, AppLabel: "app=" + client, ServiceAccount: client, Namespaces: []string{}, CIDRs: []string{}}
+			services = append(services, PutOp(t, ChainInbound(app)+"/clients/"+intent.Path(client), spec))
+		}
+	}
+	for i := range LocalServices {
+		add(local(i), "shop", local(i+1), local(i+2))
+	}
+	for i := range CentralServices {
+		add(central(i), "dc", central(i+1), local(i))
+	}
+	ops = append(ops, PutOp(t, ChainGroup, group), PutOp(t, ChainGroup+"/traffic-group-intents/web", &intent.TrafficGroupSpec{}))
+	return append(ops, services...)
+}
+
+// ShopOp returns the operation that stores a shop. Shop number c.Shops is the first that the chain lacks.
+func (c Chain) ShopOp(t testing.TB, i int) intent.Op {
+	t.Helper()
+	address := ""
+	if c.HasGateways {
+		address = fmt.Sprintf("10.%d.%d.1", i/250, i%250)
+	}
+	return PutOp(t, ShopPath(i), c.clusterSpec(ShopPath(i), i, "shops.example", address), "tier", "shop")
+}
+
+func (c Chain) clusterSpec(path intent.Path, i int, domain, gatewayAddress string) *intent.ClusterSpec {
+	regions := []string{"north", "south", "east", "west"}
+	spec := &intent.ClusterSpec{Network: path.Name(), Region: regions[i%len(regions)], Authorities: []string{path.Name() + ".edge.example"}}
+	if c.HasTrustDomains {
+		spec.TrustDomain = path.Name() + "." + domain
+	}
+	if gatewayAddress != "" {
+		spec.Gateways = []intent.Gateway{{Name: "eastwestgateway", Role: intent.EastWest, Addresses: []string{gatewayAddress}}}
+	}
+	return spec
+}

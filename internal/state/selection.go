@@ -1,0 +1,157 @@
+package state
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A selection holds the clusters of one choice, and the summaries that callers have made of them.
+type selection struct {
+	paths     []intent.Path
+	summaries sync.Map // by the key of [SummarizeClusters]
+}
+
+// selections is a cache of selections. Sets share it for as long as their clusters are the same, so
+// each write to a cluster's record must replace it.
+type selections struct {
+	mu    sync.Mutex
+	byKey map[selectionKey]*selection
+}
+
+// maxSelections limits the cache, which would else keep the choices of all replaced groups.
+const maxSelections = 4096
+
+// A selectionKey identifies a choice. A list of clusters may be long, so its address stands for it.
+type selectionKey struct {
+	labels string
+	first  *intent.ClusterRef
+	length int
+}
+
+func newSelectionKey(choice intent.ClusterChoice) selectionKey {
+	key := selectionKey{length: len(choice.Clusters)}
+	if key.length > 0 {
+		key.first = &choice.Clusters[0]
+	}
+	if choice.Selector != nil {
+		for _, name := range slices.Sorted(maps.Keys(choice.Selector.MatchLabels)) {
+			key.labels += name + "\x00" + choice.Selector.MatchLabels[name] + "\x00"
+		}
+	}
+	return key
+}
+
+// SelectClusters returns the existing clusters that a choice names or selects, in path order. All callers
+// get the same slice, so they must not modify it, or the choice. They may append to it.
+func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
+	return s.selectionOf(choice).paths
+}
+
+// SummarizeClusters returns the result of summarize for the clusters of a choice, and remembers it under a
+// key until a cluster changes. The result must depend on the key and the clusters' records alone, and
+// callers must not modify it. Like the key of a context's value, the key should have a type of its own.
+func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summarize func(clusters []*intent.Object) T) T {
+	selected := s.selectionOf(choice)
+	summary, ok := selected.summaries.Load(key)
+	if !ok {
+		summary, _ = selected.summaries.LoadOrStore(key, summarize(s.ClusterRecords(choice)))
+	}
+	return summary.(T)
+}
+
+// ClusterRecords is like [Set.SelectClusters], but returns the records.
+func (s *Set) ClusterRecords(choice intent.ClusterChoice) []*intent.Object {
+	type recordsKey struct{}
+	selected := s.selectionOf(choice)
+	records, ok := selected.summaries.Load(recordsKey{})
+	if !ok {
+		records, _ = selected.summaries.LoadOrStore(recordsKey{}, s.recordsOf(selected.paths))
+	}
+	return records.([]*intent.Object)
+}
+
+// recordsOf returns the records of existing clusters, which are in path order.
+func (s *Set) recordsOf(paths []intent.Path) []*intent.Object {
+	const stepsPerLookup = 16
+	records := make([]*intent.Object, 0, len(paths))
+	if len(paths)*stepsPerLookup <= s.Len(intent.KindCluster) {
+		for _, p := range paths {
+			records = append(records, s.Get(p))
+		}
+		return records
+	}
+	for o := range s.List(intent.KindCluster, "") {
+		if len(records) < len(paths) && o.Path == paths[len(records)] {
+			records = append(records, o)
+		}
+	}
+	return records
+}
+
+func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
+	key, cache := newSelectionKey(choice), s.selections
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	selected := cache.byKey[key]
+	if selected == nil {
+		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
+			cache.byKey = map[selectionKey]*selection{}
+		}
+		selected = &selection{paths: s.findClusters(choice)}
+		cache.byKey[key] = selected
+	}
+	return selected
+}
+
+// findClusters is [Set.SelectClusters] without the cache.
+func (s *Set) findClusters(choice intent.ClusterChoice) []intent.Path {
+	out := s.clustersByLabel(choice.Selector)
+	if len(choice.Clusters) == 0 {
+		return slices.Clip(out)
+	}
+	for _, r := range choice.Clusters {
+		if r.ClusterLabel != "" {
+			out = append(out, s.LabeledClusters(r.ClusterProvider, r.ClusterLabel)...)
+		} else if p := r.Path(); s.Get(p) != nil {
+			out = append(out, p)
+		}
+	}
+	slices.Sort(out)
+	return slices.Clip(slices.Compact(out))
+}
+
+// UniteClusters returns the union of lists of clusters that are in path order. It may return one of the
+// lists, so callers must not modify the result. Equal selections cost nothing.
+func UniteClusters(lists ...[]intent.Path) []intent.Path {
+	var union []intent.Path
+	for i, list := range lists {
+		isSame := func(other []intent.Path) bool { return len(other) == len(list) && &other[0] == &list[0] }
+		switch {
+		case len(list) == 0 || slices.ContainsFunc(lists[:i], isSame):
+		case union == nil:
+			union = list
+		default:
+			union = mergeClusters(union, list)
+		}
+	}
+	return slices.Clip(union)
+}
+
+// mergeClusters returns the union of two lists in path order.
+func mergeClusters(long, short []intent.Path) []intent.Path {
+	if len(long) < len(short) {
+		long, short = short, long
+	}
+	out := make([]intent.Path, 0, len(long)+len(short))
+	for _, p := range short {
+		i, isInBoth := slices.BinarySearch(long, p)
+		out = append(append(out, long[:i]...), p)
+		if long = long[i:]; isInBoth {
+			long = long[1:]
+		}
+	}
+	return append(out, long...)
+}
