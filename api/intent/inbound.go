@@ -34,6 +34,8 @@ type InboundSpec struct {
 	Management      *Management            `json:"management,omitempty"`
 	External        *External              `json:"external,omitempty"`
 	Headless        bool                   `json:"headless,omitempty" service:"shared"`
+	Scope           Scope                  `json:"scope,omitempty" service:"shared"`
+	PerClusterNames bool                   `json:"perClusterNames,omitempty" service:"shared"`
 	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
 	Authorization   string                 `json:"authorization,omitempty"` // clients (default), access-points, open
 	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
@@ -152,6 +154,8 @@ func (s *InboundSpec) validate(v *field.Violations) {
 		s.validateExternal(v.In("external"))
 	}
 	s.TrafficPolicy.Validate(v.In("trafficPolicy"))
+	s.Scope.validate(v.In("scope"))
+	s.validateScope(v)
 	v.In("jwt").Check(field.CheckNotEmptied(s.JWT))
 	for i, j := range s.JWT {
 		j.validate(v.In("jwt").At(i))

@@ -24,7 +24,7 @@ func IsSameService(a, b *Object) bool {
 }
 
 // ServiceSpec merges the inbounds of one service: its ports,
-// whether it is headless, its traffic policy and its TLS type. The other fields are
+// whether it is headless, its scope, its traffic policy and its TLS type. The other fields are
 // either the same in all inbounds, or those of the first one.
 func ServiceSpec(inbounds []*Object) *InboundSpec {
 	first := inbounds[0].Spec.(*InboundSpec)
@@ -125,6 +125,7 @@ func CheckAgreement(in, other *Object, host func(*Object) string, v *field.Viola
 	spec.checkSamePorts(other, v)
 	merged := *spec
 	mergeShared(reflect.ValueOf(&merged).Elem(), reflect.ValueOf(theirs).Elem(), "", v, other.Path)
+	ServiceSpec([]*Object{in, other}).validateScope(v)
 	spec.checkSameCallers(other, v)
 }
 

@@ -1125,6 +1125,23 @@ components:
             The Kubernetes service is headless. Within a cluster that serves it, clients can call each instance by its
             Kubernetes name, {instance}.{serviceName}.{namespace}. The global name leads to any instance, from every
             cluster. Clients can't choose an instance on another cluster.
+        scope:
+          type: string
+          description: |
+            The instances that a caller may reach. Policies admit only the clusters in scope, and a gateway exposes the
+            service only if a caller comes through it.
+
+            - Left out: a caller whose cluster runs the service uses that instance alone, and other callers reach all
+              clusters that run it. With `trafficPolicy.locality` or a split by cluster, it is `fleet`.
+            - `cluster`: the instance on the caller's cluster.
+            - `zone`, `region`, `label:KEY`: the clusters that have the same value as the caller's. A cluster without
+              a value has only its own instance.
+            - `fleet`: all clusters, the nearest first.
+        perClusterNames:
+          type: boolean
+          description: |
+            Clients with sidecars that reach other clusters can call the instance on one of them as
+            {cluster}.{provider}.{global name}. All ports must speak HTTP or gRPC. Routing rules don't apply to these names.
         trafficPolicy:
           type: object
           additionalProperties: false

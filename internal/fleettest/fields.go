@@ -296,6 +296,10 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"no locality", 10, func(_ *FleetBuilder, s *intent.InboundSpec) {
 		trafficPolicy(s).Locality = &routing.Locality{Mode: "none"}
 	}},
+	{"scope", 60, func(b *FleetBuilder, s *intent.InboundSpec) {
+		s.Scope = intent.Scope(b.one("scope", "fleet", "cluster", "fleet", "zone", "region", "label:ring", "label:core"))
+	}},
+	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.InboundSpec) { s.PerClusterNames = true }},
 }
 
 // sameServiceFields change the spec of a second inbound of a service.

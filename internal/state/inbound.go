@@ -138,6 +138,9 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 	if err := conflictError(&v, "it conflicts with another intent"); err != nil {
 		return err
 	}
+	if err := tx.checkScope(in); err != nil {
+		return err
+	}
 	return tx.checkRoutingRules(in)
 }
 

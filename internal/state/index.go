@@ -49,6 +49,7 @@ const (
 	byGenerated       indexClass = "generated"     // name or host of a generated object → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
 	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
+	byScopeLabel      indexClass = "scopelabel"    // key of a label → inbound with that scope
 	byKeySet          indexClass = "keyset"        // jwksUri → inbound
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
 )
@@ -157,6 +158,9 @@ func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add fun
 	add(byHost, s.Host(o))
 	add(byService, s.Namespace(o.Path)+"/"+spec.ServiceName)
 	add(byPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)
+	if key := spec.Scope.Label(); key != "" {
+		add(byScopeLabel, key)
+	}
 	if host := s.ExternalHost(o); host != "" {
 		add(byExternal, host)
 	}

@@ -1,0 +1,151 @@
+package state
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
+)
+
+// A Reach says which instances of a service the callers on each cluster may reach. It is the only
+// place that interprets [intent.Scope]. It does not say whether a gateway leads there.
+//
+// Its lists are in path order, and callers must not modify them. Each costs no more than its length,
+// after one pass over the placement that all Sets with the same clusters share.
+type Reach struct {
+	set     *Set
+	scope   intent.Scope
+	servers intent.ClusterChoice
+}
+
+// Reach returns the reach of an inbound's service.
+func (s *Set) Reach(inbound *intent.Object) Reach {
+	return Reach{s, s.scopeOf(inbound), s.Placement(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App)}
+}
+
+// scopeOf returns the scope that the inbounds of a service state. Without one, a locality policy or a
+// split by cluster asks for the fleet.
+func (s *Set) scopeOf(inbound *intent.Object) intent.Scope {
+	spec := intent.ServiceSpec(s.InboundsOfService(inbound))
+	if spec.Scope == intent.ScopeDefault && (spec.HasLocality() || s.ruleSplittingByCluster(inbound) != "") {
+		return intent.ScopeFleet
+	}
+	return spec.Scope
+}
+
+// ruleSplittingByCluster returns a routing rule of an inbound's service that names a cluster, or "".
+func (s *Set) ruleSplittingByCluster(inbound *intent.Object) intent.Path {
+	for rule := range s.rulesOfService(inbound) {
+		if slices.ContainsFunc(rule.Spec.(*intent.RoutingRuleSpec).Split, func(s routing.Split) bool { return s.Cluster != "" }) {
+			return rule.Path
+		}
+	}
+	return ""
+}
+
+// InboundsScopedByLabel yields the inbounds that state the scope label:KEY.
+func (s *Set) InboundsScopedByLabel(key string) iter.Seq[intent.Path] {
+	return s.lookup(byScopeLabel, key)
+}
+
+// Scope returns the scope that is in effect.
+func (r Reach) Scope() intent.Scope { return r.scope }
+
+// ServersFor returns the clusters whose instances a caller on a cluster may reach.
+func (r Reach) ServersFor(caller intent.Path) []intent.Path {
+	record := r.set.Get(caller)
+	if record == nil {
+		return nil
+	}
+	if value, ok := r.scope.ValueOf(record); ok {
+		return r.clustersByValue(r.servers)[value]
+	}
+	switch isServer := contains(r.set.SelectClusters(r.servers), caller); {
+	case r.scope == intent.ScopeFleet, r.scope == intent.ScopeDefault && !isServer:
+		return r.set.SelectClusters(r.servers)
+	case isServer:
+		return []intent.Path{caller}
+	}
+	return nil
+}
+
+// CanReach reports whether a caller on a cluster may reach an instance on another, or on the same.
+func (r Reach) CanReach(caller, server intent.Path) bool {
+	return contains(r.ServersFor(caller), server)
+}
+
+// CallersOf returns the clusters from which a client may reach the instance on a cluster. It is the
+// reverse of [Reach.ServersFor].
+func (r Reach) CallersOf(client *intent.Object, server intent.Path) []intent.Path {
+	if !contains(r.set.SelectClusters(r.servers), server) {
+		return nil
+	}
+	callers := r.set.Placement(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+	if value, ok := r.scope.ValueOf(r.set.Get(server)); ok {
+		return r.clustersByValue(callers)[value]
+	}
+	var own []intent.Path
+	if contains(r.set.SelectClusters(callers), server) {
+		own = []intent.Path{server}
+	}
+	switch r.scope {
+	case intent.ScopeFleet:
+		return r.set.SelectClusters(callers)
+	case intent.ScopeDefault:
+		return UniteClusters(r.clustersWithoutInstance(callers), own)
+	}
+	return own
+}
+
+// clustersByValue divides the clusters of a choice by their value for a shared scope.
+func (r Reach) clustersByValue(choice intent.ClusterChoice) map[string][]intent.Path {
+	type key intent.Scope
+	return SummarizeClusters(r.set, choice, key(r.scope), func(clusters []*intent.Object) map[string][]intent.Path {
+		byValue := map[string][]intent.Path{}
+		for _, c := range clusters {
+			if value, ok := r.scope.ValueOf(c); ok {
+				byValue[value] = append(byValue[value], c.Path)
+			}
+		}
+		for value, paths := range byValue {
+			byValue[value] = slices.Clip(paths)
+		}
+		return byValue
+	})
+}
+
+// clustersWithoutInstance returns the clusters of a choice on which the service does not run.
+func (r Reach) clustersWithoutInstance(choice intent.ClusterChoice) []intent.Path {
+	type key selectionKey
+	serversKey := newSelectionKey(r.servers)
+	if serversKey == newSelectionKey(choice) {
+		return nil
+	}
+	return SummarizeClusters(r.set, choice, key(serversKey), func(clusters []*intent.Object) (out []intent.Path) {
+		servers := r.set.SelectClusters(r.servers)
+		for _, c := range clusters {
+			if !contains(servers, c.Path) {
+				out = append(out, c.Path)
+			}
+		}
+		return slices.Clip(out)
+	})
+}
+
+// contains reports whether a list in path order has a path.
+func contains(paths []intent.Path, p intent.Path) bool {
+	_, ok := slices.BinarySearch(paths, p)
+	return ok
+}
+
+// checkScope refuses a split by cluster for a service whose calls stay in their cluster.
+func (tx *txn) checkScope(in *intent.Object) error {
+	if tx.next.scopeOf(in) != intent.ScopeCluster {
+		return nil
+	}
+	if rule := tx.next.ruleSplittingByCluster(in); rule != "" {
+		return intent.Errorf(intent.Conflict, "the routing rule %s splits calls by cluster, and with scope cluster no call leaves its own: take the clusters out of the split, or widen the scope", rule)
+	}
+	return nil
+}
