@@ -125,6 +125,9 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 func principals(identities []plan.Identity) []string {
 	var out []string
 	for _, id := range identities {
+		if id.TrustDomain == plan.OwnTrustDomain {
+			id.TrustDomain = localTrustDomain
+		}
 		out = append(out, id.String())
 	}
 	return out
@@ -132,7 +135,7 @@ func principals(identities []plan.Identity) []string {
 
 // localTrustDomain is Istio's default trust domain. In a principal it stands for the
 // trust domain of the istiod that reads it, whatever that is.
-const localTrustDomain = "cluster.local"
+const localTrustDomain = plan.DefaultTrustDomain
 
 // localTrustDomainSource recognizes a client in trust domain
 // cluster.local for a server in another trust domain. There, a full principal would

@@ -2,16 +2,20 @@ package generate_test
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	security "istio.io/api/security/v1beta1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Objects of the fleet that TestDeletions changes.
@@ -155,6 +159,45 @@ func TestDeletions(t *testing.T) {
 	}
 }
 
+// TestOwnTrustDomain gives other trust domains to the cluster of each golden case that has only one. Its
+// objects stay the same, except those for ztunnel, which would take cluster.local literally.
+func TestOwnTrustDomain(t *testing.T) {
+	cases, _ := filepath.Glob("testdata/*/in.yaml") // TestGolden fails without any
+	withAlias, withName := 0, 0
+	for _, in := range cases {
+		set := fleettest.ReadFleet(t, in)
+		if set.Len(intent.KindCluster) != 1 || set.MayUseAmbient() {
+			continue
+		}
+		cluster := slices.Collect(set.List(intent.KindCluster, ""))[0]
+		manifests := func(domain string, plane intent.DataPlane, isForZtunnel bool) string {
+			spec := *cluster.Spec.(*intent.ClusterSpec)
+			spec.TrustDomain, spec.DataPlane = domain, plane
+			next := fleettest.MustTransact(t, set, fleettest.Epoch, intent.Op{Method: intent.Put, Path: cluster.Path, Object: &intent.Object{Metadata: cluster.Metadata, Spec: &spec}})
+			configs, _ := clusterObjects(next, next.Get(cluster.Path))
+			return fmt.Sprint(manifestsOf(t, slices.DeleteFunc(configs, func(c resource.Config) bool {
+				policy, isPolicy := c.Spec.(*security.AuthorizationPolicy)
+				return isForZtunnel && (!isPolicy || len(policy.TargetRefs) > 0)
+			})))
+		}
+		one := manifests("one.example", intent.Sidecar, false)
+		if diff := cmp.Diff(one, manifests("two.example", intent.Sidecar, false)); diff != "" {
+			t.Errorf("the objects of %s depend on the trust domain:\n%s", in, diff)
+		}
+		withAlias += strings.Count(one, "cluster.local/ns/")
+		if set.Len(intent.KindOutbound)+set.Len(intent.KindIstioResource) > 0 {
+			continue // ztunnel does not enforce the policies of gateways, and raw policies stay as they are
+		}
+		mixed := manifests("one.example", intent.Mixed, true)
+		if withName += strings.Count(mixed, "one.example/ns/"); strings.Contains(mixed, "cluster.local/ns/") {
+			t.Errorf("ztunnel gets cluster.local for one.example in %s: %s", in, mixed)
+		}
+	}
+	if withAlias == 0 || withName == 0 {
+		t.Errorf("the cases have %d principals for sidecars and %d for ztunnel, want some of each", withAlias, withName)
+	}
+}
+
 // bankFleet returns a fleet with a service whose clients are recognized in different ways:
 // tellers by their service account, clerks by their namespace, auditors by namespaces and
 // addresses, an office by addresses, and external callers by a token.
@@ -258,7 +301,7 @@ func admits(t *testing.T, policies []*security.AuthorizationPolicy, c call) bool
 func (c call) matches(t *testing.T, r *security.Rule) bool {
 	from := len(r.From) == 0 || slices.ContainsFunc(r.From, func(f *security.Rule_From) bool {
 		s, inBlock := f.Source, func(block string) bool { return netip.MustParsePrefix(block).Contains(netip.MustParseAddr(c.address)) }
-		return oneOf(s.Principals, c.principal()) && oneOf(s.Namespaces, c.namespace) && oneOf(s.RequestPrincipals, c.token) &&
+		return oneOf(atLedger(s.Principals), c.principal()) && oneOf(s.Namespaces, c.namespace) && oneOf(s.RequestPrincipals, c.token) &&
 			(len(s.IpBlocks) == 0 || slices.ContainsFunc(s.IpBlocks, inBlock)) &&
 			(len(s.NotNamespaces) == 0 || !oneOf(s.NotNamespaces, c.namespace))
 	})
@@ -283,6 +326,14 @@ func (c call) meets(t *testing.T, w *security.Condition) bool {
 	}
 	t.Fatalf("condition %s is unknown", w.Key)
 	return false
+}
+
+// atLedger replaces cluster.local in principals, as the istiod of the ledger's cluster does.
+func atLedger(principals []string) (out []string) {
+	for _, p := range principals {
+		out = append(out, strings.Replace(p, "cluster.local/ns/", "one.example/ns/", 1))
+	}
+	return out
 }
 
 func (c call) principal() string { return c.domain + "/ns/" + c.namespace + "/sa/" + c.account }

@@ -155,7 +155,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 // must not be accepted. If such a client gives only CIDRs, it runs outside the mesh,
 // and the workloads in its group's namespace are not accepted.
 func clientCallers(p *service, c *Client, out *report) Callers {
-	domains := trustDomains(p.set, c.clusters(p.set))
+	domains := p.callerDomains(c.clusters(p.set))
 	switch {
 	case len(domains) > 0:
 	case p.callsOnlyThroughIngress(c):
@@ -169,7 +169,7 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case p.set.HasLostPlacement(p.set.Get(c.Path)):
 		out.problem(c.Path, "its app %s runs on no cluster any more, so it is allowed nothing by its identity: place the app, or delete the client", c.Spec.App)
 	default:
-		domains = []string{p.clusterSpec.TrustDomain}
+		domains = []string{p.ownTrustDomain()}
 	}
 	callers := Callers{Identities: identities(domains, c.Namespaces, cmp.Or(c.ServiceAccount, AnyAccount))}
 	if len(c.Spec.CIDRs) > 0 {

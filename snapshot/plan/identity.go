@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -8,9 +10,17 @@ import (
 
 // An Identity is the SPIFFE identity of workloads, or a pattern of such identities.
 type Identity struct {
-	TrustDomain, Namespace string
-	ServiceAccount         string // or AnyAccount
+	TrustDomain    string // or OwnTrustDomain
+	Namespace      string
+	ServiceAccount string // or AnyAccount
 }
+
+// OwnTrustDomain stands for the trust domain of the plan's cluster, so that clusters which differ only
+// in theirs get the same policies. istiod fills it in for Envoy, but not for ztunnel.
+const OwnTrustDomain = "."
+
+// DefaultTrustDomain is the trust domain of a cluster whose record names none.
+const DefaultTrustDomain = "cluster.local"
 
 // AnyAccount stands for every service account of a namespace.
 const AnyAccount = "*"
@@ -38,4 +48,28 @@ func trustDomains(set *state.Set, clusters []intent.Path) []string {
 		out = append(out, set.Get(c).Spec.(*intent.ClusterSpec).TrustDomain)
 	}
 	return sorted.Unique(out)
+}
+
+// ownTrustDomain returns the name of this cluster's trust domain in the policies of the service's pods.
+func (p *service) ownTrustDomain() string {
+	hasZtunnel := slices.ContainsFunc(p.podInbounds(), func(o *intent.Object) bool { return ServedPlane(p.set, o, p.cluster).HasZtunnel() })
+	if hasZtunnel || p.clusterSpec.TrustDomain == DefaultTrustDomain {
+		return p.clusterSpec.TrustDomain
+	}
+	return OwnTrustDomain
+}
+
+// callerDomains returns the trust domains by which the service's pods recognize callers on some clusters.
+func (p *service) callerDomains(clusters []intent.Path) []string {
+	if len(clusters) == 1 && clusters[0] == p.cluster.Path {
+		return []string{p.ownTrustDomain()}
+	}
+	return trustDomains(p.set, clusters)
+}
+
+// needsServerIdentities reports whether the entries must name the identities of the service's pods. They
+// can't use [OwnTrustDomain], because istiod replaces nothing in subjectAltNames. But it adds those of the
+// pods that it knows, so calls that stay on this cluster need no name.
+func (p *service) needsServerIdentities() bool {
+	return !p.IsLocal || hasRemoteEndpoint(p.Endpoints) || p.ownTrustDomain() != OwnTrustDomain
 }

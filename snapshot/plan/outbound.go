@@ -102,13 +102,13 @@ func planExternalService(set *state.Set, unit, cluster *intent.Object, out *repo
 	spec := e.Own.Spec
 	e.Addresses = e.addresses(set, cluster)
 	if spec.EgressGateway {
-		e.Gateway, e.GatewayCallers = findEgressGateway(unit, cluster, out), e.gatewayCallers(record.TrustDomain, out)
+		e.Gateway, e.GatewayCallers = findEgressGateway(unit, cluster, out), e.gatewayCallers(out)
 	}
 	if !e.LacksGateway() && spec.HasCredentials() && spec.TLS.CredentialName == "" && record.Delivery == intent.DeliverXDS {
 		out.problem(unit.Path, "this cluster takes no bundles (delivery xds), and certificates reach it in no other way: calls fail until the Secret of its bundle is applied. Set delivery to both, or name a Secret that is there in tls.credentialName")
 	}
 	if e.Waypoint != "" && e.OwnsSharedObjects() {
-		e.WaypointPolicy = e.waypointPolicy(record.TrustDomain, out)
+		e.WaypointPolicy = e.waypointPolicy(out)
 	}
 	return e
 }
@@ -127,12 +127,12 @@ func (e *ExternalService) addresses(set *state.Set, cluster *intent.Object) (out
 }
 
 // gatewayCallers returns the apps whose sidecars may use the planned outbound: those with its port and label.
-func (e *ExternalService) gatewayCallers(trustDomain string, out *report) (callers []Identity) {
+func (e *ExternalService) gatewayCallers(out *report) (callers []Identity) {
 	if reason := e.Own.gatewayRefusal(); reason != "" {
 		out.problem(e.Own.Path, "%s", reason)
 	}
 	for _, o := range e.Outbounds {
-		id := Identity{trustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
+		id := Identity{OwnTrustDomain, e.Namespace, cmp.Or(o.account, AnyAccount)}
 		if o.Spec.Port == e.Own.Spec.Port && o.Spec.AppLabel == e.Own.Spec.AppLabel && o.gatewayRefusal() == "" && !slices.Contains(callers, id) {
 			callers = append(callers, id)
 		}
@@ -227,7 +227,7 @@ func (e *ExternalService) chooseWaypoint(set *state.Set, cluster *intent.Object)
 }
 
 // waypointPolicy lets the apps of the outbounds call their ports.
-func (e *ExternalService) waypointPolicy(trustDomain string, out *report) *Policy {
+func (e *ExternalService) waypointPolicy(out *report) *Policy {
 	policy := &Policy{Kind: WaypointPolicy, Owner: e.Own.Path, Action: intent.Allow}
 	for _, o := range e.Outbounds {
 		if reason := e.waypointRefusal(&o); reason != "" {
@@ -238,7 +238,7 @@ func (e *ExternalService) waypointPolicy(trustDomain string, out *report) *Polic
 		if o.Spec.HasCredentials() || e.wantsGateway {
 			account = cmp.Or(o.account, AnyAccount)
 		}
-		callers := Callers{Identities: []Identity{{trustDomain, e.Namespace, account}}}
+		callers := Callers{Identities: []Identity{{OwnTrustDomain, e.Namespace, account}}}
 		policy.Rules = append(policy.Rules, AccessRule{callers, portScopes([]string{strconv.Itoa(o.Spec.Port)})})
 	}
 	return policy

@@ -193,7 +193,7 @@ func isOutsideRule(r AccessRule) bool {
 // ingressCallers recognizes the ingress gateways by their namespaces, because a cluster's record does
 // not have their service accounts.
 func ingressCallers(p *service) Callers {
-	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.clusterSpec.TrustDomain}, GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)), AnyAccount))}
+	return Callers{Identities: addRemoteIngresses(p, identities([]string{p.ownTrustDomain()}, GatewayNamespaces(p.clusterSpec.GatewaysOf(intent.Ingress)), AnyAccount))}
 }
 
 // ingressPolicies let the ingress gateways call the exposed ports of a service that restricts its

@@ -138,6 +138,9 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 			findEndpoints(p, servers, nil) // an ingress works without the other clusters
 		}
 	}
+	if !p.needsServerIdentities() {
+		p.Identities = nil
+	}
 	return p
 }
 
@@ -239,7 +242,11 @@ func remoteIngressClusters(p *service, servers []intent.Path) []*intent.Object {
 func addRemoteIngresses(p *service, known []Identity) []Identity {
 	for _, cluster := range remoteIngressClusters(p, p.set.ServerClusters(p.inbound)) {
 		spec := cluster.Spec.(*intent.ClusterSpec)
-		for _, id := range identities([]string{spec.TrustDomain}, GatewayNamespaces(spec.GatewaysOf(intent.Ingress)), AnyAccount) {
+		domain := spec.TrustDomain
+		if domain == p.clusterSpec.TrustDomain {
+			domain = p.ownTrustDomain()
+		}
+		for _, id := range identities([]string{domain}, GatewayNamespaces(spec.GatewaysOf(intent.Ingress)), AnyAccount) {
 			if !slices.Contains(known, id) {
 				known = append(known, id)
 			}

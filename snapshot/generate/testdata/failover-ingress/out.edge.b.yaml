@@ -484,7 +484,7 @@ spec:
   - from:
     - source:
         principals:
-        - b.example/ns/istio-system/sa/*
+        - cluster.local/ns/istio-system/sa/*
     to:
     - operation:
         ports:

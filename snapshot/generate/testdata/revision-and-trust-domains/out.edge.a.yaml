@@ -38,9 +38,6 @@ spec:
     number: 9080
     protocol: HTTP
   resolution: DNS
-  subjectAltNames:
-  - spiffe://a.example.com/ns/shop/sa/reviews
-  - spiffe://b.example.com/ns/shop/sa/reviews
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
