@@ -1,0 +1,11 @@
+package response
+
+// A ClusterGroup stands for clusters of which an answer says the same. The answer has the
+// group's name in the place of a cluster's, and lists the members once.
+type ClusterGroup struct {
+	Name     string   `json:"name"`     // such as "300 clusters with tier=shop"; unique in the answer
+	Clusters []string `json:"clusters"` // provider/name, in order
+}
+
+// MaxNamedClusters is the number of equal clusters that an answer still names one by one.
+const MaxNamedClusters = 3

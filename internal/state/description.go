@@ -1,0 +1,98 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// DescribeClusters returns a short phrase for distinct clusters in path order. It names up to three, and
+// describes more by the labels that they have in common:
+//
+//	edge/a, edge/b
+//	300 clusters with tier=shop
+//	298 clusters with tier=shop (not edge/shop-1, edge/shop-2)
+//	40 of the 300 clusters with tier=shop (edge/shop-1 and others)
+//
+// Lists without a common cluster have different phrases.
+func (s *Set) DescribeClusters(clusters []intent.Path) string {
+	if len(clusters) <= response.MaxNamedClusters {
+		return clusterNames(clusters)
+	}
+	selector, matching := s.narrowestSelector(s.commonLabels(clusters))
+	switch others := len(matching) - len(clusters); {
+	case selector == "":
+		return fmt.Sprintf("%d clusters (%s and others)", len(clusters), clusters[0].ClusterName())
+	case others == 0:
+		return fmt.Sprintf("%d clusters with %s", len(clusters), selector)
+	case others <= response.MaxNamedClusters:
+		missing := slices.DeleteFunc(matching, func(p intent.Path) bool {
+			_, isMember := slices.BinarySearch(clusters, p)
+			return isMember
+		})
+		return fmt.Sprintf("%d clusters with %s (not %s)", len(clusters), selector, clusterNames(missing))
+	}
+	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)", len(clusters), len(matching), selector, clusters[0].ClusterName())
+}
+
+// commonLabels returns the labels that all the clusters have. A cluster that the Set lacks has none.
+func (s *Set) commonLabels(clusters []intent.Path) map[string]string {
+	var common map[string]string
+	for i, p := range clusters {
+		o := s.Get(p)
+		if o == nil {
+			return nil
+		}
+		if i == 0 {
+			common = maps.Clone(o.Metadata.Labels)
+		}
+		maps.DeleteFunc(common, func(key, value string) bool {
+			own, has := o.Metadata.Labels[key]
+			return !has || own != value
+		})
+		if len(common) == 0 {
+			break
+		}
+	}
+	return common
+}
+
+// narrowestSelector returns a label selector for the clusters that have all the labels, and these
+// clusters. It leaves out labels that exclude no further cluster.
+func (s *Set) narrowestSelector(labels map[string]string) (selector string, matching []intent.Path) {
+	having := map[string][]intent.Path{}
+	for key, value := range labels {
+		having[key+"="+value] = slices.Collect(s.lookup(byLabel, key+"="+value))
+	}
+	var terms []string
+	for i, label := range slices.SortedFunc(maps.Keys(having), func(a, b string) int {
+		return cmp.Or(cmp.Compare(len(having[a]), len(having[b])), cmp.Compare(a, b))
+	}) {
+		before := len(matching)
+		if i == 0 {
+			matching = having[label]
+		} else {
+			matching = slices.DeleteFunc(matching, func(p intent.Path) bool {
+				_, has := slices.BinarySearch(having[label], p)
+				return !has
+			})
+		}
+		if len(matching) != before {
+			terms = append(terms, strings.TrimSuffix(label, "="))
+		}
+	}
+	return strings.Join(terms, ","), matching
+}
+
+func clusterNames(clusters []intent.Path) string {
+	names := make([]string, len(clusters))
+	for i, p := range clusters {
+		names[i] = p.ClusterName()
+	}
+	return strings.Join(names, ", ")
+}

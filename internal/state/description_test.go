@@ -1,0 +1,37 @@
+package state_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestDescribeClusters has nine shops, of which the first five are in the north, and a data center in the north.
+func TestDescribeClusters(t *testing.T) {
+	path := func(digit rune) intent.Path { return intent.ClusterPath("edge", fmt.Sprintf("c%c", digit)) }
+	m := fleettest.NewMemoryStore()
+	m.MustApply(t, fleettest.PutOp(t, path('9'), &intent.ClusterSpec{}, "tier", "dc", "area", "north"))
+	for i, digit := range "012345678" {
+		m.MustApply(t, fleettest.PutOp(t, path(digit), &intent.ClusterSpec{}, "tier", "shop", "area", []string{"north", "south"}[i/5]))
+	}
+	for digits, want := range map[string]string{
+		"019":       "edge/c0, edge/c1, edge/c9",
+		"012345678": "9 clusters with tier=shop",
+		"5678":      "4 clusters with area=south",
+		"01234":     "5 clusters with area=north,tier=shop",
+		"0234578":   "7 clusters with tier=shop (not edge/c1, edge/c6)",
+		"0156":      "4 of the 9 clusters with tier=shop (edge/c0 and others)",
+		"0159":      "4 clusters (edge/c0 and others)",
+		"012x":      "4 clusters (edge/c0 and others)",
+	} {
+		var clusters []intent.Path
+		for _, digit := range digits {
+			clusters = append(clusters, path(digit))
+		}
+		if got := m.Set().DescribeClusters(clusters); got != want {
+			t.Errorf("%s: got %q, want %q", digits, got, want)
+		}
+	}
+}
