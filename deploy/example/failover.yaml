@@ -13,3 +13,14 @@ spec:
     - app: frontend
       clusters:
         - {clusterProvider: edge, cluster: shop-2}
+---
+# Without this scope, the frontend would call only the catalog in its own cluster.
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+spec:
+  app: catalog
+  appLabel: app=catalog
+  serviceName: catalog
+  port: 8080
+  targetPort: 8080
+  protocol: HTTP
+  scope: fleet

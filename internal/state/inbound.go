@@ -105,7 +105,7 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 	if msg := field.CheckHost(host); msg != "" {
 		at.Add("the global name would be %s", msg)
 	}
-	for other := range tx.next.lookup(byHost, host) {
+	for other := range tx.next.inboundsClaiming(host) {
 		if !intent.IsSameService(in, tx.next.Get(other)) {
 			at.Add("host %q is claimed by %s: choose another globalName, or add the port to that intent's ports", host, other)
 		}
@@ -118,6 +118,11 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 	}
 	for other := range tx.next.lookup(byOutboundHost, host) {
 		at.Add("host %q is declared as an external service by %s", host, other)
+	}
+	if spec.PerClusterNames {
+		for other := range tx.next.lookup(byInstanceHost, host) {
+			v.In("spec").In("perClusterNames").Add("%s has a host of the form {cluster}.{provider}.%s: choose another globalName", other, host)
+		}
 	}
 	service := tx.next.Namespace(in.Path) + "/" + spec.ServiceName
 	for other := range tx.next.lookup(byOutboundService, service) {

@@ -49,6 +49,7 @@ const (
 	byGenerated       indexClass = "generated"     // name or host of a generated object → generator result
 	byClientNamespace indexClass = "clientns"      // namespace and group → client of an app of the group that names the namespace
 	byDataPlane       indexClass = "dataplane"     // "" → cluster or group that names a data plane
+	byInstanceHost    indexClass = "instancehost"  // see hostOfInstance → inbound, outbound or ServiceEntry
 	byScopeLabel      indexClass = "scopelabel"    // key of a label → inbound with that scope
 	byKeySet          indexClass = "keyset"        // jwksUri → inbound
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
@@ -156,6 +157,7 @@ func (s *Set) keysOf(o *intent.Object) []string {
 
 func (s *Set) addInboundKeys(o *intent.Object, spec *intent.InboundSpec, add func(indexClass, string)) {
 	add(byHost, s.Host(o))
+	add(byInstanceHost, hostOfInstance(s.Host(o)))
 	add(byService, s.Namespace(o.Path)+"/"+spec.ServiceName)
 	add(byPodLabel, s.Namespace(o.Path)+"/"+spec.AppLabel)
 	if key := spec.Scope.Label(); key != "" {
@@ -188,6 +190,7 @@ func (s *Set) addResourceKeys(o *intent.Object, spec *intent.IstioResourceSpec, 
 	for _, h := range entryHosts(&spec.Resource) {
 		if field.CheckHost(strings.TrimPrefix(h, "*.")) == "" {
 			add(byEntryHost, h)
+			add(byInstanceHost, hostOfInstance(h))
 		}
 	}
 	for _, h := range ruleHosts(&spec.Resource) {

@@ -43,7 +43,7 @@ func (tx *txn) checkResource(o *intent.Object) error {
 	tx.checkSidecarScope(o, &v)
 	tx.checkAddresses(entryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
 	for i, h := range entryHosts(&spec.Resource) {
-		for other := range tx.next.lookup(byHost, h) {
+		for other := range tx.next.inboundsClaiming(h) {
 			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
 		}
 		for other := range tx.next.lookup(byOutboundHost, h) {

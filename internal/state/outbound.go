@@ -22,6 +22,7 @@ func addOutboundKeys(namespace string, o *intent.OutboundSpec, add func(indexCla
 	host := o.ExternalServiceName
 	add(byOutbound, namespace+"/"+host)
 	add(byOutboundHost, host)
+	add(byInstanceHost, hostOfInstance(host))
 	for _, address := range o.Addresses() {
 		add(byOutboundAddress, outboundAddressKey(namespace, address, o.Port))
 	}
@@ -67,7 +68,7 @@ func (tx *txn) checkOutbound(o *intent.Object) error {
 	var v field.Violations
 	at := v.In("spec").In("externalServiceName")
 	host := spec.ExternalServiceName
-	for other := range tx.next.lookup(byHost, host) {
+	for other := range tx.next.inboundsClaiming(host) {
 		at.Add("host %q is the global name of %s: call that as its client", host, other)
 	}
 	if service := serviceOfHost(host); service != "" {

@@ -21,7 +21,7 @@ func ambientWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem
 	if !set.MayUseAmbient() {
 		return nil
 	}
-	servers := set.ServerClusters(inbound)
+	servers, reach := set.ServerClusters(inbound), set.Reach(inbound)
 	var called, ambientOnly []string
 	for _, path := range servers {
 		plane := plan.ServedPlane(set, inbound, set.Get(path))
@@ -29,13 +29,13 @@ func ambientWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem
 			ambientOnly = append(ambientOnly, path.ClusterName())
 		}
 		for c := range set.List(intent.KindClient, inbound.Path) {
-			if plane.HasZtunnel() && set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, set.Get(path)) {
+			if plane.HasZtunnel() && len(reach.ServersFor(path)) > 1 && set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, set.Get(path)) {
 				called = append(called, path.ClusterName())
 				break
 			}
 		}
 	}
-	if len(called) > 0 && len(servers) > 1 {
+	if len(called) > 0 {
 		out = append(out, plan.NewProblem(inbound.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", clusterList(called)))
 	}
 	if inbounds := set.InboundsOfService(inbound); len(ambientOnly) > 0 && len(plan.RoutingRules(set, inbounds)) > 0 {

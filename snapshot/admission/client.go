@@ -1,8 +1,6 @@
 package admission
 
 import (
-	"slices"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -19,21 +17,14 @@ func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Prob
 	return out
 }
 
-// clientGatewayWarnings warns of clients on clusters that other clusters can't call.
-func clientGatewayWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
-	servers := set.ServerClusters(inbound)
-	var out []plan.Problem
+// clientScopeWarnings warns of clients on clusters from which no instance is in scope. Each of these
+// clusters has a problem that says why.
+func clientScopeWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
+	reach := set.Reach(inbound)
 	for o := range set.List(intent.KindClient, inbound.Path) {
-		var without []string
-		for _, c := range set.ClientClusters(o) {
-			cluster := set.Get(c)
-			elsewhere := slices.ContainsFunc(servers, func(s intent.Path) bool { return s != c })
-			if elsewhere && plan.ClientPlane(set, o, cluster).HasSidecars() && !slices.Contains(servers, c) && !plan.HasEastWestGateway(cluster) {
-				without = append(without, c.ClusterName())
-			}
-		}
-		if len(without) > 0 {
-			out = append(out, plan.NewProblem(o.Path, "its app runs on %s, where no east-west gateway is known: its calls work, but other clusters can't call services there", clusterList(without)))
+		if without := reach.CallersWithoutServer(o); len(without) > 0 {
+			out = append(out, plan.NewProblem(o.Path, "its calls from %s fail, because no instance is in their scope, %s: place app %s there, or widen the scope",
+				set.DescribeClusters(without), reach.Scope(), inbound.Spec.(*intent.InboundSpec).App))
 		}
 	}
 	return out

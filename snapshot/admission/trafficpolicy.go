@@ -45,11 +45,12 @@ func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	} else if lb.ConsistentHash == nil {
 		return nil
 	}
-	servers, locality := set.ServerClusters(inbound), spec.TrafficPolicy.Locality
-	isSpread := len(servers) > 1 && locality != nil && locality.Mode != "" && locality.Mode != "local-first"
+	locality := spec.TrafficPolicy.Locality
+	reach, isSpread := set.Reach(inbound), locality != nil && locality.Mode != "" && locality.Mode != "local-first"
 	var clusters []string
 	for _, cluster := range sidecarCallerClusters(set, inbound) {
-		if _, isLocal := slices.BinarySearch(servers, cluster); isSpread || !isLocal && len(servers) > 0 {
+		servers := reach.ServersFor(cluster)
+		if _, isLocal := slices.BinarySearch(servers, cluster); isSpread && len(servers) > 1 || !isLocal && len(servers) > 0 {
 			clusters = append(clusters, cluster.ClusterName())
 		}
 	}
@@ -69,13 +70,17 @@ func failoverPortWarnings(set *state.Set, inbound *intent.Object) []plan.Problem
 	if len(ports) == 0 || !spec.HasSidecar() || spec.Headless {
 		return nil
 	}
-	servers := set.ServerClusters(inbound)
+	reach := set.Reach(inbound)
+	if scope := reach.Scope(); scope == intent.ScopeDefault || scope == intent.ScopeCluster {
+		return nil // callers with an instance of their own use no other
+	}
 	hasGateway := func(cluster intent.Path) bool { return plan.HasEastWestGateway(set.Get(cluster)) }
-	if len(servers) < 2 || !slices.ContainsFunc(servers, hasGateway) {
+	if !slices.ContainsFunc(set.ServerClusters(inbound), hasGateway) {
 		return nil
 	}
 	for _, cluster := range sidecarCallerClusters(set, inbound) {
-		if _, isLocal := slices.BinarySearch(servers, cluster); isLocal && !plan.ServedPlane(set, inbound, set.Get(cluster)).HasZtunnel() {
+		servers := reach.ServersFor(cluster)
+		if _, isLocal := slices.BinarySearch(servers, cluster); isLocal && len(servers) > 1 && !plan.ServedPlane(set, inbound, set.Get(cluster)).HasZtunnel() {
 			return []plan.Problem{plan.NewProblem(inbound.Path,
 				"port %s has no targetPort, so calls go through the Kubernetes Service, and only those to the global name that no rule sends to a version fail over: state targetPort to balance each call over the ready pods, and to fail over by every name", strings.Join(ports, ", "))}
 		}

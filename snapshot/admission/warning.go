@@ -21,7 +21,7 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 	intent.KindInbound: {
 		unplacedServiceWarnings,
 		clientPlacementWarnings,
-		clientGatewayWarnings,
+		clientScopeWarnings,
 		clientIdentityWarnings,
 		missingClientWarnings,
 		accessPointWarnings,

@@ -99,6 +99,8 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
 			return
 		}
+		f.addScopedInbounds(next, c.Old, c.New)
+		f.addScopedInbounds(next, c.New, c.Old)
 	}
 	for _, set := range []*state.Set{old, next} {
 		for o := range set.SelectingByLabel(labels...) {
@@ -107,6 +109,16 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 			} else {
 				f.addGroup(old, next, o.Path)
 			}
+		}
+	}
+}
+
+// addScopedInbounds adds the inbounds whose scope is a label that one version of a cluster's record has,
+// and the other lacks or has with another value.
+func (f *finder) addScopedInbounds(set *state.Set, one, other *intent.Object) {
+	for key, value := range one.Metadata.Labels {
+		if theirs, ok := other.Metadata.Labels[key]; !ok || theirs != value {
+			f.add(slices.Collect(set.InboundsScopedByLabel(key))...)
 		}
 	}
 }

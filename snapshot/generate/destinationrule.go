@@ -157,7 +157,7 @@ func entryTrafficPolicy(s *plan.Service, e *plan.Entry, subset plan.Subset) *net
 		}
 		policy.LoadBalancer.LocalityLbSetting = localitySetting(s, e, subset)
 	}
-	if e.IsForIngress { // gateways don't know its host
+	if e.IsForIngress || e.Instance != "" && e.CrossesClusters() { // gateways don't know its host
 		for _, port := range s.Ports {
 			setPortTLS(policy, port, &networking.ClientTLSSettings{Mode: mode, Sni: serverName(s, port, subset.Name)})
 		}

@@ -63,6 +63,7 @@ func addService(s *plan.Service, out output) {
 	}
 	addServiceEntries(s, out)
 	addDestinationRules(s, out)
+	addInstances(s, out)
 	addUserTimeouts(s, out)
 	addVirtualServices(s, out)
 	addEastWestGateway(s, out)

@@ -17,7 +17,7 @@ import (
 
 // checkFleet checks the invariants of every fleet: Istio accepts each object, no two
 // objects of a cluster have the same name, the same Set gives the same bytes, each object
-// names its intents, every reference leads to something, and east-west gateways accept
+// names its intents, every reference leads to something, no call leaves its scope, and east-west gateways accept
 // every SNI that clients send.
 func checkFleet(t testing.TB, set *state.Set) {
 	t.Helper()
@@ -25,6 +25,7 @@ func checkFleet(t testing.TB, set *state.Set) {
 	for cluster := range set.List(intent.KindCluster, "") {
 		f.checkObjects(t, cluster)
 		f.checkSNIs(t, cluster)
+		f.checkScopes(t, cluster)
 		f.checkReferences(t, cluster)
 		f.checkKinds(t, cluster)
 		f.checkAmbient(t, cluster)

@@ -34,6 +34,9 @@ const (
 // externalRole returns the role of objects for one ingress gateway.
 func externalRole(g *intent.Gateway) naming.Role { return roleExternal + naming.Role("-"+g.Name) }
 
+// instanceRole returns the role of the objects for the name of the instance on a cluster.
+func instanceRole(cluster intent.Path) naming.Role { return naming.Role("on/" + cluster.ClusterName()) }
+
 // redirectRole returns the role of the objects with which one ingress gateway redirects to HTTPS.
 func redirectRole(g *intent.Gateway) naming.Role { return naming.Role("redirect-" + g.Name) }
 

@@ -94,6 +94,8 @@ func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []strin
 			role = roleGateway
 		case e.IsForIngress:
 			role = roleFailover + "-" + rolePods
+		case e.Instance != "":
+			role = entryRole(e)
 		}
 		out.add(resource.ServiceEntry, namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
 	}
@@ -102,7 +104,7 @@ func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []strin
 		spec.Endpoints = endpoints
 		out.add(resource.ServiceEntry, namespace, entryRole(e), spec, e.Clients...)
 	}
-	if s.Alias() != "" {
+	if s.Alias() != "" && e.Instance == "" {
 		out.add(resource.ServiceEntry, namespace, roleKubernetesAlias, aliasEntry(s, exportTo), e.Clients...)
 	}
 }
@@ -125,6 +127,8 @@ func entryRole(e *plan.Entry) naming.Role {
 		return roleGateway
 	case e.IsForIngress:
 		return roleFailover
+	case e.Instance != "":
+		return instanceRole(e.Instance)
 	}
 	return roleMain
 }

@@ -38,7 +38,10 @@ func checkSidecar(t testing.TB, namespace string, spec *networking.Sidecar, reso
 			return slices.Contains([]intent.Kind{intent.KindClient, intent.KindOutbound, intent.KindIstioResource}, p.Kind())
 		})
 		for _, host := range hosts {
-			isListed := slices.ContainsFunc(spec.Egress[0].Hosts, func(h string) bool { return h == at+host || h == "*/"+host || h == r.Namespace+"/*" })
+			isListed := slices.ContainsFunc(spec.Egress[0].Hosts, func(h string) bool {
+				suffix, isWildcard := strings.CutPrefix(h, "*/*")
+				return h == at+host || h == "*/"+host || h == r.Namespace+"/*" || isWildcard && strings.HasSuffix(host, suffix)
+			})
 			if forClients && !isListed && !strings.HasSuffix(host, ".egress.meshwright") {
 				t.Errorf("the Sidecar of namespace %s hides %s of %s %s", namespace, host, r.Type.Kind, r.Name)
 			}

@@ -94,6 +94,9 @@ func (f *generatedFleet) checkStatedSNIs(t testing.TB, cluster *intent.Object) {
 			if !strings.HasPrefix(stated, "outbound_.") || !isKubernetesName(rule.Host) {
 				continue
 			}
+			if len(f.findEntry(cluster.Path, r.Namespace, rule.Host).GetEndpoints()) > 0 {
+				continue // it is a per-cluster name below a Kubernetes name, and no alias
+			}
 			host := stated[strings.LastIndex(stated, "_.")+len("_."):]
 			entry := f.findEntry(cluster.Path, r.Namespace, host)
 			if entry == nil || stated != (sni{p.Port.Number, "", host}).String() || portName(entry, p.Port.Number) == "" {

@@ -120,7 +120,8 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		add := func(action intent.Action, scopes []Scope, origins []AccessPoint) {
 			scopes = restrictToOwnPorts(p, action, &c, scopes, out)
 			var rules []AccessRule
-			if len(scopes) > 0 && (len(callers.Identities) > 0 || callers.Addresses != nil) {
+			hasAddresses := callers.Addresses != nil && (action == intent.Deny || !p.isOutOfScope(&c))
+			if len(scopes) > 0 && (len(callers.Identities) > 0 || hasAddresses) {
 				rules = []AccessRule{{callers, scopes}}
 			}
 			if rules = append(rules, outsideRules(p, &c, action, scopes)...); len(rules) > 0 {
@@ -146,7 +147,7 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 }
 
 // clientCallers returns how to recognize a client: by its service account in each
-// namespace and trust domain from which it calls, or by any account of these
+// namespace and trust domain from which it may call, or by any account of these
 // namespaces if it has none, and by its CIDRs. A call has to match one of them. A
 // client without an identity can't be recognized, so it may not call.
 //
@@ -155,9 +156,9 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 // must not be accepted. If such a client gives only CIDRs, it runs outside the mesh,
 // and the workloads in its group's namespace are not accepted.
 func clientCallers(p *service, c *Client, out *report) Callers {
-	domains := p.callerDomains(c.clusters(p.set))
+	domains := p.callerDomains(p.callersOf(c))
 	switch {
-	case len(domains) > 0:
+	case len(domains) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.set, p.inbound)) == 0 {
 			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)

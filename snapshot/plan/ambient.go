@@ -106,17 +106,17 @@ func HasAmbientClient(set *state.Set, inbound, cluster *intent.Object) bool {
 	return false
 }
 
-// hasRemoteClient reports whether a client with some data plane runs on another cluster.
+// hasRemoteClient reports whether a client with some data plane may call from another cluster.
 func (p *service) hasRemoteClient(has func(intent.DataPlane) bool) bool {
 	return slices.ContainsFunc(p.clients, func(c Client) bool {
-		return slices.ContainsFunc(c.clusters(p.set), func(on intent.Path) bool {
+		return slices.ContainsFunc(p.callersOf(&c), func(on intent.Path) bool {
 			return on != p.cluster.Path && has(ClientPlane(p.set, p.set.Get(c.Path), p.set.Get(on)))
 		})
 	})
 }
 
 // planAmbient fills in p.Ambient, and takes from p.Callers those that it is for.
-func planAmbient(p *service, servers []intent.Path, out *report) {
+func planAmbient(p *service, out *report) {
 	if !p.set.MayUseAmbient() || !p.spec.HasSidecar() {
 		return
 	}
@@ -135,7 +135,7 @@ func planAmbient(p *service, servers []intent.Path, out *report) {
 	}
 	if p.Callers, a.Callers = with(intent.DataPlane.HasSidecars), with(intent.DataPlane.HasZtunnel); len(a.Callers) > 0 {
 		a.Identities = append(slices.Clone(p.Identities), waypointIdentity(p, p.inbound))
-		findAmbientEndpoints(p, servers, out)
+		findAmbientEndpoints(p, out)
 	}
 }
 
@@ -145,14 +145,14 @@ func (p *service) planeOf(c *Client) intent.DataPlane {
 }
 
 // findAmbientEndpoints finds the other clusters that ztunnel can call.
-func findAmbientEndpoints(p *service, servers []intent.Path, out *report) {
+func findAmbientEndpoints(p *service, out *report) {
 	a := &p.Ambient
 	if findNameConflict(p, nil); p.NameConflict != "" {
 		out.problem(p.inbound.Path, "ambient clients can't reach it: they call other clusters by its Kubernetes name, which %s has on this cluster, too", p.NameConflict)
 		a.Callers = nil
 		return
 	}
-	for _, path := range servers {
+	for _, path := range p.servers {
 		if obstacle := ambientObstacle(p, p.set.Get(path)); obstacle != "" {
 			out.problem(p.inbound.Path, "ambient clients can't reach its instances on cluster %s: %s", path.ClusterName(), obstacle)
 		} else if s, ok := remoteEndpoint(p, path, intent.AmbientEastWest, out); ok {

@@ -72,8 +72,10 @@ func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
 		r.Host = r.OwnHost
 	}
 	SortProblems(out.problems)
-	for _, problem := range slices.Compact(out.problems) {
-		r.Problems = append(r.Problems, problem.Message)
+	for _, problem := range out.problems {
+		if !slices.Contains(r.Problems, problem.Message) { // several clients may have the same
+			r.Problems = append(r.Problems, problem.Message)
+		}
 	}
 	return r
 }
@@ -96,6 +98,17 @@ func (r *CallerRoutes) OfCaller(caller Caller, port intent.ServicePort) []CallRo
 		return nil
 	}
 	return readRoutes(p, p.Entries[at].Routes, caller, p.Host, p.Entries[at].Endpoints, port)
+}
+
+// NamedServers returns the form of the service's per-cluster names, and the clusters that a caller can call by them.
+func (r *CallerRoutes) NamedServers(caller Caller) (pattern string, servers []intent.Path) {
+	for _, instance := range r.plan.Instances {
+		if slices.ContainsFunc(instance.Entries, func(e Entry) bool { return e.VisibleTo == caller.Namespace }) {
+			servers = append(servers, instance.Cluster)
+		}
+	}
+	slices.Sort(servers)
+	return "{cluster}.{provider}." + r.Host, servers
 }
 
 // ambientRoutes returns the routes of a caller if it or the service is in ambient mode. ztunnel
@@ -140,8 +153,8 @@ func (r *CallerRoutes) waypointRoutes(cluster intent.Path, caller Caller, port i
 // GatewayPorts returns the ports at which calls from this cluster reach the gateways of other clusters.
 func (r *CallerRoutes) GatewayPorts() map[intent.Path][]int {
 	out := map[intent.Path][]int{}
-	for _, s := range slices.Concat(r.plan.Endpoints, r.plan.Ambient.Endpoints) {
-		if !s.IsLocal() {
+	for _, s := range slices.Concat(r.plan.Endpoints, r.plan.reachable, r.plan.Ambient.Endpoints) {
+		if !s.IsLocal() && !slices.Contains(out[s.Cluster], s.Port) {
 			out[s.Cluster] = append(out[s.Cluster], s.Port)
 		}
 	}

@@ -75,9 +75,6 @@ func serviceAccountOf(set *state.Set, group intent.Path, app string) string {
 	return ""
 }
 
-// clusters lists where the client's app runs. There may be thousands, and few plans need them.
-func (c *Client) clusters(set *state.Set) []intent.Path { return set.ClientClusters(set.Get(c.Path)) }
-
 // CallerNamespace is a namespace of this cluster from which clients call.
 type CallerNamespace struct {
 	Namespace string

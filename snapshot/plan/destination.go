@@ -32,6 +32,9 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 	var weights []int
 	for i, s := range r.Spec.Split {
 		to := reachableDestinations(p, caller, s.Version, s.Cluster)
+		if cluster := intent.ParseClusterName(s.Cluster); len(to) == 0 && s.Cluster != "" && p.runsOn(cluster) && !p.reach.CanReach(p.cluster.Path, cluster) {
+			continue // the share is meant for the callers in its scope
+		}
 		if len(to) == 0 {
 			out.problem(r.Path, "split/%d: the service does not run on cluster %s, or it can't be reached there: the rest of the split gets its share", i, s.Cluster)
 			continue
@@ -156,7 +159,7 @@ func mirrorDestination(p *service, caller callerLocation, r RoutingRule, port in
 	}
 	host, ports := hostOfInbound(p, other, caller)
 	if host == "" {
-		out.problem(r.Path, "mirror: callers from namespace %s can't reach %s from this cluster: declare them as its clients; nothing is mirrored", caller.namespace, other.Path)
+		out.problem(r.Path, "mirror: callers from namespace %s can't reach %s from this cluster: declare them as its clients, within its scope; nothing is mirrored", caller.namespace, other.Path)
 		return nil
 	}
 	for _, candidate := range ports {

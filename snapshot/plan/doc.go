@@ -12,7 +12,8 @@
 // The files for an inbound follow the way of a call:
 //
 //	service.go     the service as the cluster sees it; client.go has its clients
-//	entry.go       the meaning of its global name in each namespace
+//	reach.go       the clusters that are in its scope
+//	entry.go       the meaning of its global name in each namespace; instance.go has per-cluster names
 //	route.go       routes; destination.go divides their calls, and subset.go selects versions
 //	endpoint.go    this cluster's pods, and the gateways of other clusters
 //	ingress.go     calls from outside the mesh; dns.go publishes their host name, virtualhost.go

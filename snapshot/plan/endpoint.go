@@ -53,8 +53,8 @@ func isHostName(address string) bool {
 }
 
 // findEndpoints finds the clusters to which calls from this cluster can go.
-func findEndpoints(p *service, servers []intent.Path, out *report) {
-	for _, path := range servers {
+func findEndpoints(p *service, out *report) {
+	for _, path := range p.servers {
 		if path == p.cluster.Path {
 			p.Endpoints = append([]Endpoint{p.localEndpoint()}, p.Endpoints...)
 		} else if !p.spec.HasSidecar() {
@@ -64,6 +64,9 @@ func findEndpoints(p *service, servers []intent.Path, out *report) {
 		} else if s, ok := remoteEndpoint(p, path, intent.EastWest, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
+	}
+	if len(p.Callers) > 0 && p.spec.PerClusterNames {
+		p.reachable = slices.Clone(p.Endpoints)
 	}
 	locality := p.Locality
 	switch locality.Mode {
@@ -194,14 +197,14 @@ func applyWeights(p *service, servers []Endpoint, weights map[string]int, out *r
 // ingress gateways of the clusters where it runs, on the service's own ports. We
 // don't generate the route from there to the service, so a problem asks the
 // operator to add it.
-func findIngressGateways(p *service, servers []intent.Path, out *report) {
+func findIngressGateways(p *service, out *report) {
 	if p.IsLocal || len(p.Callers) == 0 {
 		return
 	}
 	if findNameConflict(p, out); p.NameConflict != "" {
 		return
 	}
-	for _, path := range servers {
+	for _, path := range p.servers {
 		g := remoteGateway(p, path, intent.Ingress, out)
 		if g == nil {
 			continue

@@ -26,12 +26,13 @@ import (
 // and exported to the one that sees it. istiod joins the endpoints of a host in one namespace. So if
 // only the gateway's entry selects pods, callers in the service's namespace have theirs in the gateway's.
 type Entry struct {
-	Host         string // the global name, except for ingress gateways
-	Namespace    string // of the ServiceEntries
-	VisibleTo    string // the namespace that sees them, in which the other objects for the host are
-	SelectsPods  bool   // proxies get each pod as an endpoint, not the Kubernetes name
-	IsForGateway bool   // it is for the east-west gateway
-	IsForIngress bool   // it is for ingress gateways, see [findIngressEntries]
+	Host         string      // the global name, except for ingress gateways and instances
+	Namespace    string      // of the ServiceEntries
+	VisibleTo    string      // the namespace that sees them, in which the other objects for the host are
+	SelectsPods  bool        // proxies get each pod as an endpoint, not the Kubernetes name
+	IsForGateway bool        // it is for the east-west gateway
+	IsForIngress bool        // it is for ingress gateways, see [findIngressEntries]
+	Instance     intent.Path // the cluster, if the entry belongs to an [Instance]
 	Endpoints    []Endpoint
 	Clients      []intent.Path // that need it
 
@@ -45,6 +46,10 @@ type Entry struct {
 // newEntry returns an entry for the global name with some endpoints.
 func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
 	e := Entry{Host: p.Host, Namespace: namespace, VisibleTo: namespace, Endpoints: endpoints}
+	if len(endpoints) == 1 && endpoints[0].IsLocal() { // nothing is ordered, and clusters in other zones can share the entry
+		e.Endpoints = slices.Clone(endpoints)
+		e.Endpoints[0].Locality = ""
+	}
 	if hasLocalEndpoint(endpoints) && p.knowsPodPorts() {
 		e.SelectsPods, e.Namespace = true, p.Namespace
 	}
@@ -118,10 +123,10 @@ func (p *service) ingressReachesOtherClusters() bool {
 }
 
 // hasSpanningIngress reports whether the ingress gateways of the service's clusters call it like a
-// client with a sidecar, and so on any of them. Each cluster must expose the service itself: only then
+// client with a sidecar, and so on any in scope. Each cluster must expose the service itself: only then
 // do its pods have the policies that admit gateways, and that check the tokens and addresses of their callers.
 func (p *service) hasSpanningIngress() bool {
-	if !p.spec.HasSidecar() || p.needsSimpleTLS() || !p.knowsPodPorts() ||
+	if len(p.servers) < 2 || !p.spec.HasSidecar() || p.needsSimpleTLS() || !p.knowsPodPorts() ||
 		!slices.ContainsFunc(p.inbounds, func(in *intent.Object) bool { return p.set.ExternalHost(in) != "" }) {
 		return false
 	}
@@ -129,7 +134,7 @@ func (p *service) hasSpanningIngress() bool {
 		certs := in.Spec.(*intent.InboundSpec).Certificates()
 		return certs != nil && certs.CredentialName == ""
 	})
-	return !slices.ContainsFunc(p.set.ServerClusters(p.inbound), func(path intent.Path) bool {
+	return !slices.ContainsFunc(p.servers, func(path intent.Path) bool {
 		cluster := p.set.Get(path)
 		spec := cluster.Spec.(*intent.ClusterSpec)
 		return spec.Gateway(intent.Ingress) == nil || needsSecret && spec.Delivery == intent.DeliverXDS ||

@@ -120,6 +120,9 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 			n.allowed = append(n.allowed, allowedPorts(p, ap, out)...)
 		}
 	}
+	if p.spec.Authorization != intent.AuthorizeOpen && p.isOutOfScope(c) {
+		n.allowed = nil
+	}
 	for _, ap := range deny {
 		n.denied = append(n.denied, deniedPorts(p, ap, out)...)
 	}
@@ -131,8 +134,8 @@ func newNetworkClient(p *service, c *Client, out *report) networkClient {
 	for _, cidr := range sorted.Unique(c.Spec.CIDRs) {
 		n.peers = append(n.peers, Peer{CIDR: cidr})
 	}
-	elsewhere := func(on intent.Path) bool { return !slices.Contains(p.set.ServerClusters(p.inbound), on) }
-	if !p.spec.IsInMesh() && len(c.Spec.CIDRs) == 0 && slices.ContainsFunc(c.clusters(p.set), elsewhere) {
+	elsewhere := func(on intent.Path) bool { return !p.runsOn(on) }
+	if !p.spec.IsInMesh() && len(c.Spec.CIDRs) == 0 && slices.ContainsFunc(p.callersOf(c), elsewhere) {
 		out.problem(c.Path, "it also calls from other clusters, and these calls are refused: without a mesh, only addresses identify them. List in cidrs where its calls come from")
 	}
 	return n

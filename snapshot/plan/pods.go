@@ -47,7 +47,7 @@ func without(ports, others []string) []string {
 func overlappingInbounds(set *state.Set, inbound *intent.Object, cluster intent.Path) []*intent.Object {
 	var out []*intent.Object
 	for other := range set.InboundsWithSamePods(inbound) {
-		if slices.Contains(set.ServerClusters(other), cluster) {
+		if _, ok := slices.BinarySearch(set.ServerClusters(other), cluster); ok {
 			out = append(out, other)
 		}
 	}

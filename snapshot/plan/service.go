@@ -19,7 +19,7 @@ type Service struct {
 	Addresses       []string // the virtual addresses of the global name
 	Ports           []intent.ServicePort
 	Pods            Pods
-	Identities      []Identity  // of its pods on all clusters, if known
+	Identities      []Identity  // of its pods on the clusters in scope, if known
 	IPFamilies      IPFamilies  // of this cluster
 	NameConflict    intent.Path // another inbound on this cluster whose service has the same Kubernetes name
 
@@ -39,6 +39,7 @@ type Service struct {
 	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
 	Entries         []Entry           // for the global name
 	IngressEntries  []Entry           // by which ingress gateways reach other clusters, too
+	Instances       []Instance        // that callers reach by per-cluster names
 	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
 
 	RoutingRules []intent.Path
@@ -79,6 +80,10 @@ type service struct {
 	cluster     *intent.Object
 	clusterSpec *intent.ClusterSpec
 
+	reach     state.Reach
+	servers   []intent.Path // that are in scope for callers on this cluster
+	reachable []Endpoint    // for per-cluster names: it also has those without a weight
+
 	clients          []Client      // in the order of their inbounds, then in path order
 	rules            []RoutingRule // in the order in which proxies try them
 	statedKeepalive  *routing.TCPKeepalive
@@ -89,12 +94,15 @@ type service struct {
 // missing parts, such as the address of another cluster's gateway, and reports them.
 func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
 	inbounds := set.InboundsOfService(inbound)
-	spec, servers := intent.ServiceSpec(inbounds), set.ServerClusters(inbound)
-	p := &service{set: set, inbound: inbound, inbounds: inbounds, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec)}
+	spec, reach := intent.ServiceSpec(inbounds), set.Reach(inbound)
+	p := &service{
+		set: set, inbound: inbound, inbounds: inbounds, spec: spec, cluster: cluster, clusterSpec: cluster.Spec.(*intent.ClusterSpec),
+		reach: reach, servers: reach.ServersFor(cluster.Path),
+	}
 	p.Service = Service{
 		Source: sourceOf(inbound), Name: spec.ServiceName, Namespace: set.Namespace(inbound.Path), Host: set.Host(inbound),
 		Ports: spec.AllPorts(), IPFamilies: clusterIPFamilies(cluster), TLSMode: spec.TLSMode(),
-		IsLocal: slices.Contains(servers, cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
+		IsLocal: p.runsOn(cluster.Path), IsInMesh: spec.IsInMesh(), IsHeadless: spec.Headless, IsHTTP: spec.IsHTTP(),
 	}
 	p.KubernetesHost = p.Name + "." + p.Namespace + ".svc." + p.clusterSpec.ClusterDomain
 	if t := spec.TrafficPolicy; t != nil {
@@ -115,27 +123,29 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 	p.Callers = callerNamespaces(p.clients)
 	p.rules = RoutingRules(set, inbounds)
 	if account := serviceAccountOf(set, inbound.Path.Group(), spec.App); account != "" {
-		p.Identities = identities(trustDomains(set, servers), []string{p.Namespace}, account)
+		p.Identities = identities(trustDomains(set, p.servers), []string{p.Namespace}, account)
 	}
 	if p.IsLocal {
 		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
 		p.Pods = newPods(p)
 	}
 	switch {
-	case len(servers) == 0:
+	case len(set.ServerClusters(inbound)) == 0:
 		out.problem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", spec.App)
+	case len(p.servers) == 0:
+		reportEmptyScope(p, out)
 	case !p.IsInMesh:
-		findIngressGateways(p, servers, out)
+		findIngressGateways(p, out)
 	default:
-		if planAmbient(p, servers, out); p.IsLocal {
-			findEastWestGateway(p, servers, out)
+		if planAmbient(p, out); p.IsLocal {
+			findEastWestGateway(p, out)
 		}
 		if len(p.Callers) > 0 {
-			findEndpoints(p, servers, out)
+			findEndpoints(p, out)
 			findNameConflict(p, out)
 			checkHeadless(p, out)
 		} else if p.IsLocal && p.hasSpanningIngress() {
-			findEndpoints(p, servers, nil) // an ingress works without the other clusters
+			findEndpoints(p, nil) // an ingress works without the other clusters
 		}
 	}
 	if !p.needsServerIdentities() {
@@ -176,6 +186,7 @@ func planRoutes(p *service, out *report) {
 		for i := range p.IngressEntries {
 			planEntry(p, &p.IngressEntries[i], out)
 		}
+		p.Instances = planInstances(p, out)
 		if p.IsLocal {
 			p.Subsets, p.Routes = serviceSubsets(p), kubernetesHostRoutes(p, out)
 		}
@@ -200,12 +211,12 @@ func (p *service) ofInbound() *service {
 
 // findEastWestGateway finds the gateway through which the clients and the ingress gateways of other
 // clusters call, if there are any.
-func findEastWestGateway(p *service, servers []intent.Path, out *report) {
+func findEastWestGateway(p *service, out *report) {
 	if !p.Ambient.Plane.HasSidecars() {
 		return
 	}
 	if p.hasRemoteClients = p.hasRemoteClient(intent.DataPlane.HasSidecars); !p.hasRemoteClients {
-		if p.hasRemoteClients = len(remoteIngressClusters(p, servers)) > 0; !p.hasRemoteClients {
+		if p.hasRemoteClients = len(remoteIngressClusters(p)) > 0; !p.hasRemoteClients {
 			return
 		}
 	}
@@ -225,12 +236,13 @@ func findEastWestGateway(p *service, servers []intent.Path, out *report) {
 }
 
 // remoteIngressClusters lists the other clusters whose ingress gateways may call the service on this one.
-func remoteIngressClusters(p *service, servers []intent.Path) []*intent.Object {
+// Among the clusters that run a service, each is in the scope of those in its own.
+func remoteIngressClusters(p *service) []*intent.Object {
 	if !HasEastWestGateway(p.cluster) || !p.hasSpanningIngress() {
 		return nil
 	}
 	var out []*intent.Object
-	for _, path := range servers {
+	for _, path := range p.servers {
 		if path != p.cluster.Path {
 			out = append(out, p.set.Get(path))
 		}
@@ -240,7 +252,7 @@ func remoteIngressClusters(p *service, servers []intent.Path) []*intent.Object {
 
 // addRemoteIngresses adds to some identities those of the ingress gateways that fail over to this cluster.
 func addRemoteIngresses(p *service, known []Identity) []Identity {
-	for _, cluster := range remoteIngressClusters(p, p.set.ServerClusters(p.inbound)) {
+	for _, cluster := range remoteIngressClusters(p) {
 		spec := cluster.Spec.(*intent.ClusterSpec)
 		domain := spec.TrustDomain
 		if domain == p.clusterSpec.TrustDomain {

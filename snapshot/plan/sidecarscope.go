@@ -73,7 +73,7 @@ func (s *sidecarHosts) addServices() {
 // global name and its Kubernetes name. Where the service does not run, the latter is
 // the [Service.Alias].
 func (s *sidecarHosts) addService(inbound *intent.Object) {
-	servers := s.set.ServerClusters(inbound)
+	servers := s.set.Reach(inbound).ServersFor(s.cluster.Path)
 	if len(servers) == 0 {
 		return
 	}
@@ -84,7 +84,11 @@ func (s *sidecarHosts) addService(inbound *intent.Object) {
 		s.add(namespace, kubernetesHost)
 		return
 	}
-	if slices.Contains(servers, s.cluster.Path) {
+	_, isLocal := slices.BinarySearch(servers, s.cluster.Path)
+	if spec.PerClusterNames && (!isLocal || len(servers) > 1) {
+		s.add("*", "*."+host)
+	}
+	if isLocal {
 		s.add(namespace, kubernetesHost)
 		if ServedPlane(s.set, inbound, s.cluster) == intent.Ambient {
 			s.add(namespace, "*") // for the Services of its versions

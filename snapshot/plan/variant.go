@@ -19,6 +19,8 @@ type Variant struct {
 	delivery                   intent.Delivery
 	families                   IPFamilies
 	hasAmbientGateway          bool
+	scopeValue                 string
+	hasScopeValue              bool
 	clients                    string // a byte for each client, 1 if it runs on the cluster
 }
 
@@ -30,6 +32,7 @@ func (v Variant) IsShared() bool { return v.cluster == "" }
 func VariantsOf(set *state.Set, unit *intent.Object) func(cluster *intent.Object) Variant {
 	var servers intent.ClusterChoice
 	var clients []intent.ClusterChoice
+	var scope intent.Scope
 	isShared := false
 	switch spec := unit.Spec.(type) {
 	case *intent.IstioResourceSpec:
@@ -42,6 +45,7 @@ func VariantsOf(set *state.Set, unit *intent.Object) func(cluster *intent.Object
 			isShared = isShared || !clients[len(clients)-1].IsSingle()
 		}
 		servers, isShared = set.Placement(unit.Path.Group(), spec.App), isShared && isIndependent(set, unit)
+		scope = set.Reach(unit).Scope()
 	}
 	return func(cluster *intent.Object) Variant {
 		if !isShared || servers.Includes(cluster) {
@@ -53,7 +57,9 @@ func VariantsOf(set *state.Set, unit *intent.Object) func(cluster *intent.Object
 				runs[i] = 1
 			}
 		}
+		value, hasValue := scope.ValueOf(cluster)
 		return Variant{
+			scopeValue: value, hasScopeValue: hasValue,
 			istio: *cmp.Or(spec.Istio, &intent.IstioInstall{}), clusterDomain: spec.ClusterDomain, trustDomain: spec.TrustDomain,
 			dataPlane: spec.DataPlane, delivery: spec.Delivery, families: clusterIPFamilies(cluster),
 			hasAmbientGateway: spec.Gateway(intent.AmbientEastWest) != nil, clients: string(runs),

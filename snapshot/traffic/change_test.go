@@ -20,8 +20,8 @@ func TestCompare(t *testing.T) {
 		spec.Placements[0].Clusters, spec.Placements[1].Clusters = fleettest.ClusterRefs(server...), fleettest.ClusterRefs(client...)
 		return spec
 	}
-	open := fleettest.InboundSpec(0)
-	open.Authorization = intent.AuthorizeOpen
+	wide, open := fleettest.InboundSpec(0), fleettest.InboundSpec(0)
+	wide.Scope, open.Scope, open.Authorization = intent.ScopeFleet, intent.ScopeFleet, intent.AuthorizeOpen
 	for _, step := range []struct {
 		name string
 		ops  []intent.Op
@@ -36,8 +36,11 @@ func TestCompare(t *testing.T) {
 			"g0/client on edge/c3 can now call svc0.shop.mesh.internal:8080: POST / is allowed; goes to edge/c0 and edge/c2; uses mutual TLS; passes an east-west gateway",
 		}},
 		{"a server next to a client", []intent.Op{fleettest.PutOp(t, fleettest.GroupPath(0), place([]int{0, 1}, []int{1, 3}))}, []string{
-			"g0/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to its own cluster; fails over to edge/c0. Before: goes to edge/c0; goes to edge/c2.",
+			"g0/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: goes to its own cluster. Before: goes to edge/c0; goes to edge/c2; passes an east-west gateway.",
 			"g0/client on edge/c3 calls svc0.shop.mesh.internal:8080 differently. Now: goes to edge/c1. Before: goes to edge/c2.",
+		}},
+		{"a wider scope", []intent.Op{fleettest.PutOp(t, in, wide)}, []string{
+			"g0/client on edge/c1 calls svc0.shop.mesh.internal:8080 differently. Now: fails over to edge/c0; passes an east-west gateway.",
 		}},
 		{"everybody may call", []intent.Op{fleettest.PutOp(t, in, open)}, []string{
 			"g0/client on edge/c1 and edge/c3 calls svc0.shop.mesh.internal:8080 differently. Now: all calls are allowed. Before: POST / is allowed.",

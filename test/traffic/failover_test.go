@@ -27,7 +27,7 @@ func TestFailover(t *testing.T) {
 	m.AddName(t, "failover.example.com", a.IngressIP)
 	catalog := func(more string) string {
 		return inboundDoc("catalog", "catalog", `port: 80, targetPort: 8080, protocol: HTTP, ports: [{port: 90, targetPort: 9090, protocol: TCP}],
-  externalSupport: true, externalName: failover.example.com, `+more)
+  scope: fleet, externalSupport: true, externalName: failover.example.com, `+more)
 	}
 	m.Apply(t, groupDoc("serviceAccounts: {catalog: catalog}", "catalog a b c", "web a")+catalog("")+clientDoc("catalog", "web")+
 		accessPointDoc("catalog", "web", "no-delete", "action: DENY, url: ['*'], access: [DELETE], ports: [80]"))
@@ -79,7 +79,7 @@ func TestFailoverByService(t *testing.T) {
 	a.Gateway(t, "ingress")
 	m.AddName(t, "mapped.example.com", a.IngressIP)
 	out := m.Apply(t, groupDoc("", "catalog a b", "web a")+
-		inboundDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 91, protocol: TCP}], externalSupport: true, externalName: mapped.example.com")+
+		inboundDoc("catalog", "catalog", "port: 80, protocol: HTTP, ports: [{port: 91, protocol: TCP}], scope: fleet, externalSupport: true, externalName: mapped.example.com")+
 		clientDoc("catalog", "web"))
 	if !strings.Contains(out, "state targetPort to balance each call") {
 		t.Errorf("the write does not say what targetPort is good for:\n%s", out)

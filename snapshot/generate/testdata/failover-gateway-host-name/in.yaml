@@ -33,6 +33,7 @@ spec:
   serviceName: cart
   port: 80
   protocol: HTTP
+  scope: fleet
   targetPort: 8080
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web

@@ -36,6 +36,7 @@ spec:
   serviceName: cart
   port: 80
   protocol: HTTP
+  scope: fleet
   targetPort: 8080
   externalSupport: true
   externalName: cart.example.com

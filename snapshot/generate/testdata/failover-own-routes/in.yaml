@@ -34,6 +34,7 @@ spec:
   port: 80
   targetPort: 80
   protocol: HTTP
+  scope: fleet
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/clients/web
 spec: {app: web, appLabel: app=web, serviceAccount: web, namespaces: [], cidrs: []}

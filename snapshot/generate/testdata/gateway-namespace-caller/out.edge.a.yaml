@@ -27,7 +27,6 @@ spec:
   - address: reviews.istio-system.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:

@@ -28,6 +28,7 @@ spec:
   serviceName: web
   port: 80
   protocol: HTTP
+  scope: fleet
   ports:
     - {name: tls, port: 8443, protocol: TLS}
   externalSupport: true

@@ -34,6 +34,7 @@ spec:
   serviceName: reviews
   port: 9080
   protocol: HTTP
+  scope: fleet
   targetPort: 8080
   ports: [{name: peer, port: 7000, protocol: TCP}]
   headless: true

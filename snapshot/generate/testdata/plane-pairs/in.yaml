@@ -22,7 +22,7 @@ spec:
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
-spec: {app: cart, appLabel: app=cart, serviceName: cart, port: 80, protocol: HTTP}
+spec: {app: cart, appLabel: app=cart, serviceName: cart, port: 80, protocol: HTTP, scope: fleet}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart/routing-rules/retry
 spec: {retries: {attempts: 3}}

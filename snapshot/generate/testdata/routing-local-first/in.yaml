@@ -41,6 +41,7 @@ spec:
   port: 9080
   targetPort: 9080
   protocol: HTTP
+  scope: fleet
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
 spec:

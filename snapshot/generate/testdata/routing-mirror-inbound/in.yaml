@@ -43,6 +43,7 @@ spec:
   serviceName: ratings
   port: 9080
   protocol: HTTP
+  scope: fleet
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/ratings/clients/web
 spec:
@@ -58,6 +59,7 @@ spec:
   serviceName: reviews
   port: 9080
   protocol: HTTP
+  scope: fleet
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews/clients/web
 spec:

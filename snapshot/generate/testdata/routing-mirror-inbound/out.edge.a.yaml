@@ -148,7 +148,6 @@ spec:
   - address: reviews.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:
@@ -176,7 +175,6 @@ spec:
   - address: reviews.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:
@@ -204,7 +202,6 @@ spec:
   - address: reviews.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:

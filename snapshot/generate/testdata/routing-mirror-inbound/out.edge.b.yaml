@@ -27,7 +27,6 @@ spec:
   - address: ratings.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: us/us-1
   exportTo:
   - .
   hosts:
@@ -55,7 +54,6 @@ spec:
   - address: ratings.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: us/us-1
   exportTo:
   - .
   hosts:

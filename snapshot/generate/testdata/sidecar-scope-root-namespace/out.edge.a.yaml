@@ -27,7 +27,6 @@ spec:
   - address: catalog.istio-system.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-a
   exportTo:
   - .
   hosts:

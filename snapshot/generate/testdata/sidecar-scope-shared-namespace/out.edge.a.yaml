@@ -59,7 +59,6 @@ spec:
   - address: catalog.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-a
   exportTo:
   - .
   hosts:
@@ -87,7 +86,6 @@ spec:
   - address: catalog.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-a
   exportTo:
   - .
   hosts:
@@ -264,7 +262,6 @@ spec:
   - address: metrics.tools.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-a
   exportTo:
   - .
   hosts:

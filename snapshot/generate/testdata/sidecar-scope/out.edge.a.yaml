@@ -290,7 +290,6 @@ spec:
   - address: catalog.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-a
   exportTo:
   - .
   hosts:
@@ -318,7 +317,6 @@ spec:
   - address: catalog.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-a
   exportTo:
   - .
   hosts:

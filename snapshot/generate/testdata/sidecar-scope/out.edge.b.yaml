@@ -60,7 +60,6 @@ spec:
   - address: ledger.depot.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-b
   exportTo:
   - .
   hosts:
@@ -88,7 +87,6 @@ spec:
   - address: ledger.depot.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-b
   exportTo:
   - .
   hosts:
@@ -245,7 +243,6 @@ spec:
   - address: stock.depot.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-b
   exportTo:
   - .
   hosts:
@@ -273,7 +270,6 @@ spec:
   - address: stock.depot.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-b
   exportTo:
   - .
   hosts:

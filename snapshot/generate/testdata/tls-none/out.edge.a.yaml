@@ -25,7 +25,6 @@ spec:
   - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:

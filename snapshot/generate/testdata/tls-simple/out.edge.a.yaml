@@ -27,7 +27,6 @@ spec:
   - address: reviews.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:
@@ -53,7 +52,6 @@ spec:
   - 240.241.0.1
   endpoints:
   - address: reviews.shop.svc.cluster.local
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:

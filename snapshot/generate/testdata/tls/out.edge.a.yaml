@@ -27,7 +27,6 @@ spec:
   - address: vault.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:

@@ -27,7 +27,6 @@ spec:
   - address: reviews.shop.svc.cluster.local
     labels:
       security.istio.io/tlsMode: istio
-    locality: eu/eu-1
   exportTo:
   - .
   hosts:

@@ -1,0 +1,35 @@
+package state
+
+import (
+	"iter"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A service with perClusterNames claims every host that has two labels before its global name, because
+// a cluster of that name may join at any time.
+
+// hostOfInstance returns the global name of which a host would be a per-cluster name, or "".
+func hostOfInstance(host string) string {
+	if labels := strings.SplitN(host, ".", 3); len(labels) == 3 {
+		return labels[2]
+	}
+	return ""
+}
+
+// inboundsClaiming yields the inbounds that have a host as their global name, or among their per-cluster names.
+func (s *Set) inboundsClaiming(host string) iter.Seq[intent.Path] {
+	return func(yield func(intent.Path) bool) {
+		for p := range s.lookup(byHost, host) {
+			if !yield(p) {
+				return
+			}
+		}
+		for p := range s.lookup(byHost, hostOfInstance(host)) {
+			if s.Get(p).Spec.(*intent.InboundSpec).PerClusterNames && !yield(p) {
+				return
+			}
+		}
+	}
+}

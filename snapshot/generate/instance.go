@@ -1,0 +1,22 @@
+package generate
+
+import (
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// addInstances adds the objects for per-cluster names. Each name has its own, so that a new cluster
+// changes none of the others.
+func addInstances(s *plan.Service, out output) {
+	for _, instance := range s.Instances {
+		own := *s
+		own.Addresses, own.Identities, own.RoutingRules = instance.Addresses, instance.Identities, nil
+		addEntries(&own, instance.Entries, out)
+		for _, e := range instance.Entries {
+			spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{}), ExportTo: []string{"."}}
+			out.add(resource.DestinationRule, e.VisibleTo, entryRole(&e), spec, e.Clients...)
+		}
+	}
+}

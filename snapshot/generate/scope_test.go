@@ -1,0 +1,65 @@
+package generate_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// checkScopes checks on every data plane that a cluster has only endpoints in scope, and exposes a service
+// to other clusters only if one of them may call it here.
+func (f *generatedFleet) checkScopes(t testing.TB, cluster *intent.Object) {
+	t.Helper()
+	for _, path := range plan.ClusterUnits(f.set, cluster.Path) {
+		in := f.set.Get(path)
+		s := plan.Build(f.set, in, cluster).Service
+		if s == nil {
+			continue
+		}
+		endpoints := slices.Concat(s.Endpoints, s.Ambient.Endpoints)
+		for _, instance := range s.Instances {
+			endpoints = append(endpoints, instance.Entries[0].Endpoints...)
+		}
+		for _, e := range endpoints {
+			if !f.set.Reach(in).CanReach(cluster.Path, e.Cluster) {
+				t.Errorf("%s leads from %s to %s, which is out of scope", path, cluster.Path, e.Cluster)
+			}
+		}
+		if (s.EastWestGateway != nil || s.Ambient.IsGlobal) && !hasRemoteCaller(f.set, in, cluster.Path) {
+			t.Errorf("%s exposes %s, which no other cluster may call there", cluster.Path, path)
+		}
+	}
+}
+
+// hasRemoteCaller reports whether a client or an ingress gateway on another cluster has an instance in its scope.
+func hasRemoteCaller(set *state.Set, inbound *intent.Object, server intent.Path) bool {
+	var callers []intent.Path
+	for _, in := range set.InboundsOfService(inbound) {
+		if set.ExternalHost(in) != "" {
+			callers = append(callers, set.ServerClusters(in)...)
+		}
+		for client := range set.List(intent.KindClient, in.Path) {
+			callers = append(callers, set.ClientClusters(client)...)
+		}
+	}
+	return slices.ContainsFunc(callers, func(c intent.Path) bool { return c != server && set.Reach(inbound).CanReach(c, server) })
+}
+
+// TestShopsAreAlike checks that the objects of a shop depend neither on its gateway, nor on its region, nor on the other shops.
+func TestShopsAreAlike(t *testing.T) {
+	var want string
+	for _, chain := range []fleettest.Chain{{Shops: 1}, {Shops: 3}, {Shops: 4, HasGateways: true}} {
+		set := fleettest.Shops(t, chain).Set()
+		got, problems := clusterGolden(t, set, set.Get(fleettest.ShopPath(chain.Shops-1)))
+		if want == "" {
+			want = got
+		}
+		if got != want || problems != "" || allWarnings(set) != "" {
+			t.Errorf("in %+v a shop has %d bytes of objects, want the same %d as alone. The problems and warnings are:\n%s%s", chain, len(got), len(want), problems, allWarnings(set))
+		}
+	}
+}

@@ -1,0 +1,56 @@
+# The office calls each printer by a name of its own, and tills call only theirs. Shop_2 is no DNS label.
+anchor: /v2/cluster-providers/edge/clusters/center
+spec:
+  network: center
+  trustDomain: center.example
+---
+anchor: /v2/cluster-providers/edge/clusters/shop-1
+spec:
+  network: shop-1
+  trustDomain: shop-1.example
+  gateways:
+    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}
+---
+anchor: /v2/cluster-providers/edge/clusters/Shop_2
+spec:
+  network: Shop_2
+  trustDomain: shop-2.example
+  gateways:
+    - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}
+---
+anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  sidecarScope: true
+  serviceAccounts: {printer: printer, till: till, office: office}
+  placements:
+    - {app: printer, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: Shop_2}]}
+    - {app: till, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: Shop_2}]}
+    - {app: office, clusters: [{clusterProvider: edge, cluster: center}]}
+---
+anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web
+spec: {}
+---
+anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+spec:
+  app: printer
+  appLabel: app=printer
+  serviceName: printer
+  port: 8080
+  targetPort: 8080
+  protocol: HTTP
+  perClusterNames: true
+---
+anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+spec:
+  app: till
+  appLabel: app=till
+  namespaces: []
+  cidrs: []
+---
+anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/office
+spec:
+  app: office
+  appLabel: app=office
+  namespaces: []
+  cidrs: []

@@ -1,0 +1,207 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: Sidecar
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-tl3rc5egpp2d5oak
+  namespace: shop
+spec:
+  egress:
+  - hosts:
+    - '*/printer.shop.mesh.internal'
+    - ./printer.shop.svc.cluster.local
+    - istio-system/*
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-gateway-t4hhjaulz3yirvtq
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - istio-system
+  hosts:
+  - printer.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: gateway-8080
+    number: 8080
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: printer
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-pods-7gyobozh44dkj4ie
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - .
+  hosts:
+  - printer.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  workloadSelector:
+    labels:
+      app: printer
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-gateway-t4hhjaulz3yirvtq
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: printer.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-service-b4nbc6u4h5j3ekwm
+  namespace: shop
+spec:
+  host: printer.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: printer.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - printer.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: printer
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/office
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-office-allow-lzqwqrz6i2m63pzt
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - center.example/ns/shop/sa/office
+  selector:
+    matchLabels:
+      app: printer
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-till-allow-vo2si6s2llknmgft
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: printer

@@ -1,0 +1,631 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  endpoints:
+  - address: 192.0.2.2
+    labels:
+      meshwright.io/cluster: edge.b
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+    locality: north/n2
+    network: b
+    ports:
+      http-8080: 15443
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://a.example/ns/shop/sa/stock
+  - spiffe://b.example/ns/shop/sa/stock
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-failover-aoo4ekqtnzp6plwn
+  namespace: shop
+spec:
+  addresses:
+  - 192.0.0.8
+  endpoints:
+  - address: 192.0.2.2
+    labels:
+      meshwright.io/cluster: edge.b
+      meshwright.io/remote: "true"
+      security.istio.io/tlsMode: istio
+    locality: north/n2
+    network: b
+    ports:
+      http-8080: 15443
+  exportTo:
+  - istio-system
+  hosts:
+  - stock.shop.ingress.meshwright
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://a.example/ns/shop/sa/stock
+  - spiffe://b.example/ns/shop/sa/stock
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-failover-pods-t7zy5qusjsxk2pd3
+  namespace: shop
+spec:
+  addresses:
+  - 192.0.0.8
+  exportTo:
+  - istio-system
+  hosts:
+  - stock.shop.ingress.meshwright
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://a.example/ns/shop/sa/stock
+  - spiffe://b.example/ns/shop/sa/stock
+  workloadSelector:
+    labels:
+      app: stock
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-gateway-o5amuab5ruojeo2p
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - istio-system
+  hosts:
+  - stock.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: gateway-8080
+    number: 8080
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://a.example/ns/shop/sa/stock
+  - spiffe://b.example/ns/shop/sa/stock
+  workloadSelector:
+    labels:
+      app: stock
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-pods-uuzfbw5cydkurgf5
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+    targetPort: 8080
+  resolution: STATIC
+  subjectAltNames:
+  - spiffe://a.example/ns/shop/sa/stock
+  - spiffe://b.example/ns/shop/sa/stock
+  workloadSelector:
+    labels:
+      app: stock
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-failover-aoo4ekqtnzp6plwn
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: stock.shop.ingress.meshwright
+  subsets:
+  - labels:
+      meshwright.io/cluster: edge.b
+    name: on-edge-b--z3pribfu
+    trafficPolicy:
+      connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 1s
+            probes: 3
+            time: 4s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+          failoverPriority:
+          - meshwright.io/remote
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      portLevelSettings:
+      - connectionPool:
+          tcp:
+            connectTimeout: 2s
+            tcpKeepalive:
+              interval: 1s
+              probes: 3
+              time: 4s
+        loadBalancer:
+          localityLbSetting:
+            enabled: true
+            failoverPriority:
+            - meshwright.io/remote
+        outlierDetection:
+          consecutive5xxErrors: 0
+          consecutiveGatewayErrors: 5
+          consecutiveLocalOriginFailures: 2
+          maxEjectionPercent: 100
+          minHealthPercent: 1
+          splitExternalLocalOriginErrors: true
+        port:
+          number: 8080
+        tls:
+          mode: ISTIO_MUTUAL
+          sni: outbound_.8080_.on-edge-b--z3pribfu_.stock.shop.mesh.internal
+      tls:
+        mode: ISTIO_MUTUAL
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+        failoverPriority:
+        - meshwright.io/remote
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    portLevelSettings:
+    - connectionPool:
+        tcp:
+          connectTimeout: 2s
+          tcpKeepalive:
+            interval: 1s
+            probes: 3
+            time: 4s
+      loadBalancer:
+        localityLbSetting:
+          enabled: true
+          failoverPriority:
+          - meshwright.io/remote
+      outlierDetection:
+        consecutive5xxErrors: 0
+        consecutiveGatewayErrors: 5
+        consecutiveLocalOriginFailures: 2
+        maxEjectionPercent: 100
+        minHealthPercent: 1
+        splitExternalLocalOriginErrors: true
+      port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_._.stock.shop.mesh.internal
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-gateway-o5amuab5ruojeo2p
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: stock.shop.mesh.internal
+  subsets:
+  - name: on-edge-b--z3pribfu
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: stock.shop.mesh.internal
+  subsets:
+  - labels:
+      meshwright.io/cluster: edge.b
+    name: on-edge-b--z3pribfu
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+        failoverPriority:
+        - meshwright.io/remote
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
+  namespace: shop
+spec:
+  host: stock.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-external-ingressgateway-wzhy2tc5ehcs7rwz
+  namespace: istio-system
+spec:
+  selector:
+    istio: ingressgateway
+  servers:
+  - hosts:
+    - ./stock.example.com
+    port:
+      name: http
+      number: 80
+      protocol: HTTP
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - stock.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-external-ingressgateway-wzhy2tc5ehcs7rwz
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  gateways:
+  - istio-system/mw-retail-prod-stock-external-ingressgateway-wzhy2tc5ehcs7rwz
+  hosts:
+  - stock.example.com
+  http:
+  - match:
+    - uri:
+        prefix: /reports
+    name: reports
+    route:
+    - destination:
+        host: stock.shop.ingress.meshwright
+        port:
+          number: 8080
+        subset: on-edge-b--z3pribfu
+  - route:
+    - destination:
+        host: stock.shop.ingress.meshwright
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+      uri:
+        prefix: /reports
+    name: reports
+    route:
+    - destination:
+        host: stock.shop.mesh.internal
+        port:
+          number: 8080
+        subset: on-edge-b--z3pribfu
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: stock.shop.mesh.internal
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/routing-rules/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
+  namespace: shop
+spec:
+  hosts:
+  - stock.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 8080
+      sourceNamespace: shop
+      uri:
+        prefix: /reports
+    name: reports
+    route:
+    - destination:
+        host: stock.shop.mesh.internal
+        port:
+          number: 8080
+        subset: on-edge-b--z3pribfu
+  - match:
+    - port: 8080
+      uri:
+        prefix: /reports
+    name: reports
+    route:
+    - destination:
+        host: stock.shop.svc.cluster.local
+        port:
+          number: 8080
+  - match:
+    - port: 8080
+      sourceNamespace: shop
+    route:
+    - destination:
+        host: stock.shop.mesh.internal
+        port:
+          number: 8080
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: stock.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-failover-aoo4ekqtnzp6plwn
+  namespace: istio-system
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: stock.shop.ingress.meshwright
+      context: GATEWAY
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: stock.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: stock
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-external-hgkfrax7kyjtejdx
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-system/sa/*
+        - b.example/ns/istio-system/sa/*
+    to:
+    - operation:
+        ports:
+        - "8080"
+  selector:
+    matchLabels:
+      app: stock
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: stock

@@ -1,0 +1,822 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-gateway-ip2uda6sabcmonpf
+  namespace: istio-system
+spec:
+  addresses:
+  - 240.241.0.3
+  endpoints:
+  - address: catalog.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-gateway-ip2uda6sabcmonpf
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: catalog.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-service-z5adnmbturjffj7h
+  namespace: shop
+spec:
+  host: catalog.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - catalog.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: catalog
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk/access-points/read
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-kiosk-allow-gngutgqeci2uzfw3
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/kiosk
+    to:
+    - operation:
+        methods:
+        - GET
+        paths:
+        - /items
+        - /items/*
+  selector:
+    matchLabels:
+      app: catalog
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-till-allow-bzlfepqd7xivpxme
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: catalog
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-gateway-detb6jsgqeh5nadd
+  namespace: istio-system
+spec:
+  addresses:
+  - 240.241.0.6
+  endpoints:
+  - address: loyalty.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - loyalty.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-gateway-detb6jsgqeh5nadd
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: loyalty.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-service-5opzkz6en6cwq7mo
+  namespace: shop
+spec:
+  host: loyalty.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - loyalty.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: loyalty
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-till-allow-cstkmzophhpwyepv
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: loyalty
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-gateway-xjoce724sxr7wdjy
+  namespace: istio-system
+spec:
+  addresses:
+  - 240.241.0.5
+  endpoints:
+  - address: orders.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - orders.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.5
+  endpoints:
+  - address: orders.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - orders.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-gateway-xjoce724sxr7wdjy
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: orders.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: orders.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-service-bbrppn5ms4bo3at2
+  namespace: shop
+spec:
+  host: orders.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - orders.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - orders.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: orders.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: orders
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-reports-allow-jsa36e2mkjy6tdao
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/reports
+  selector:
+    matchLabels:
+      app: orders
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-till-allow-mxcxzypi2u7tfkya
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: orders
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.7
+  endpoints:
+  - address: payments.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - payments.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: payments.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-service-u3sovnk656pcp5ck
+  namespace: shop
+spec:
+  host: payments.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - payments.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: payments.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-2bahn6k2e7rvga25
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: payments
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/payments/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-payments-orders-allow-gah2h2ijj3t7anm2
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/orders
+  selector:
+    matchLabels:
+      app: payments
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-gateway-ilbnsysnue3glpr2
+  namespace: istio-system
+spec:
+  addresses:
+  - 240.241.0.4
+  endpoints:
+  - address: prices.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - prices.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-gateway-ilbnsysnue3glpr2
+  namespace: istio-system
+spec:
+  exportTo:
+  - .
+  host: prices.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-service-qstdi6muw23zlofr
+  namespace: shop
+spec:
+  host: prices.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: Gateway
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  namespace: istio-system
+spec:
+  selector:
+    istio: eastwestgateway
+  servers:
+  - hosts:
+    - prices.shop.mesh.internal
+    port:
+      name: tls
+      number: 15443
+      protocol: TLS
+    tls:
+      mode: AUTO_PASSTHROUGH
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: prices
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-till-allow-qn6r2ggy2apf4kuf
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: prices
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.8
+  endpoints:
+  - address: reports.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - reports.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: reports.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-service-vnsceydz6y3wlkja
+  namespace: shop
+spec:
+  host: reports.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - reports.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: reports.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-3zexstt5cr4u3e5w
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: reports
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/reports/clients/orders
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-reports-orders-allow-cg5vrzwynjpi7ak3
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/orders
+  selector:
+    matchLabels:
+      app: reports

@@ -1,0 +1,925 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-alias-7ucyebvlba5phcop
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.3
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.3
+  endpoints:
+  - address: 203.0.113.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: north
+    network: dc-1
+    ports:
+      http-8080: 15443
+  - address: 203.0.113.2
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: south
+    network: dc-2
+    ports:
+      http-8080: 15443
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-alias-7ucyebvlba5phcop
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: catalog.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_._.catalog.shop.mesh.internal
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: catalog.shop.mesh.internal
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-alias-7ucyebvlba5phcop
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - catalog.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: catalog.shop.mesh.internal
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-catalog-hvpxj45hrqvrslo2
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: catalog.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-alias-izozkhrph2ffsrnc
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.6
+  exportTo:
+  - .
+  hosts:
+  - loyalty.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.6
+  endpoints:
+  - address: 203.0.113.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: north
+    network: dc-1
+    ports:
+      http-8080: 15443
+  - address: 203.0.113.2
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: south
+    network: dc-2
+    ports:
+      http-8080: 15443
+  exportTo:
+  - .
+  hosts:
+  - loyalty.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-alias-izozkhrph2ffsrnc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: loyalty.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_._.loyalty.shop.mesh.internal
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: loyalty.shop.mesh.internal
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-alias-izozkhrph2ffsrnc
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - loyalty.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: loyalty.shop.mesh.internal
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/loyalty/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-loyalty-yhaof4dj4biunzff
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: loyalty.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-alias-uz5f74ah5u7wetoj
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.5
+  exportTo:
+  - .
+  hosts:
+  - orders.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.5
+  endpoints:
+  - address: 203.0.113.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: north
+    network: dc-1
+    ports:
+      http-8080: 15443
+  - address: 203.0.113.2
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: south
+    network: dc-2
+    ports:
+      http-8080: 15443
+  exportTo:
+  - .
+  hosts:
+  - orders.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-alias-uz5f74ah5u7wetoj
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: orders.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_._.orders.shop.mesh.internal
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: orders.shop.mesh.internal
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-alias-uz5f74ah5u7wetoj
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - orders.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: orders.shop.mesh.internal
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/orders/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-orders-grwvtqvsahaxqruz
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: orders.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-alias-4zyejsju4hfqe5vv
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.4
+  exportTo:
+  - .
+  hosts:
+  - prices.shop.svc.cluster.local
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.4
+  endpoints:
+  - address: 203.0.113.1
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: north
+    network: dc-1
+    ports:
+      http-8080: 15443
+  - address: 203.0.113.2
+    labels:
+      security.istio.io/tlsMode: istio
+    locality: south
+    network: dc-2
+    ports:
+      http-8080: 15443
+  exportTo:
+  - .
+  hosts:
+  - prices.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: STATIC
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-alias-4zyejsju4hfqe5vv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: prices.shop.svc.cluster.local
+  trafficPolicy:
+    portLevelSettings:
+    - port:
+        number: 8080
+      tls:
+        mode: ISTIO_MUTUAL
+        sni: outbound_.8080_._.prices.shop.mesh.internal
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: prices.shop.mesh.internal
+  trafficPolicy:
+    connectionPool:
+      tcp:
+        connectTimeout: 2s
+        tcpKeepalive:
+          interval: 1s
+          probes: 3
+          time: 4s
+    loadBalancer:
+      localityLbSetting:
+        enabled: true
+    outlierDetection:
+      consecutive5xxErrors: 0
+      consecutiveGatewayErrors: 5
+      consecutiveLocalOriginFailures: 2
+      maxEjectionPercent: 100
+      minHealthPercent: 1
+      splitExternalLocalOriginErrors: true
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-alias-4zyejsju4hfqe5vv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - prices.shop.svc.cluster.local
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: prices.shop.mesh.internal
+        port:
+          number: 8080
+---
+apiVersion: networking.istio.io/v1alpha3
+kind: EnvoyFilter
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/prices/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-prices-pgaudfbumstoddv3
+  namespace: shop
+spec:
+  configPatches:
+  - applyTo: CLUSTER
+    match:
+      cluster:
+        service: prices.shop.mesh.internal
+      context: SIDECAR_OUTBOUND
+    patch:
+      operation: MERGE
+      value:
+        upstream_bind_config:
+          socket_options:
+          - description: TCP_USER_TIMEOUT
+            int_value: 7000
+            level: 6
+            name: 18
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.2
+  endpoints:
+  - address: printer.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - printer.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-service-b4nbc6u4h5j3ekwm
+  namespace: shop
+spec:
+  host: printer.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: printer.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - printer.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: printer.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-tccpg3o2wzp33wxv
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: printer
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-printer-till-allow-vo2si6s2llknmgft
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: printer
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  addresses:
+  - 240.241.0.1
+  endpoints:
+  - address: stock.shop.svc.cluster.local
+    labels:
+      security.istio.io/tlsMode: istio
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  location: MESH_INTERNAL
+  ports:
+  - name: http-8080
+    number: 8080
+    protocol: HTTP
+  resolution: DNS
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  host: stock.shop.mesh.internal
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: DestinationRule
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-service-etl5ceg43c534kgd
+  namespace: shop
+spec:
+  host: stock.shop.svc.cluster.local
+  trafficPolicy:
+    tls:
+      mode: ISTIO_MUTUAL
+---
+apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/kiosk,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - stock.shop.mesh.internal
+  http:
+  - match:
+    - port: 8080
+    route:
+    - destination:
+        host: stock.shop.svc.cluster.local
+        port:
+          number: 8080
+---
+apiVersion: security.istio.io/v1
+kind: PeerAuthentication
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-exudkdkuliibqyd2
+  namespace: shop
+spec:
+  mtls:
+    mode: STRICT
+  selector:
+    matchLabels:
+      app: stock
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/kiosk
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-kiosk-allow-e6du7kozbmnxgieh
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/kiosk
+  selector:
+    matchLabels:
+      app: stock
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/stock/clients/till
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-retail-prod-stock-till-allow-dj24u5fevdl4ah6o
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/till
+  selector:
+    matchLabels:
+      app: stock

@@ -1,0 +1,17 @@
+package naming
+
+import "strings"
+
+// InstanceHost returns the name of a service's instance on provider/cluster: cluster.provider.host. A name
+// that is no DNS label gets a hash, so that two clusters never have the same one.
+func InstanceHost(cluster, host string) string {
+	label := func(name string) string {
+		safe := DNSLabel(name)
+		if safe == name {
+			return name
+		}
+		return safe[:min(len(safe), maxObjectName-len("-")-hashLength)] + "-" + Hash(name)
+	}
+	provider, name, _ := strings.Cut(cluster, "/")
+	return label(name) + "." + label(provider) + "." + host
+}

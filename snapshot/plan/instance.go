@@ -1,0 +1,63 @@
+package plan
+
+import (
+	"net/netip"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
+)
+
+// An Instance is the service on one cluster, which callers can choose by a name of its own. The name
+// exists on the callers' cluster alone: their proxies ask the gateway for the global name, so the serving
+// cluster needs no further object.
+type Instance struct {
+	Cluster    intent.Path
+	Addresses  []string   // that DNS answers for the name
+	Identities []Identity // of its pods, if known
+	Entries    []Entry    // one for each namespace of callers
+}
+
+// instanceAddress is the address of all per-cluster names, which proxies tell apart by the Host header. No
+// service has it: the first address of a range is never allocated, and 100::/64 is for discarding (RFC 6666).
+// With the service's own address, a request that names only that address would go to one of the instances.
+var instanceAddress = intent.VIP{V4: netip.MustParseAddr("240.0.0.0"), V6: netip.MustParseAddr("100::")}
+
+// planInstances returns the instances that callers on this cluster reach by per-cluster names. Callers that
+// reach only their own cluster need none.
+func planInstances(p *service, out *report) (instances []Instance) {
+	if !p.spec.PerClusterNames {
+		return nil
+	}
+	if len(p.Ambient.Callers) > 0 {
+		out.problem(p.inbound.Path, "perClusterNames has no effect here, because ztunnel does not read the names in requests: keep its clients on this cluster on sidecars")
+		return nil
+	}
+	if !hasRemoteEndpoint(p.reachable) {
+		return nil
+	}
+	account := serviceAccountOf(p.set, p.inbound.Path.Group(), p.spec.App)
+	for _, endpoint := range p.reachable {
+		host := naming.InstanceHost(endpoint.Cluster.ClusterName(), p.Host)
+		if msg := field.CheckHost(host); msg != "" {
+			out.problem(p.inbound.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
+			continue
+		}
+		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(instanceAddress, p.IPFamilies)}
+		if account != "" {
+			domain := p.set.Get(endpoint.Cluster).Spec.(*intent.ClusterSpec).TrustDomain
+			instance.Identities = []Identity{{domain, p.Namespace, account}}
+		}
+		for _, c := range p.Callers {
+			e := newEntry(p, c.Namespace, []Endpoint{endpoint})
+			e.Host, e.Instance, e.Clients = host, endpoint.Cluster, c.Clients
+			if e.TLSMode = p.TLSMode; e.CrossesClusters() {
+				e.TLSMode = intent.TLSMutual
+			}
+			e.LoadBalancing, e.Keepalive = entryLoadBalancing(p, &e, nil), newKeepalive(p.statedKeepalive, e.Endpoints)
+			instance.Entries = append(instance.Entries, e)
+		}
+		instances = append(instances, instance)
+	}
+	return instances
+}
