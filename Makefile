@@ -187,6 +187,10 @@ test-traffic: build-demo ## Judge the intents by real calls, through Envoy sidec
 test-silent-link: build install-mesh ## Measure the failover from a link that drops packets. This needs root and an idle machine.
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestSilentLinkFigures$$' ./traffic
 
+.PHONY: bench-data-center
+bench-data-center: build install-mesh ## Measure the cost of up to 10,000 shops to a data center's Envoy and istiod. This needs root and an idle machine.
+	$(TEST_SYSTEM) $(MANUAL) -count=1 -v -run '^TestPatternFigures$$' ./traffic
+
 .PHONY: test-kubernetes
 test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm charts with a Kubernetes API server.
 	$(TEST_SYSTEM) -count=1 -timeout=60m ./kubernetes

@@ -3,6 +3,7 @@ package snapshot
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -329,5 +330,42 @@ func TestSidecarFollowsOtherGroups(t *testing.T) {
 	want = []any{"*/svc0.shop.mesh.internal", "./svc0.shop.svc.cluster.local", "istio-system/*"}
 	if diff := cmp.Diff(want, hosts()); diff != "" {
 		t.Errorf("with the client's group on another cluster (-want +got):\n%s", diff)
+	}
+}
+
+// TestPatternFollowsClusters checks which writes of clusters change the data centers of a chain that
+// admits its shops by a pattern. No other shop may change.
+func TestPatternFollowsClusters(t *testing.T) {
+	chain := fleettest.Chain{Shops: 6, HasTrustDomains: true}
+	m := fleettest.Shops(t, chain)
+	cache, other := newBuiltCache(m), intent.ClusterPath("edge", "other")
+	put := func(path intent.Path, domain string, labels ...string) intent.Op {
+		return fleettest.PutOp(t, path, &intent.ClusterSpec{TrustDomain: domain}, labels...)
+	}
+	for _, step := range []struct {
+		write    string
+		op       intent.Op
+		isChange bool
+	}{
+		{"a new shop", chain.ShopOp(t, 6), false},
+		{"a deleted shop", fleettest.RemoveOp(fleettest.ShopPath(6)), false},
+		{"another trust domain of a shop", put(fleettest.ShopPath(5), "new.shops.example", "tier", "shop"), false},
+		{"an unrelated cluster", put(other, "other.example"), false},
+		{"a trust domain that matches", put(other, "other.shops.example"), true},
+		{"an excluded cluster that becomes a shop", put(other, "other.shops.example", "tier", "shop"), true},
+		{"a shop in quarantine", put(other, "other.shops.example"), true},
+		{"a deleted exclusion", fleettest.RemoveOp(other), true},
+		{"a new exclusion", put(other, "a.b.shops.example"), true},
+		{"a shop that does not match", put(fleettest.ShopPath(7), "shop.example", "tier", "shop"), true},
+	} {
+		before := snapshotsOf(m.Set(), cache)
+		m.MustApply(t, step.op)
+		cache.buildAll(m.Set())
+		for cluster, snap := range snapshotsOf(m.Set(), cache) {
+			want := step.isChange && strings.HasPrefix(cluster.Name(), "dc-")
+			if got := before[cluster] != snap; got != want && cluster != step.op.Path {
+				t.Errorf("%s: %s has a new snapshot: %t, want %t", step.write, cluster.ClusterName(), got, want)
+			}
+		}
 	}
 }

@@ -37,7 +37,8 @@ type InboundSpec struct {
 	Scope           Scope                  `json:"scope,omitempty" service:"shared"`
 	PerClusterNames bool                   `json:"perClusterNames,omitempty" service:"shared"`
 	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
-	Authorization   string                 `json:"authorization,omitempty"` // clients (default), access-points, open
+	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), access-points, open
+	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain, and use no pattern
 	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
 
 	// Istio is an older form of TrafficPolicy and Management. normalize moves its

@@ -1137,6 +1137,12 @@ components:
             - `zone`, `region`, `label:KEY`: the clusters that have the same value as the caller's. A cluster without
               a value has only its own instance.
             - `fleet`: all clusters, the nearest first.
+        exactPrincipals:
+          type: boolean
+          description: |
+            Policies list the trust domain of each cluster that may call. Otherwise a pattern such as `*.shops.example`
+            replaces three or more of a client that is placed by labels. A pattern excludes the other registered clusters,
+            but admits unregistered ones. A long list slows each call, and each change of it ends open connections.
         perClusterNames:
           type: boolean
           description: |

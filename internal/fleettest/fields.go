@@ -299,6 +299,7 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"scope", 60, func(b *FleetBuilder, s *intent.InboundSpec) {
 		s.Scope = intent.Scope(b.one("scope", "fleet", "cluster", "fleet", "zone", "region", "label:ring", "label:core"))
 	}},
+	{"exactPrincipals", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ExactPrincipals = true }},
 	{"perClusterNames", 20, func(_ *FleetBuilder, s *intent.InboundSpec) { s.PerClusterNames = true }},
 }
 

@@ -78,24 +78,29 @@ func (r Reach) CanReach(caller, server intent.Path) bool {
 // CallersOf returns the clusters from which a client may reach the instance on a cluster. It is the
 // reverse of [Reach.ServersFor].
 func (r Reach) CallersOf(client *intent.Object, server intent.Path) []intent.Path {
+	shared, hasOwn := r.splitCallers(client, server)
+	if hasOwn {
+		return UniteClusters(shared, []intent.Path{server})
+	}
+	return shared
+}
+
+// splitCallers returns [Reach.CallersOf] as a list that servers share, and whether the server itself is added to it.
+func (r Reach) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
 	if !contains(r.set.SelectClusters(r.servers), server) {
-		return nil
+		return nil, false
 	}
-	callers := r.set.Placement(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+	callers := r.set.clientPlacement(client)
 	if value, ok := r.scope.ValueOf(r.set.Get(server)); ok {
-		return r.clustersByValue(callers)[value]
-	}
-	var own []intent.Path
-	if contains(r.set.SelectClusters(callers), server) {
-		own = []intent.Path{server}
+		return r.clustersByValue(callers)[value], false
 	}
 	switch r.scope {
 	case intent.ScopeFleet:
-		return r.set.SelectClusters(callers)
+		return r.set.SelectClusters(callers), false
 	case intent.ScopeDefault:
-		return UniteClusters(r.clustersWithoutInstance(callers), own)
+		shared = r.clustersWithoutInstance(callers)
 	}
-	return own
+	return shared, contains(r.set.SelectClusters(callers), server)
 }
 
 // CallersWithoutServer returns the clusters of a client whose scope excludes all instances.

@@ -23,6 +23,7 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		clientPlacementWarnings,
 		clientScopeWarnings,
 		clientIdentityWarnings,
+		longListWarnings,
 		missingClientWarnings,
 		accessPointWarnings,
 		overlappingSelectorWarnings,

@@ -51,6 +51,7 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		}
 		warnings.add(unitWarnings)
 	}
+	warnings.add(unregisteredDomainWarnings(next, changes))
 	slices.Sort(units)
 	skipped := warnings.addFindings(old, next, units, clustersOf)
 	lines := warnings.lines()

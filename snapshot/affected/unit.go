@@ -70,6 +70,7 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 			}
 		}
 	}
+	f.add(inboundsWithChangedPatterns(old, next, changes)...)
 	f.addRoutedInbounds(old, next)
 	f.addRelatedUnits(old, next)
 	f.addSidecarGroups(old, next)

@@ -2,6 +2,7 @@ package generate
 
 import (
 	"slices"
+	"strings"
 
 	security "istio.io/api/security/v1beta1"
 
@@ -72,7 +73,7 @@ func authorizationPolicy(policy *plan.Policy, trustDomain string) *security.Auth
 func authorizationRule(s source, except []plan.Identity, scope *plan.Scope) *security.Rule {
 	rule := &security.Rule{}
 	from := &security.Source{
-		Principals: s.principals, NotPrincipals: principals(except), RequestPrincipals: scope.Users,
+		Principals: s.principals, NotPrincipals: slices.Concat(s.notPrincipals, principals(except)), RequestPrincipals: scope.Users,
 		Namespaces: s.namespaces, NotNamespaces: s.notNamespaces, IpBlocks: s.cidrs,
 	}
 	if !s.isEverybody || len(except)+len(scope.Users) > 0 {
@@ -90,7 +91,8 @@ func authorizationRule(s source, except []plan.Identity, scope *plan.Scope) *sec
 // A source is one way in which Istio recognizes callers. All its fields must match.
 type source struct {
 	isEverybody               bool
-	principals, cidrs         []string
+	principals, notPrincipals []string
+	cidrs                     []string
 	namespaces, notNamespaces []string
 	when                      []intent.Condition
 }
@@ -100,16 +102,22 @@ func sources(callers *plan.Callers, trustDomain string) (out []source) {
 	if callers.IsEverybody {
 		return []source{{isEverybody: true}}
 	}
-	var exact, local []plan.Identity
+	var exact, local, patterns []plan.Identity
 	for _, id := range callers.Identities {
-		if id.TrustDomain == localTrustDomain && trustDomain != localTrustDomain {
+		switch {
+		case strings.HasPrefix(id.TrustDomain, "*"):
+			patterns = append(patterns, id)
+		case id.TrustDomain == localTrustDomain && trustDomain != localTrustDomain:
 			local = append(local, id)
-		} else {
+		default:
 			exact = append(exact, id)
 		}
 	}
 	if len(exact) > 0 {
 		out = append(out, source{principals: principals(exact)})
+	}
+	if len(patterns) > 0 { // The exclusions may have this cluster, whose own callers are among the exact ones.
+		out = append(out, source{principals: principals(patterns), notPrincipals: principals(callers.Excluded)})
 	}
 	if len(local) > 0 {
 		out = append(out, localTrustDomainSource(local))

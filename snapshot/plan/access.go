@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"cmp"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -48,6 +46,7 @@ type AccessRule struct {
 type Callers struct {
 	IsEverybody bool
 	Identities  []Identity
+	Excluded    []Identity // from those of Identities whose trust domain is a pattern
 	Addresses   *Addresses
 	Except      []Identity // these never match
 }
@@ -156,9 +155,9 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 // must not be accepted. If such a client gives only CIDRs, it runs outside the mesh,
 // and the workloads in its group's namespace are not accepted.
 func clientCallers(p *service, c *Client, out *report) Callers {
-	domains := p.callerDomains(p.callersOf(c))
+	callers := clientIdentities(p, c)
 	switch {
-	case len(domains) > 0, p.isOutOfScope(c):
+	case len(callers.Identities) > 0, p.isOutOfScope(c):
 	case p.callsOnlyThroughIngress(c):
 		if len(outsidePorts(p.set, p.inbound)) == 0 {
 			out.problem(c.Path, "its app is placed on no cluster, and with management.tlsType %s the service refuses calls from outside the mesh, even from cidrs: place app %s, or let it call through an ingress gateway (externalSupport)", intent.TLSMutual, c.Spec.App)
@@ -170,9 +169,8 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 	case p.set.HasLostPlacement(p.set.Get(c.Path)):
 		out.problem(c.Path, "its app %s runs on no cluster any more, so it is allowed nothing by its identity: place the app, or delete the client", c.Spec.App)
 	default:
-		domains = []string{p.ownTrustDomain()}
+		callers.Identities = identities([]string{p.ownTrustDomain()}, c.Namespaces, AnyAccount)
 	}
-	callers := Callers{Identities: identities(domains, c.Namespaces, cmp.Or(c.ServiceAccount, AnyAccount))}
 	if len(c.Spec.CIDRs) > 0 {
 		callers.Addresses = clientAddresses(p, c, out)
 	}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -10,7 +11,7 @@ import (
 
 // An Identity is the SPIFFE identity of workloads, or a pattern of such identities.
 type Identity struct {
-	TrustDomain    string // or OwnTrustDomain
+	TrustDomain    string // or OwnTrustDomain, or a pattern such as *.shops.example
 	Namespace      string
 	ServiceAccount string // or AnyAccount
 }
@@ -59,12 +60,35 @@ func (p *service) ownTrustDomain() string {
 	return OwnTrustDomain
 }
 
-// callerDomains returns the trust domains by which the service's pods recognize callers on some clusters.
-func (p *service) callerDomains(clusters []intent.Path) []string {
-	if len(clusters) == 1 && clusters[0] == p.cluster.Path {
-		return []string{p.ownTrustDomain()}
+// allowsPatterns reports whether patterns may replace the trust domains of a client. Without a service
+// account its principals end with a wildcard, and Istio allows only one.
+func allowsPatterns(set *state.Set, c *Client) bool {
+	spec := set.Get(c.Path.Inbound()).Spec.(*intent.InboundSpec)
+	return c.ServiceAccount != "" && spec.HasSidecar() && !spec.ExactPrincipals
+}
+
+// ClientDomains returns the summary of the trust domains in a client's policies on all clusters.
+func ClientDomains(set *state.Set, client *intent.Object) state.DomainSummary {
+	return set.Reach(set.Get(client.Path.Inbound())).SummarizeDomains(client, allowsPatterns(set, new(NewClient(set, client))))
+}
+
+// DomainsAt returns the trust domains in the client's policies on a cluster.
+func (c *Client) DomainsAt(set *state.Set, server intent.Path) state.CallerDomains {
+	return set.Reach(set.Get(c.Path.Inbound())).CallerDomains(set.Get(c.Path), server, allowsPatterns(set, c))
+}
+
+// clientIdentities returns the identities of a client on those of its clusters that may call this one.
+func clientIdentities(p *service, c *Client) Callers {
+	domains := c.DomainsAt(p.set, p.cluster.Path)
+	admitted, excluded := slices.Clone(domains.Listed), []string(nil)
+	if domains.HasOwn {
+		admitted = append(admitted, p.ownTrustDomain())
 	}
-	return trustDomains(p.set, clusters)
+	for _, pattern := range domains.Patterns {
+		admitted, excluded = append(admitted, "*"+pattern.Suffix), append(excluded, pattern.Excluded...)
+	}
+	account := cmp.Or(c.ServiceAccount, AnyAccount)
+	return Callers{Identities: identities(sorted.Unique(admitted), c.Namespaces, account), Excluded: identities(excluded, c.Namespaces, account)}
 }
 
 // needsServerIdentities reports whether the entries must name the identities of the service's pods. They

@@ -23,7 +23,7 @@ func Notes(old, next *state.Set, changes []state.Change, canSee func(cluster int
 		}
 		servers := slices.DeleteFunc(slices.Clone(next.ServerClusters(inbound)), func(c intent.Path) bool { return !after.canSee(c, path) })
 		for _, cluster := range servers {
-			for _, n := range portNotes(before, after, inbound, cluster) {
+			for _, n := range append(portNotes(before, after, inbound, cluster), patternNotes(before, after, inbound, cluster)...) {
 				if clusters[n] == nil {
 					order = append(order, n)
 				}

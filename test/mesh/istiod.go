@@ -73,6 +73,9 @@ func (c *Cluster) WaitForIstiod(t testing.TB) {
 	})
 }
 
+// IstiodPID returns the process ID of istiod.
+func (c *Cluster) IstiodPID() int { return c.istiod.PID() }
+
 // Debug returns a page of istiod below /debug, such as configz or syncz.
 func (c *Cluster) Debug(t testing.TB, page string) string {
 	t.Helper()

@@ -207,6 +207,9 @@ func (p *Pod) Admin(t testing.TB, page string) string {
 	return body
 }
 
+// AgentPID returns the process ID of the pod's pilot-agent, whose child is Envoy.
+func (p *Pod) AgentPID() int { return p.agent.PID() }
+
 // Logs returns the log of the pod's proxy, with the access log.
 func (p *Pod) Logs() string { return p.agent.Logs() }
 

@@ -245,8 +245,8 @@ spec:
   - from:
     - source:
         principals:
+        - cluster.local/ns/shop/sa/everywhere
         - depots.example/ns/shop/sa/everywhere
-        - shops.example/ns/shop/sa/everywhere
     to:
     - operation:
         methods:

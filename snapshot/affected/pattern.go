@@ -1,0 +1,32 @@
+package affected
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// inboundsWithChangedPatterns lists the inbounds whose patterns of trust domains differ because a cluster
+// has changed. That cluster may have nothing to do with them: a pattern excludes each one that it matches.
+func inboundsWithChangedPatterns(old, next *state.Set, changes []state.Change) (inbounds []intent.Path) {
+	mayMatch := func(cluster *intent.Object) bool {
+		if cluster == nil || cluster.Kind() != intent.KindCluster {
+			return false
+		}
+		domain := cluster.Spec.(*intent.ClusterSpec).TrustDomain
+		return old.MayMatchPattern(domain) || next.MayMatchPattern(domain)
+	}
+	if !slices.ContainsFunc(changes, func(c state.Change) bool { return mayMatch(c.Old) || mayMatch(c.New) }) {
+		return nil
+	}
+	for client := range next.ClientsPlacedByLabel() {
+		was := old.Get(client.Path) // The inbound of a new client is affected anyway.
+		if was != nil && !reflect.DeepEqual(plan.ClientDomains(old, was).Patterns, plan.ClientDomains(next, client).Patterns) {
+			inbounds = append(inbounds, client.Path.Inbound())
+		}
+	}
+	return inbounds
+}

@@ -1,0 +1,46 @@
+# A pattern admits and denies the tills of the shops. It also matches the data center, whose own tills
+# have a rule of their own. The kiosks have no service account, so their trust domains are listed.
+anchor: /v2/cluster-providers/edge/clusters/dc
+spec:
+  network: dc
+  trustDomain: dc.shops.example
+  gateways: [{name: eastwestgateway, role: eastwest, addresses: [192.0.2.10]}]
+---
+anchor: /v2/cluster-providers/edge/clusters/a
+metadata: {labels: {tier: shop}}
+spec: {trustDomain: a.shops.example}
+---
+anchor: /v2/cluster-providers/edge/clusters/b
+metadata: {labels: {tier: shop}}
+spec: {trustDomain: b.shops.example}
+---
+anchor: /v2/cluster-providers/edge/clusters/c
+metadata: {labels: {tier: shop}}
+spec: {trustDomain: c.shops.example}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+spec:
+  namespace: shop
+  placements:
+    - app: catalog
+      clusters: [{clusterProvider: edge, cluster: dc}]
+    - app: till
+      selector: {matchLabels: {tier: shop}}
+      clusters: [{clusterProvider: edge, cluster: dc}]
+    - app: kiosk
+      selector: {matchLabels: {tier: shop}}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main
+spec: {}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog
+spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/till
+spec: {app: till, appLabel: app=till, serviceAccount: till, namespaces: [], cidrs: []}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/till/access-points/never
+spec: {action: DENY, url: [/admin], access: ["*"]}
+---
+anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/catalog/clients/kiosk
+spec: {app: kiosk, appLabel: app=kiosk, namespaces: [kiosks], cidrs: []}

@@ -1,0 +1,64 @@
+package traffic
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// A principalPattern admits a client from the trust domains with one suffix.
+type principalPattern struct {
+	principals string // one for each of its namespaces
+	excluded   []string
+}
+
+// patternNotes says how the patterns change by which an inbound admits its clients on a cluster. They
+// match more than the declared calls.
+func patternNotes(before, after *survey, inbound *intent.Object, cluster intent.Path) (out []note) {
+	was, is := principalPatterns(before.set, inbound.Path, cluster), principalPatterns(after.set, inbound.Path, cluster)
+	for _, p := range is {
+		if !slices.ContainsFunc(was, func(o principalPattern) bool {
+			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)
+		}) {
+			out = append(out, note{after.set.Host(inbound), "admits " + p.principals + describeExclusions(p.excluded) + ", also from unregistered clusters: exactPrincipals turns the pattern off"})
+		}
+	}
+	for _, p := range was {
+		if !slices.ContainsFunc(is, func(o principalPattern) bool { return o.principals == p.principals }) {
+			out = append(out, note{after.set.Host(inbound), "no longer has the pattern " + p.principals})
+		}
+	}
+	return out
+}
+
+func principalPatterns(set *state.Set, inbound, cluster intent.Path) (out []principalPattern) {
+	if o := set.Get(inbound); o == nil || !set.RestrictsCallers(o) {
+		return nil
+	}
+	for o := range set.List(intent.KindClient, inbound) {
+		client := plan.NewClient(set, o)
+		for _, pattern := range client.DomainsAt(set, cluster).Patterns {
+			var principals []string
+			for _, namespace := range client.Namespaces {
+				principals = append(principals, plan.Identity{TrustDomain: "*" + pattern.Suffix, Namespace: namespace, ServiceAccount: client.ServiceAccount}.String())
+			}
+			out = append(out, principalPattern{strings.Join(principals, " and "), pattern.Excluded})
+		}
+	}
+	return out
+}
+
+func describeExclusions(domains []string) string {
+	const most = 3
+	switch {
+	case len(domains) == 0:
+		return ""
+	case len(domains) > most:
+		return fmt.Sprintf(" except from %s and %d more", strings.Join(domains[:most], ", "), len(domains)-most)
+	}
+	return " except from " + strings.Join(domains, ", ")
+}

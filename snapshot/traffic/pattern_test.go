@@ -1,0 +1,50 @@
+package traffic
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestPatternNotes follows a central service of a chain: the notes about its pattern, and whether its
+// policies admit the client of the first shop.
+func TestPatternNotes(t *testing.T) {
+	chain := fleettest.Chain{Shops: 2, HasTrustDomains: true}
+	m, path, center := fleettest.Shops(t, chain), fleettest.ChainInbound("central-0"), fleettest.DataCenterPath(0)
+	exact := fleettest.ChainInboundSpec("central-0")
+	exact.ExactPrincipals = true
+	const pattern, unregistered = "*.shops.example/ns/shop/sa/local-0", ", also from unregistered clusters: exactPrincipals turns the pattern off"
+	for _, step := range []struct {
+		write      string
+		op         intent.Op
+		want       []string
+		isAdmitted bool
+	}{
+		{"the third shop", chain.ShopOp(t, 2), []string{"admits " + pattern + unregistered}, true},
+		{"the fourth shop", chain.ShopOp(t, 3), nil, true},
+		{
+			"quarantine", fleettest.PutOp(t, fleettest.ShopPath(0), &intent.ClusterSpec{TrustDomain: "shop-0.shops.example"}),
+			[]string{"admits " + pattern + " except from shop-0.shops.example" + unregistered},
+			false,
+		},
+		{"a deleted record", fleettest.RemoveOp(fleettest.ShopPath(0)), []string{"admits " + pattern + unregistered}, true},
+		{"exactPrincipals", fleettest.PutOp(t, path, exact), []string{"no longer has the pattern " + pattern}, false},
+	} {
+		old, next, _ := m.MustChange(t, step.op)
+		after := newSurvey(next, nil)
+		var got []string
+		for _, n := range patternNotes(newSurvey(old, nil), after, next.Get(path), center) {
+			got = append(got, n.predicate)
+		}
+		if diff := cmp.Diff(step.want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.write, diff)
+		}
+		e := evaluation{id: identity{"shop-0.shops.example", "shop", "local-0"}, cluster: clusterSpec(next, center), port: 8080, isHTTP: true}
+		if v := e.judge(after.policiesOf(after.podsOf(next.Get(path), center))); allowsAny(&v.Access) != step.isAdmitted {
+			t.Errorf("after %s the first shop has the access %+v, want any: %t", step.write, v.Access, step.isAdmitted)
+		}
+	}
+}

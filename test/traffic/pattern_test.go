@@ -1,0 +1,99 @@
+package traffic
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// A chain is a data center with a catalog, and three shops whose tills call it. Each has its own trust
+// domain. Only the data center and shop-0 run.
+type chain struct {
+	*mesh.Mesh
+	center, shop  *mesh.Cluster
+	catalog, till *mesh.Pod
+}
+
+const chainCatalogURL = "http://catalog.${NS}.mesh.internal:8080/"
+
+// startChain starts a chain with further placements and intents.
+func startChain(t *testing.T, placements, intents string) *chain {
+	t.Helper()
+	c := &chain{Mesh: mesh.New(t)}
+	c.center = c.AddCluster(t, mesh.ClusterConfig{Name: "dc", TrustDomain: "dc.example"})
+	c.shop = c.AddCluster(t, mesh.ClusterConfig{Name: "shop-0", TrustDomain: "shop-0.shops.example"})
+	c.center.Service(t, "catalog")
+	c.catalog, c.till = c.center.Pod(t, mesh.PodConfig{App: "catalog"}), c.shop.Pod(t, mesh.PodConfig{App: "till"})
+	group := intentDoc(prodPath, `namespace: "${NS}", serviceAccounts: {catalog: catalog, printer: printer}, placements: [`+placements+`
+  {app: catalog, clusters: [{clusterProvider: edge, cluster: dc}]}, {app: till, selector: {matchLabels: {tier: shop}}}]`)
+	c.Apply(t, c.runningShopDoc("shop")+chainShopDoc(1)+chainShopDoc(2)+group+intentDoc(webPath, "")+
+		inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+clientDoc("catalog", "till")+intents)
+	c.till.Expect(t, http.StatusOK, "GET", mesh.Expand(t, chainCatalogURL))
+	return c
+}
+
+// runningShopDoc returns the record of shop-0 with a value of the label tier.
+func (c *chain) runningShopDoc(tier string) string {
+	return "\n---\n" + strings.Replace(c.shop.Record(), "name: shop-0 }", "name: shop-0, labels: {tier: "+tier+"} }", 1)
+}
+
+func chainShopDoc(n int) string {
+	return fmt.Sprintf("\n---\nanchor: /v2/cluster-providers/edge/clusters/shop-%d\nmetadata: {labels: {tier: shop}}\nspec: {trustDomain: shop-%[1]d.shops.example}\n", n)
+}
+
+// inboundListener returns the listener with the catalog's policies, and the time of its last update.
+func (c *chain) inboundListener(t *testing.T) string {
+	t.Helper()
+	return c.catalog.Admin(t, "config_dump?resource=dynamic_listeners&name_regex=virtualInbound")
+}
+
+// awaitPush applies an outbound intent with a new port, and waits until the catalog's proxy listens
+// there. The proxy has all earlier changes then.
+func (c *chain) awaitPush(t *testing.T, port int) {
+	t.Helper()
+	c.Apply(t, intentDoc(fmt.Sprint(webPath, "/outbound-intents/marker-", port),
+		fmt.Sprintf("app: catalog, externalServiceName: marker-%d.example, port: %[1]d, protocol: TCP", port)))
+	mesh.Await(t, "the catalog's proxy to get a change", func() error {
+		if !strings.Contains(c.catalog.Admin(t, "listeners"), fmt.Sprint(":", port, "\n")) {
+			return errors.New("it has no listener for the new port")
+		}
+		return nil
+	})
+}
+
+// TestPattern checks that the data center admits shops by a pattern of trust domains, and that the
+// objects of a shop work without the name of its own.
+func TestPattern(t *testing.T) {
+	t.Parallel()
+	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.
+	c := startChain(t, "{app: printer, clusters: [{clusterProvider: edge, cluster: shop-0}]},", clientDoc("catalog", "printer")+
+		inboundDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster")+clientDoc("printer", "till"))
+	c.shop.Service(t, "printer")
+	printer := c.shop.Pod(t, mesh.PodConfig{App: "printer"})
+	const getCatalog, getPrinter = "GET " + chainCatalogURL, "GET http://printer.${NS}.mesh.internal:8080/"
+	expectCases(t, []callCase{{c.till, getPrinter, 200}, {printer, getPrinter, 403}, {printer, getCatalog, 200}})
+	dump := c.till.Admin(t, "config_dump?resource=dynamic_active_clusters&name_regex=.*printer.*mesh.internal")
+	if want := mesh.Expand(t, "spiffe://shop-0.shops.example/ns/${NS}/sa/printer"); !strings.Contains(dump, want) {
+		t.Errorf("the till does not check that the printer is %s:\n%s", want, dump)
+	}
+
+	before := c.inboundListener(t)
+	if !strings.Contains(before, `shops\\.example/ns/`) || strings.Contains(before, "shop-1") {
+		t.Fatalf("the catalog's listener has no pattern, or names a shop:\n%s", before)
+	}
+	c.Apply(t, chainShopDoc(3))
+	c.awaitPush(t, 7001)
+	if after := c.inboundListener(t); after != before {
+		t.Errorf("a new shop has changed the catalog's listener, which ends its connections:\n%s", after)
+	}
+
+	c.Apply(t, c.runningShopDoc("quarantine"))
+	expectCases(t, []callCase{{c.till, getCatalog, 403}, {printer, getCatalog, 200}})
+	if after := c.inboundListener(t); !strings.Contains(after, `shops\\.example/ns/`) {
+		t.Errorf("the shop is not refused by an exclusion from the pattern:\n%s", after)
+	}
+}

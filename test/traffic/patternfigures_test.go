@@ -1,0 +1,138 @@
+//go:build manual
+
+package traffic
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestPatternFigures measures the cost of a chain's shops to a data center with ten services, for
+// docs/benchmarks.md: first with a pattern, and then with exactPrincipals on one service.
+func TestPatternFigures(t *testing.T) {
+	placements, intents := "", ""
+	for i := range 9 {
+		app := fmt.Sprint("central-", i)
+		placements += "{app: " + app + ", clusters: [{clusterProvider: edge, cluster: dc}]},"
+		intents += inboundDoc(app, app, "port: 8080, protocol: HTTP") + clientDoc(app, "till")
+	}
+	c, shops, port := startChain(t, placements, intents), 3, 7000
+	istiod := c.center.IstiodPID()
+
+	// istiodCost returns istiod's CPU time in the seconds after a write, whose push is delayed and batched.
+	istiodCost := func(documents string) time.Duration {
+		start := cpuTime(t, istiod)
+		if documents != "" {
+			c.Apply(t, documents)
+		}
+		time.Sleep(3 * time.Second)
+		return cpuTime(t, istiod) - start
+	}
+	measure := func(policy string, calls int) time.Duration {
+		port++
+		c.awaitPush(t, port)
+		perCall, control := c.cpuPerCall(t, calls)
+		idle, listener := istiodCost(""), c.inboundListener(t)
+		newShop := istiodCost(chainShopDoc(shops))
+		t.Logf("%5d shops, %s: the catalog's proxy takes %v a call, and the till's %v; istiod has %s, and takes %v for a new shop and %v idle; the listener changes: %t",
+			shops, policy, perCall, control, residentMemory(t, istiod), newShop, idle, c.inboundListener(t) != listener)
+		shops++
+		return perCall
+	}
+	first, last := measure("pattern", 2000), time.Duration(0)
+	for _, size := range []int{100, 1000, 10000} {
+		for shops < size {
+			var documents strings.Builder
+			for end := min(size, shops+1000); shops < end; shops++ {
+				documents.WriteString(chainShopDoc(shops))
+			}
+			c.Apply(t, documents.String())
+		}
+		last = measure("pattern", 2000)
+	}
+	if ratio := float64(last) / float64(first); ratio > 1.2 {
+		t.Errorf("a call costs %.2f times as much with 10,000 shops as with 3, want at most 1.2", ratio)
+	}
+	c.Apply(t, inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP, exactPrincipals: true"))
+	measure("list", 200)
+}
+
+// cpuPerCall returns the CPU time of the catalog's and the till's Envoy for a call over an open connection,
+// each as the median of five rounds. The till's does not depend on the fleet, and shows the machine's noise.
+func (c *chain) cpuPerCall(t *testing.T, calls int) (catalog, till time.Duration) {
+	t.Helper()
+	client := c.till.Client()
+	client.Transport.(*http.Transport).DisableKeepAlives = false
+	defer client.CloseIdleConnections()
+	pids, rounds := [2]int{envoyPID(t, c.catalog), envoyPID(t, c.till)}, [2][]time.Duration{}
+	for range 5 {
+		start := [2]time.Duration{cpuTime(t, pids[0]), cpuTime(t, pids[1])}
+		for range calls {
+			if got := mesh.Call(client, "GET", mesh.Expand(t, chainCatalogURL)); got.Status != http.StatusOK {
+				t.Fatalf("a call got %v", got)
+			}
+		}
+		for i, pid := range pids {
+			rounds[i] = append(rounds[i], (cpuTime(t, pid)-start[i])/time.Duration(calls))
+		}
+	}
+	slices.Sort(rounds[0])
+	slices.Sort(rounds[1])
+	return rounds[0][2], rounds[1][2]
+}
+
+// envoyPID returns the only child of a pod's pilot-agent.
+func envoyPID(t *testing.T, p *mesh.Pod) int {
+	t.Helper()
+	children := firstNumbers(t, fmt.Sprintf("/proc/%d/task/*/children", p.AgentPID()))
+	if len(children) != 1 {
+		t.Fatalf("the agent of %s has the children %v, want one", p.Name, children)
+	}
+	return children[0]
+}
+
+// cpuTime returns the time for which the threads of a process have run.
+func cpuTime(t *testing.T, pid int) (sum time.Duration) {
+	t.Helper()
+	for _, nanoseconds := range firstNumbers(t, fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) {
+		sum += time.Duration(nanoseconds)
+	}
+	return sum
+}
+
+// firstNumbers returns the number at the start of each file that matches a pattern and has one.
+func firstNumbers(t *testing.T, pattern string) (numbers []int) {
+	t.Helper()
+	files, err := filepath.Glob(pattern)
+	if len(files) == 0 {
+		t.Fatalf("no file matches %s: %v", pattern, err)
+	}
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // Its thread may have ended.
+		word, _, _ := strings.Cut(string(text), " ")
+		if n, err := strconv.Atoi(word); err == nil {
+			numbers = append(numbers, n)
+		}
+	}
+	return numbers
+}
+
+func residentMemory(t *testing.T, pid int) string {
+	t.Helper()
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(status), "VmRSS:")
+	value, _, _ := strings.Cut(rest, "\n")
+	return strings.TrimSpace(value)
+}
