@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -98,30 +99,56 @@ func (s *Set) domainsOf(choice intent.ClusterChoice, clusters []intent.Path, all
 
 // describeDomains returns the trust domains of some clusters. A pattern replaces one label, the first.
 func (s *Set) describeDomains(clusters []*intent.Object, allowsPatterns bool) (out CallerDomains) {
-	domains, children := make(map[string]bool, len(clusters)), map[string]int{}
+	children := map[string][]string{} // by their parent's suffix, once for each cluster
 	for _, cluster := range clusters {
-		if domain := trustDomainOf(cluster); !domains[domain] {
-			domains[domain] = true
-			children[parentSuffix(domain)]++
+		domain := trustDomainOf(cluster)
+		parent := parentSuffix(domain)
+		children[parent] = append(children[parent], domain)
+	}
+	admitted := sync.OnceValue(func() map[string]bool {
+		all := make(map[string]bool, len(clusters))
+		for _, cluster := range clusters {
+			all[trustDomainOf(cluster)] = true
 		}
-	}
-	isMatched := func(name string) bool {
-		return slices.ContainsFunc(out.Patterns, func(p DomainPattern) bool { return strings.HasSuffix(name, p.Suffix) })
-	}
-	maps.DeleteFunc(children, func(suffix string, n int) bool { return !allowsPatterns || suffix == "" || n < minPatternDomains })
+		return all
+	})
+	hasPattern := map[string]bool{}
 	widestFirst := func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
-	for _, suffix := range slices.SortedFunc(maps.Keys(children), widestFirst) {
-		if excluded, areFew := exclusions(s.domainsBySuffix()[suffix], domains); areFew && !isMatched(suffix) {
-			out.Patterns = append(out.Patterns, DomainPattern{suffix, excluded})
+	for _, parent := range slices.SortedFunc(maps.Keys(children), widestFirst) {
+		domains, isMatched := children[parent], false
+		for suffix := parent; suffix != "" && !isMatched; suffix = parentSuffix(suffix) {
+			isMatched = hasPattern[suffix]
+		}
+		if !isMatched && allowsPatterns && parent != "" && areEnoughForPattern(domains) {
+			var excluded []string
+			// A chain's usual case, in which all may call, needs no comparison of names.
+			registered := s.domainsBySuffix()[parent]
+			if isMatched = len(registered.ofClusters) == len(domains); !isMatched {
+				excluded, isMatched = exclusions(registered.distinct(), admitted())
+			}
+			if hasPattern[parent] = isMatched; isMatched {
+				out.Patterns = append(out.Patterns, DomainPattern{parent, excluded})
+			}
+		}
+		if !isMatched {
+			out.Listed = append(out.Listed, domains...)
 		}
 	}
-	for domain := range domains {
-		if !isMatched(domain) {
-			out.Listed = append(out.Listed, domain)
-		}
-	}
-	slices.Sort(out.Listed)
+	out.Listed = distinct(out.Listed)
 	return out
+}
+
+// areEnoughForPattern reports whether a list has minPatternDomains different trust domains.
+func areEnoughForPattern(domains []string) bool {
+	var seen []string
+	for _, domain := range domains {
+		if !slices.Contains(seen, domain) {
+			if seen = append(seen, domain); len(seen) == minPatternDomains {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // exclusions returns the registered trust domains that are not admitted, if they are less than a third.
@@ -135,8 +162,12 @@ func exclusions(registered []string, admitted map[string]bool) (excluded []strin
 			excluded = append(excluded, domain)
 		}
 	}
-	slices.Sort(excluded)
 	return excluded, 3*len(excluded) < len(registered)
+}
+
+// distinct returns a sorted copy of some trust domains without repetitions.
+func distinct(domains []string) []string {
+	return slices.Clone(slices.Compact(slices.Sorted(slices.Values(domains))))
 }
 
 // parentSuffix returns a trust domain without its first label, such as .shops.example. It returns ""
@@ -149,33 +180,43 @@ func parentSuffix(domain string) string {
 	return domain[strings.IndexByte(domain, '.'):]
 }
 
-// domainsBySuffix returns the trust domains of all clusters, each once under each suffix that a pattern may have.
-func (s *Set) domainsBySuffix() map[string][]string {
+// registeredDomains are the trust domains with one suffix.
+type registeredDomains struct {
+	ofClusters []string        // once for each cluster
+	distinct   func() []string // each once, in order
+}
+
+// domainsBySuffix returns the trust domains of all clusters, under each suffix that a pattern may have.
+func (s *Set) domainsBySuffix() map[string]*registeredDomains {
 	type key struct{}
 	// No choice has all clusters. The summaries of the empty one are dropped when any cluster changes, too.
-	return SummarizeClusters(s, intent.ClusterChoice{}, key{}, func([]*intent.Object) map[string][]string {
-		bySuffix, isKnown := map[string][]string{}, make(map[string]bool, s.Len(intent.KindCluster))
+	return SummarizeClusters(s, intent.ClusterChoice{}, key{}, func([]*intent.Object) map[string]*registeredDomains {
+		bySuffix := map[string]*registeredDomains{}
 		for cluster := range s.List(intent.KindCluster, "") {
-			if domain := trustDomainOf(cluster); !isKnown[domain] {
-				isKnown[domain] = true
-				for suffix := parentSuffix(domain); suffix != ""; suffix = parentSuffix(suffix) {
-					bySuffix[suffix] = append(bySuffix[suffix], domain)
+			domain := trustDomainOf(cluster)
+			for suffix := parentSuffix(domain); suffix != ""; suffix = parentSuffix(suffix) {
+				r := bySuffix[suffix]
+				if r == nil {
+					r = &registeredDomains{}
+					r.distinct, bySuffix[suffix] = sync.OnceValue(func() []string { return distinct(r.ofClusters) }), r
 				}
+				r.ofClusters = append(r.ofClusters, domain)
 			}
 		}
 		return bySuffix
 	})
 }
 
-// HasTrustDomain reports whether a cluster has a trust domain that a pattern could match.
+// HasTrustDomain reports whether a cluster has a trust domain. It is false for one that no pattern can match.
 func (s *Set) HasTrustDomain(domain string) bool {
-	return slices.Contains(s.domainsBySuffix()[parentSuffix(domain)], domain)
+	r := s.domainsBySuffix()[parentSuffix(domain)]
+	return r != nil && slices.Contains(r.ofClusters, domain)
 }
 
 // MayMatchPattern reports whether a [DomainPattern] of the Set may match a trust domain.
 func (s *Set) MayMatchPattern(domain string) bool {
 	for suffix := parentSuffix(domain); suffix != ""; suffix = parentSuffix(suffix) {
-		if len(s.domainsBySuffix()[suffix]) >= minPatternDomains {
+		if r := s.domainsBySuffix()[suffix]; r != nil && areEnoughForPattern(r.ofClusters) {
 			return true
 		}
 	}
