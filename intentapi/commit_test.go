@@ -104,8 +104,8 @@ func TestWarningsAboutMissingObjects(t *testing.T) {
 	s.fleet()
 	r := s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1"}}`)
 	diff(t, "a lost gateway", any([]any{
-		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 no longer has an address of its east-west gateway: the last known one is kept",
-		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-1: this cluster no longer has an east-west gateway: the last known one is kept",
+		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-2: cluster acme/edge-1 has no east-west gateway address, so its instances can't be reached from here: add one to its gateways",
+		"inbound intent shop/store/v1/production/traffic/basket on acme/edge-1: this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways",
 	}), r.warnings(t))
 
 	var ops []string
@@ -222,7 +222,7 @@ func TestDeletionWarnings(t *testing.T) {
 	s.fleet()
 	r := s.must(204, "DELETE", accessPath, "")
 	diff(t, "warnings", []string{
-		`299 - "client web: it has no ALLOW access point, so it may call nothing: declare one, with * for url and access if it may call everything"`,
+		`299 - "client web: it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"`,
 	}, r.header.Values("Warning"))
 	r = s.must(204, "DELETE", inboundPath+"?cascade=true", "")
 	diff(t, "warnings", []string{

@@ -42,10 +42,9 @@ func TestExportAccess(t *testing.T) {
 		t.Errorf("the group was created at %v", created)
 	}
 	for state, want := range map[string]any{
-		`{"createdAt":"soon"}`:                              problemJSON(400, shapeDetail, "/operations/0/state", "has a time or an address that can't be read"),
-		`{"created":"soon"}`:                                problemJSON(400, shapeDetail, "/operations/0/state/created", "is not a known field"),
-		`{"restrictions":["clients"]}`:                      problemJSON(422, "the transaction has invalid objects", "/operations/0/state/restrictions/0", `"clients" is not a restriction that a deployment intent group can have`),
-		`{"lastGateways":[{"name":"a","role":"eastwest"}]}`: problemJSON(422, "the transaction has invalid objects", "/operations/0/state/lastGateways", "only a cluster has gateways"),
+		`{"createdAt":"soon"}`: problemJSON(400, shapeDetail, "/operations/0/state", "has a time or an address that can't be read"),
+		`{"created":"soon"}`:   problemJSON(400, shapeDetail, "/operations/0/state/created", "is not a known field"),
+		`{"virtualAddresses":{"v4":"10.0.0.1","v6":"fd00::1"}}`: problemJSON(422, "the transaction has invalid objects", "/operations/0/state/virtualAddresses", "must be the IPv4 and the IPv6 address of an inbound or outbound intent"),
 	} {
 		diff(t, state, want, root.do("POST", "/v2/transactions", tx(op("PUT", bankGroups+"/older", body, `,"state":`, state))).problem(t))
 	}

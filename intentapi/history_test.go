@@ -67,10 +67,10 @@ func TestAudit(t *testing.T) {
 	s.as("bob", intent.Op{Method: intent.Delete, Path: clientPath}, intent.Op{Method: intent.Delete, Path: inboundPath})
 	for query, want := range map[string]string{
 		"?limit=1":                      "deleted basket",
-		"?by=ann":                       "deleted read",
+		"?by=ann":                       "replaced web, deleted read",
 		"?by=":                          "created read, created web, created basket, created traffic, created production, created edge-2, created edge-1",
 		"?by=eve":                       "",
-		"?sinceRevision=7":              "deleted basket, deleted web, deleted read",
+		"?sinceRevision=7":              "deleted basket, deleted web, replaced web, deleted read",
 		"?sinceRevision=9":              "",
 		"?path=" + clustersPath:         "created edge-2, created edge-1",
 		"?path=" + edge1:                "created edge-1",
@@ -100,7 +100,7 @@ func TestAuditNamesCallers(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	s.withToken(issuer.Token("editor")).must(204, "DELETE", accessPath, "")
 	query := "/v2/audit?by=" + url.QueryEscape(issuer.URL+"#editor")
-	for caller, want := range map[string]int{"admin": 1, "viewer": 1, "viewer-elsewhere": 0} {
+	for caller, want := range map[string]int{"admin": 2, "viewer": 2, "viewer-elsewhere": 0} { // the client becomes listed, too
 		edits := s.withToken(issuer.Token(caller)).must(200, "GET", query, "").decoded(t).([]any)
 		diff(t, "edits that "+caller+" sees", want, len(edits))
 	}

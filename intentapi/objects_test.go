@@ -163,12 +163,12 @@ func TestOutbound(t *testing.T) {
 	s.must(409, "POST", outboundsPath, body("pay-again", 80, `{}`)) // the same pods with other credentials
 	s.must(422, "POST", outboundsPath, strings.Replace(body("bad", 81, `{}`), `"HTTP"`, `"HTTPS"`, 1))
 
-	// Without the gateway, the objects that lead to it stay, and the status says so.
+	// Without the gateway, only an entry without endpoints stays, and the status says so.
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
 	kinds, on = s.kinds(outboundsPath + "/pay")
-	diff(t, "kinds without the gateway", all, kinds)
+	diff(t, "kinds without the gateway", []string{"ServiceEntry"}, kinds)
 	diff(t, "state without the gateway", "Incomplete", on["state"])
-	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "no longer has an egress gateway") {
+	if problems := on["problems"].([]any); len(problems) != 1 || !strings.Contains(problems[0].(map[string]any)["message"].(string), "has no egress gateway") {
 		t.Errorf("problems: %v", problems)
 	}
 	s.must(204, "DELETE", tgPath+"?cascade=true", "")

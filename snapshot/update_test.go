@@ -227,7 +227,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 		want bool
 	}{
 		{[]intent.Op{fleettest.PutOp(t, other+"/clients/c", fleettest.ClientSpec())}, true},
-		{[]intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(2)), fleettest.PutOp(t, fleettest.ClusterPath(2), lost)}, false}, // a new cluster has no last known gateways
+		{[]intent.Op{fleettest.RemoveOp(fleettest.ClusterPath(2)), fleettest.PutOp(t, fleettest.ClusterPath(2), lost)}, false},
 		{[]intent.Op{fleettest.PutOp(t, fleettest.ClusterPath(2), fleettest.ClusterSpec(2))}, true},
 		{[]intent.Op{fleettest.RemoveOp(other + "/clients/c")}, false},
 	} {

@@ -54,7 +54,7 @@ func TestCallPlan(t *testing.T) {
 			i.RootNamespace = spec.Istio.RootNamespace
 		}
 		p.istiods[cluster.Path] = istiod.Launch(t, i)
-		for _, g := range slices.Concat(spec.Gateways, cluster.LastGateways) {
+		for _, g := range spec.Gateways {
 			for _, address := range g.Addresses {
 				p.gateways[address] = cluster.Path.ClusterName()
 			}

@@ -14,8 +14,15 @@ type ClientSpec struct {
 	Namespaces     []string  `json:"namespaces" max:"64"` // required, but may be empty
 	CIDRs          []string  `json:"cidrs"`               // required, but may be empty
 	ServiceAccount string    `json:"serviceAccount,omitempty"`
-	Group          *GroupRef `json:"group,omitempty"` // of the app, if it is another group than the inbound's
+	Access         string    `json:"access,omitempty"` // all or listed; the default depends on its access points
+	Group          *GroupRef `json:"group,omitempty"`  // of the app, if it is another group than the inbound's
 }
+
+// The values of ClientSpec.Access. DENY access points apply with both.
+const (
+	AccessAll    = "all"    // the client may make every call
+	AccessListed = "listed" // it may make only the calls of its ALLOW access points
+)
 
 // GroupRef names a deployment intent group.
 type GroupRef struct {
@@ -57,6 +64,7 @@ func (c *ClientSpec) validate(v *field.Violations) {
 	if c.ServiceAccount != "" {
 		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))
 	}
+	v.In("access").OneOf(c.Access, "", AccessAll, AccessListed)
 	if g := c.Group; g != nil {
 		at := v.In("group")
 		at.In("project").Check(field.CheckName(g.Project))

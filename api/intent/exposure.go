@@ -14,6 +14,7 @@ type External struct {
 	ExternalCerts *Certificates `json:"externalCerts,omitempty"`
 	PathPrefix    string        `json:"pathPrefix,omitempty" max:"256"` // whole segments; the default is every path
 	HTTPSRedirect bool          `json:"httpsRedirect,omitempty"`
+	ClientsOnly   bool          `json:"clientsOnly,omitempty"` // only clients with CIDRs may call, even if there is none
 }
 
 // IngressPort tells at which port of an ingress gateway a service is reached,
@@ -136,7 +137,7 @@ func (s *InboundSpec) RedirectsToHTTPS() bool {
 
 // NeedsOutsideToken reports whether callers outside the mesh need a token by default.
 func (s *InboundSpec) NeedsOutsideToken() bool {
-	return s.ExternalSupport && len(s.JWT) > 0 && s.Authorization != AuthorizeOpen
+	return s.ExternalSupport && len(s.JWT) > 0 && s.EnforcesAccess()
 }
 
 // IsWithinWildcard reports whether wildcard has the form *.example.com and covers host, which is

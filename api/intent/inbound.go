@@ -37,7 +37,7 @@ type InboundSpec struct {
 	Scope           Scope                  `json:"scope,omitempty" service:"shared"`
 	PerClusterNames bool                   `json:"perClusterNames,omitempty" service:"shared"`
 	TrafficPolicy   *routing.TrafficPolicy `json:"trafficPolicy,omitempty" service:"parts"`
-	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), access-points, open
+	Authorization   string                 `json:"authorization,omitempty"`   // clients (default), access-points, audit, open
 	ExactPrincipals bool                   `json:"exactPrincipals,omitempty"` // policies list each trust domain, and use no pattern
 	JWT             []JWTRule              `json:"jwt,omitempty" max:"32"`
 
@@ -146,7 +146,7 @@ func (s *InboundSpec) validate(v *field.Violations) {
 	}
 	s.validateExternalName(v.In("externalName"))
 	v.In("serviceMesh").OneOf(s.ServiceMesh, "istio", "none")
-	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAccessPoints, AuthorizeOpen)
+	v.In("authorization").OneOf(s.Authorization, "", AuthorizeClients, AuthorizeAccessPoints, AuthorizeAudit, AuthorizeOpen)
 	if m := s.Management; m != nil {
 		v.In("management").In("sidecarProxy").OneOf(m.SidecarProxy, "", "yes", "no")
 		v.In("management").In("tlsType").OneOf(m.TLSType, "", TLSMutual, TLSSimple, TLSNone)
@@ -164,6 +164,9 @@ func (s *InboundSpec) validate(v *field.Violations) {
 	s.validateMesh(v)
 	if len(s.JWT) > 0 && !s.IsHTTP() {
 		v.In("jwt").Add("needs an HTTP port: only HTTP requests carry a token")
+	}
+	if len(s.JWT) > 0 && s.IsAudited() {
+		v.In("jwt").Add("can't be audited, because proxies refuse an invalid token even in a dry run: add it when you set authorization to clients")
 	}
 }
 
@@ -305,10 +308,18 @@ func SplitLabel(s string) (key, value string) {
 	return key, value
 }
 
-// The values of InboundSpec.Authorization. A deletion never lets in more
-// callers than before, whatever the value: a restriction stays after its last object is deleted.
+// EnforcesAccess reports whether the clients and access points of the inbound can refuse a call.
+func (s *InboundSpec) EnforcesAccess() bool {
+	return s.Authorization != AuthorizeOpen && !s.IsAudited()
+}
+
+// IsAudited reports whether proxies only log the calls that they would refuse.
+func (s *InboundSpec) IsAudited() bool { return s.Authorization == AuthorizeAudit }
+
+// The values of InboundSpec.Authorization.
 const (
-	AuthorizeClients      = "clients"       // once a client is declared, only declared clients may call, each within its access points if it has any
+	AuthorizeClients      = "clients"       // only declared clients may call, each as its access says
 	AuthorizeAccessPoints = "access-points" // once an access point is declared, only declared clients may call, each within its access points
+	AuthorizeAudit        = "audit"         // everybody may call, even without TLS, and proxies log the calls that clients would refuse
 	AuthorizeOpen         = "open"          // everybody may call
 )

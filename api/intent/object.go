@@ -23,11 +23,6 @@ type Object struct {
 	Path     Path     `json:"-"`
 	Metadata Metadata `json:"metadata"`
 	Spec     Spec     `json:"spec"`
-
-	// LastGateways are the last reachable gateways of each role for which a
-	// cluster's record has none now. The generated configuration keeps using them,
-	// so that an incomplete record does not interrupt calls.
-	LastGateways []Gateway `json:"-"`
 }
 
 // Kind returns the kind of the object.

@@ -87,6 +87,7 @@ var nothingRefused = map[string]string{
 	"DeploymentIntentGroup /spec/sidecarScope":                                   "a boolean",
 	"DeploymentIntentGroup /spec/gatewayApi":                                     "a boolean",
 	"InboundIntent /spec/exactPrincipals":                                        "a boolean",
+	"InboundIntent /spec/external/clientsOnly":                                   "a boolean",
 	"InboundIntent /spec/headless":                                               "a boolean",
 	"InboundIntent /spec/jwt/*/forwardOriginalToken":                             "a boolean",
 	"InboundIntent /spec/trafficPolicy/loadBalancing/consistentHash/useSourceIp": "a boolean",

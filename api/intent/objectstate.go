@@ -2,7 +2,6 @@ package intent
 
 import (
 	"net/netip"
-	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -21,13 +20,6 @@ type ObjectState struct {
 	// it others if they are in use. They may be outside the ranges of its settings, which hold for
 	// new addresses.
 	VirtualAddresses *VIP `json:"virtualAddresses,omitempty"`
-
-	// Restrictions are those that deleted objects have left, by the collections below the
-	// object that these were in. See internal/state/restrictions.go.
-	Restrictions []Path `json:"restrictions,omitempty"`
-
-	// LastGateways are those of [Object.LastGateways].
-	LastGateways []Gateway `json:"lastGateways,omitempty"`
 }
 
 // Validate returns an [Error] with all violations in the state of an object at a path,
@@ -42,28 +34,5 @@ func (s *ObjectState) Validate(p Path) error {
 			at.Check(checkIstiodRanges(netip.PrefixFrom(address, address.BitLen())))
 		}
 	}
-	for i, name := range s.Restrictions {
-		app, isPlacement := strings.CutPrefix(string(name), "placements/")
-		isLegal := false
-		switch p.Kind() {
-		case KindInbound:
-			isLegal = name == "clients" || name == "cidrs" || name == "access-points"
-		case KindClient:
-			isLegal = name == "access-points"
-		case KindGroup:
-			isLegal = isPlacement && field.CheckName(app) == ""
-		}
-		if !isLegal {
-			v.In("restrictions").At(i).Add("%q is not a restriction that a %s can have", field.Clip(string(name)), p.Kind().Noun())
-		}
-	}
-	if len(s.LastGateways) > 0 && p.Kind() != KindCluster {
-		v.In("lastGateways").Add("only a cluster has gateways")
-	}
-	if err := ErrorOf(Invalid, &v, "the state of the object is invalid"); err != nil || len(s.LastGateways) == 0 {
-		return err
-	}
-	record := Object{Path: p, Metadata: Metadata{Name: p.Name()}, Spec: &ClusterSpec{Gateways: s.LastGateways}}
-	record.Normalize()
-	return record.Validate()
+	return ErrorOf(Invalid, &v, "the state of the object is invalid")
 }

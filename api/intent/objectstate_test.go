@@ -16,10 +16,6 @@ func TestInvalidState(t *testing.T) {
 		"addresses of a cluster": {cluster, ObjectState{VirtualAddresses: &VIP{netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("::1")}}},
 		"one address":            {inbound, ObjectState{VirtualAddresses: &VIP{V4: netip.MustParseAddr("10.0.0.1")}}},
 		"an address of istiod":   {inbound, ObjectState{VirtualAddresses: &VIP{netip.MustParseAddr("240.240.0.1"), netip.MustParseAddr("fd00::1")}}},
-		"restriction":            {inbound, ObjectState{Restrictions: []Path{"placements/x"}}},
-		"placement":              {inbound.Group(), ObjectState{Restrictions: []Path{"placements/x/y"}}},
-		"gateways":               {inbound, ObjectState{LastGateways: []Gateway{{Name: "a", Role: EastWest}}}},
-		"a gateway":              {cluster, ObjectState{LastGateways: []Gateway{{Name: "a", Role: "north"}}}},
 	} {
 		var refusal *Error
 		if err := c.state.Validate(c.path); !errors.As(err, &refusal) || refusal.Kind != Invalid || len(refusal.Violations) != 1 {

@@ -161,6 +161,8 @@ func (s *InboundSpec) checkSameCallers(other *Object, v *field.Violations) {
 	switch isOpen := s.Authorization == AuthorizeOpen; {
 	case isOpen != (theirs.Authorization == AuthorizeOpen):
 		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are open or none is", other.Path, shared, theirs.Authorization)
+	case s.IsAudited() != theirs.IsAudited():
+		v.In("authorization").Add("%s leads to port %d of the same pods with %q: either both are audited or none is", other.Path, shared, theirs.Authorization)
 	case !isOpen && s.ExternalSupport && theirs.ExternalSupport && (len(s.JWT) == 0) != (len(theirs.JWT) == 0):
 		v.In("jwt").Add("of this intent and %s, which both expose port %d of the same pods, one asks callers outside the mesh for a token and one does not: give both a jwt or none, or expose the service by one of them", other.Path, shared)
 	}

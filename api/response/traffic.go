@@ -72,6 +72,13 @@ type Access struct {
 	Clusters []string     `json:"clusters,omitempty"` // of the service; none: all of them
 	Allow    []Permission `json:"allow"`
 	Deny     []Permission `json:"deny,omitempty"`
+	Audit    *Audit       `json:"audit,omitempty"` // nil unless dry-run policies would refuse some calls
+}
+
+// Audit is the permissions that dry-run policies would give a caller if they were enforced.
+type Audit struct {
+	Allow []Permission `json:"allow"`
+	Deny  []Permission `json:"deny,omitempty"`
 }
 
 // Permission matches calls. An empty field matches all of them.

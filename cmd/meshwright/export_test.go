@@ -50,7 +50,7 @@ func bundleHashes(t *testing.T, c *client.Client) map[string]string {
 }
 
 // writeRandomFleet writes a fleet of 20 clusters to a server, and deletes some of the clients
-// and access points again: these leave restrictions.
+// and access points again: the store writes limits for these.
 func writeRandomFleet(t *testing.T, c *client.Client) {
 	t.Helper()
 	seed := fleettest.FleetSeeds()[0]

@@ -1072,7 +1072,7 @@ components:
             ports can serve. The status names the ports that can't be reached. Two services on one cluster can't have
             the same name and `external.pathPrefix` at the same gateway port, or the same TCP port (409).
 
-            Unless `authorization` is open, callers need a token if there is a `jwt`, and once a client has `cidrs`
+            Unless `authorization` is open or audit, callers need a token if there is a `jwt`, and if a client has `cidrs`
             they must be such a client. Its access points then say which requests need a token.
 
             If the record of a cluster has `dns`, the name is published
@@ -1103,6 +1103,13 @@ components:
                 divide a host in this way if they agree on the other fields of `external`. The longest prefix wins,
                 and the service gets the whole path. The default is every path.
             httpsRedirect: { type: boolean, default: false, description: 'Answer plain HTTP for the host with a 301 to HTTPS. It needs externalCerts.' }
+            clientsOnly:
+              type: boolean
+              default: false
+              description: >-
+                Admit only clients with `cidrs` from outside the mesh, even if there is none. While there is one,
+                that holds without this field. A write that removes the last `cidrs` of an exposed service sets it in the
+                same transaction, unless that transaction also writes the inbound intent.
             externalCerts:
               type: object
               additionalProperties: false
@@ -1163,20 +1170,21 @@ components:
                 HTTP, without data. The default is 1h.
         authorization:
           type: string
-          enum: [clients, access-points, open]
+          enum: [clients, access-points, audit, open]
           default: clients
           description: |
             Who may call the service from inside the mesh.
 
-            With `clients`, everybody may call until a client is declared. Then only declared clients may, and a
-            client with ALLOW access points only the requests that these allow. With `access-points`, everybody may call until an
-            access point is declared. Then only declared clients may, and only as their access points allow. With
-            `open`, everybody may call.
+            With `clients`, only declared clients may call, each as its `access` says. A service without clients
+            refuses every caller inside the mesh.
 
-            A deletion never allows more callers than before. When the last client is deleted, nobody may call until
-            another client is declared or the field is set to `open`. When the last ALLOW access point of a client is
-            deleted, that client may call nothing. These limits end only when the inbound intent itself is deleted,
-            and the response to that has a warning.
+            With `access-points`, EMCO's rule, everybody may call while the service has no access point. Otherwise
+            only declared clients may, and a client without access points may call nothing unless its `access` is `all`.
+
+            With `audit`, the intent refuses no call and does not require mutual TLS. The sidecars of the service log
+            each call that `clients` would refuse. It can't be combined with `jwt`.
+
+            With `open`, everybody may call.
         jwt:
           type: array
           description: >-
@@ -1307,10 +1315,18 @@ components:
               type: array
               items: { type: string }
               description: >-
-                The addresses from which the client calls, directly or through an ingress gateway. Once a client of an
-                exposed service has any, other callers outside the mesh are refused, even after it is deleted. A client
+                The addresses from which the client calls, directly or through an ingress gateway. While a client of an
+                exposed service has any, other callers outside the mesh are refused, see `external.clientsOnly`. A client
                 with only cidrs, whose app is placed on no cluster, runs outside the mesh.
             serviceAccount: { type: string, description: 'The client''s identity. Without it, the client is identified by its namespace.' }
+            access:
+              type: string
+              enum: [all, listed]
+              description: >-
+                With `all`, the client may make every call, and with `listed` only those of its ALLOW access points.
+                DENY access points apply with both. Left out, it is `listed` if the client has an ALLOW access point.
+                A write that deletes the last one, or makes it a DENY, sets `listed` in the same transaction, unless
+                that transaction also writes the client.
             group:
               type: object
               required: [project, compositeApp, version, group]
@@ -1791,14 +1807,6 @@ components:
           properties:
             v4: { type: string }
             v6: { type: string }
-        restrictions:
-          type: array
-          items: { type: string }
-          description: 'The restrictions that deleted objects have left, by the collections that these were in.'
-        lastGateways:
-          type: array
-          items: { $ref: '#/components/schemas/Gateway' }
-          description: 'The last gateways of a cluster, for each role that none has now. Calls still go there.'
     Export:
       type: object
       required: [hostSuffix, documents, withoutKey]
@@ -2238,6 +2246,14 @@ components:
               clusters: { $ref: '#/components/schemas/Strings' }
               allow: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
               deny: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
+              audit:
+                type: object
+                required: [allow]
+                additionalProperties: false
+                description: 'The permissions that dry-run policies, such as those of authorization `audit`, would give if they were enforced. It is absent if they would refuse no call.'
+                properties:
+                  allow: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
+                  deny: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
         routes:
           type: array
           description: 'Where the calls go. The first route that matches a call decides.'

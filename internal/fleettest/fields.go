@@ -230,6 +230,9 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 		s.ExternalSupport, s.ExternalName = true, "secure.example.com"
 		s.External = &intent.External{PathPrefix: "/" + b.unique(), HTTPSRedirect: true, ExternalCerts: &intent.Certificates{CredentialName: "their-secret"}}
 	}},
+	{"clientsOnly", 10, func(b *FleetBuilder, s *intent.InboundSpec) {
+		s.ExternalSupport, s.ExternalName, s.External = true, b.unique()+".example.com", &intent.External{ClientsOnly: true}
+	}},
 	{"no mesh", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ServiceMesh = "none" }},
 	{"no mesh, UDP", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.ServiceMesh, s.Protocol, s.Ports = "none", "UDP", nil }},
 	{"tlsType", 30, func(b *FleetBuilder, s *intent.InboundSpec) {
@@ -238,7 +241,7 @@ var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"sidecarProxy no", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Management = &intent.Management{SidecarProxy: "no"} }},
 	{"headless", 10, func(_ *FleetBuilder, s *intent.InboundSpec) { s.Headless = true }},
 	{"authorization", 40, func(b *FleetBuilder, s *intent.InboundSpec) {
-		s.Authorization = b.one("authorization", "access-points", "clients", "open")
+		s.Authorization = b.one("authorization", "access-points", "clients", "audit", "open")
 	}},
 	{"jwksUri", 15, func(_ *FleetBuilder, s *intent.InboundSpec) {
 		s.JWT = append(s.JWT, intent.JWTRule{Issuer: "https://issuer.example", JWKSURI: "https://issuer.example/keys", Audiences: []string{"shop"}})
@@ -335,6 +338,9 @@ var clientFields = []optionalField[*intent.ClientSpec]{
 	}},
 	{"cidrs", 40, func(b *FleetBuilder, s *intent.ClientSpec) { s.CIDRs = b.some("cidrs", "10.0.0.0/8", "2001:db8::/32") }},
 	{"serviceAccount", 40, func(_ *FleetBuilder, s *intent.ClientSpec) { s.ServiceAccount = "sa" }},
+	{"access", 30, func(b *FleetBuilder, s *intent.ClientSpec) {
+		s.Access = b.one("access", intent.AccessAll, intent.AccessListed)
+	}},
 	{"group", 40, func(b *FleetBuilder, s *intent.ClientSpec) {
 		s.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: GroupPath(b.roll("guest of", b.size.Groups)).Name()}
 	}},

@@ -98,7 +98,7 @@ func (b *FleetBuilder) cluster(i int) {
 		labels["core"] = ""
 	}
 	b.put(ClusterPath(i), spec, labels)
-	switch b.one("then", "stays", "stays", "loses its addresses", "loses its gateways") {
+	switch b.one("then", "stays", "stays", "stays", "stays", "stays", "stays", "loses its addresses", "loses its gateways") {
 	case "loses its addresses":
 		spec = CopySpec(ClusterPath(i), spec)
 		for g := range spec.Gateways {

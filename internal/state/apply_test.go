@@ -315,9 +315,6 @@ func (s *scenario) ask(word, rest string) string {
 				if k == intent.KindInbound {
 					fmt.Fprintf(&b, " %s %s", s.set.Host(o), s.set.VIP(s.set.Host(o)).V4)
 				}
-				for _, g := range o.LastGateways {
-					fmt.Fprintf(&b, " last %s %v", g.Name, g.Addresses)
-				}
 				b.WriteString("\n")
 			}
 		}
@@ -360,6 +357,9 @@ func (s *scenario) ask(word, rest string) string {
 	case "CALLERS":
 		inbound := s.set.Get(lengthen(rest))
 		fmt.Fprintf(&b, "\tonly declared clients: %t\n", s.set.RestrictsCallers(inbound))
+		if s.set.RestrictsAddresses(inbound) {
+			b.WriteString("\tonly their addresses from outside the mesh\n")
+		}
 		for client := range s.set.List(intent.KindClient, inbound.Path) {
 			fmt.Fprintf(&b, "\t%s: limited to its ALLOW access points: %t\n", client.Path.Name(), s.set.RestrictsClient(client))
 		}

@@ -72,9 +72,9 @@ func examples() map[string]Command {
 			Metadata: intent.Metadata{Name: "a", ManagedFields: []intent.FieldManager{{Manager: "ci", Operation: "Apply", Fields: json.RawMessage(`{"f:spec":{}}`)}}},
 		}}}},
 		"state": {Kind: Transact, At: at, Ops: []intent.Op{
-			{Method: intent.Put, Path: cluster.Path, Object: cluster, State: &intent.ObjectState{CreatedAt: at, LastGateways: []intent.Gateway{{Name: "ew", Role: intent.EastWest, Addresses: []string{"192.0.2.2"}}}}},
+			{Method: intent.Put, Path: cluster.Path, Object: cluster, State: &intent.ObjectState{CreatedAt: at}},
 			{Method: intent.Put, Path: resource.Path, Object: resource, State: &intent.ObjectState{
-				Restrictions: []intent.Path{"clients"}, VirtualAddresses: &intent.VIP{V4: netip.MustParseAddr("240.241.0.1"), V6: netip.MustParseAddr("fd6d:6573:6877::1")},
+				VirtualAddresses: &intent.VIP{V4: netip.MustParseAddr("240.241.0.1"), V6: netip.MustParseAddr("fd6d:6573:6877::1")},
 			}},
 		}},
 		"emco": {Kind: Transact, At: at, Ops: []intent.Op{

@@ -12,8 +12,8 @@
 //
 // Besides the objects, a Set has the virtual addresses of global hosts (vip.go), the
 // acknowledgments of clusters (acknowledgment.go), leases (lease.go), the latest changes
-// (history.go), idempotency keys (idempotency.go), and the restrictions that deleted objects
-// leave (restrictions.go). [Set.AsOf] follows the history back to an earlier Set, so any other
+// (history.go), and idempotency keys (idempotency.go). None of them decides who may call a
+// service (access.go). [Set.AsOf] follows the history back to an earlier Set, so any other
 // input of the clusters' configuration must be in [SideEffects], or break the history.
 //
 // A rollout is a change that only some clusters get so far (rollout.go). The objects of a

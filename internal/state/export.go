@@ -8,12 +8,9 @@ import (
 
 // StateOf returns the state of an object.
 func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
-	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, LastGateways: o.LastGateways}
+	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt}
 	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
 		state.VirtualAddresses = &vip
-	}
-	for _, by := range s.restrictionsOf(o.Path) {
-		state.Restrictions = append(state.Restrictions, by[len(o.Path)+1:])
 	}
 	return &state
 }
@@ -41,10 +38,6 @@ func (s *Set) Exported() iter.Seq[*intent.Object] {
 func (tx *txn) restoreState(o *intent.Object, state *intent.ObjectState) {
 	if !state.CreatedAt.IsZero() {
 		o.Metadata.CreatedAt = normalizeTime(state.CreatedAt)
-	}
-	o.LastGateways = state.LastGateways
-	for _, name := range state.Restrictions {
-		tx.addRestriction(o.Path + "/" + name)
 	}
 	if state.VirtualAddresses != nil {
 		tx.wantedVIPs[o.Path] = *state.VirtualAddresses

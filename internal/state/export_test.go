@@ -15,13 +15,7 @@ import (
 // an empty one. Each must then have the same state there.
 func TestObjectsWithStateInAnotherStore(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		// Random commands seldom leave a restriction of deleted objects, so each store begins with one.
-		restricted := putOp(lengthen("G/restricted"), &intent.GroupSpec{Namespace: "x"}, nil)
-		restricted.State = &intent.ObjectState{Restrictions: []intent.Path{"placements/x"}}
-		from := mustApply(rt, seededSet(rt), transaction(restricted))
-		if len(from.StateOf(from.Get(restricted.Path)).Restrictions) == 0 {
-			rt.Fatal("the group has no restriction")
-		}
+		from := seededSet(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
 			from, _, _ = from.Apply(randomCommand(rt))
 		}

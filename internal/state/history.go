@@ -26,9 +26,7 @@ type HistoryEntry struct {
 
 // SideEffects holds the changes of a command that are not objects, so that [Set.AsOf] can undo it.
 type SideEffects struct {
-	ReleasedVIPs        []StoredVIP   `json:"releasedVips,omitempty"`
-	AddedRestrictions   []intent.Path `json:"addedRestrictions,omitempty"`
-	RemovedRestrictions []intent.Path `json:"removedRestrictions,omitempty"`
+	ReleasedVIPs []StoredVIP `json:"releasedVips,omitempty"`
 }
 
 // HistoryGap is the revision of the last change that the history does not have, although
@@ -218,23 +216,17 @@ func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 		for _, v := range e.sideEffects.ReleasedVIPs {
 			tx.vips().Set(v.Host, v.VIP)
 		}
-		for _, p := range e.sideEffects.AddedRestrictions {
-			tx.restrictions().Delete(p)
-		}
-		for _, p := range e.sideEffects.RemovedRestrictions {
-			tx.restrictions().Set(p, struct{}{})
-		}
 	}
 	// The index of an object depends on its group, so groups come back first and go last.
 	paths := slices.Sorted(maps.Keys(objects))
 	for _, p := range paths {
 		if objects[p] != nil {
-			tx.replaceObject(p, tx.next.Get(p), objects[p])
+			tx.replace(p, tx.next.Get(p), objects[p])
 		}
 	}
 	for _, p := range slices.Backward(paths) {
 		if old := tx.next.Get(p); old != nil && objects[p] == nil {
-			tx.replaceObject(p, old, nil)
+			tx.replace(p, old, nil)
 		}
 	}
 	return tx.next, tx.changes()
@@ -259,20 +251,8 @@ func (s *Set) oldestFirst() []*HistoryEntry {
 
 // sideEffects returns the side effects of the command, or nil.
 func (tx *txn) sideEffects() *SideEffects {
-	if len(tx.releasedVIPs)+len(tx.changedRestrictions) == 0 {
+	if len(tx.releasedVIPs) == 0 {
 		return nil
 	}
-	e := SideEffects{ReleasedVIPs: tx.releasedVIPs}
-	for _, p := range slices.Compact(slices.Sorted(slices.Values(tx.changedRestrictions))) {
-		switch was, is := tx.base.isRestricted(p), tx.next.isRestricted(p); {
-		case is && !was:
-			e.AddedRestrictions = append(e.AddedRestrictions, p)
-		case was && !is:
-			e.RemovedRestrictions = append(e.RemovedRestrictions, p)
-		}
-	}
-	if len(e.ReleasedVIPs)+len(e.AddedRestrictions)+len(e.RemovedRestrictions) == 0 {
-		return nil
-	}
-	return &e
+	return &SideEffects{ReleasedVIPs: tx.releasedVIPs}
 }

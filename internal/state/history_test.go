@@ -72,12 +72,12 @@ func TestAsOfProperties(t *testing.T) {
 }
 
 // generated returns as text the inputs of the clusters' configuration: the objects, their
-// index, restrictions, and the addresses of hosts.
+// index, and the addresses of hosts.
 func generated(t testingT, s *Set) string {
 	t.Helper()
 	var b strings.Builder
 	for r := range s.WithoutPendingRestore().Records() {
-		if r.Object == nil && r.Restriction == "" {
+		if r.Object == nil {
 			continue
 		}
 		data, err := json.Marshal(r)

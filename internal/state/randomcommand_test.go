@@ -164,15 +164,7 @@ func randomOp(t *rapid.T) intent.Op {
 // randomState draws a legal state of an object.
 func randomState(t *rapid.T, p intent.Path) *intent.ObjectState {
 	s := &intent.ObjectState{CreatedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "created"), 0)}
-	switch p.Kind() {
-	case intent.KindCluster:
-		s.LastGateways = []intent.Gateway{{Name: "last", Role: intent.EastWest, Addresses: []string{"192.0.2.9"}}}
-	case intent.KindGroup:
-		s.Restrictions = []intent.Path{"placements/x"}
-	case intent.KindClient:
-		s.Restrictions = []intent.Path{"access-points"}
-	case intent.KindInbound:
-		s.Restrictions = []intent.Path{"clients"}
+	if p.Kind() == intent.KindInbound {
 		n := uint32(rapid.IntRange(1, 3).Draw(t, "address"))
 		settings := intent.DefaultSettings()
 		s.VirtualAddresses = &intent.VIP{V4: addrAt(settings.VIPv4, n), V6: addrAt(settings.VIPv6, n)}

@@ -13,7 +13,7 @@ import (
 
 // Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
 // header, the objects with parents before children, virtual addresses,
-// acknowledgments, leases, restrictions, idempotency keys, then the history with
+// acknowledgments, leases, idempotency keys, then the history with
 // the oldest entry first, and its gaps. If a restore is pending, its record follows,
 // and then the records of the backup that have arrived.
 //
@@ -29,7 +29,6 @@ type Record struct {
 	HistoryGap     *HistoryGap            `json:"historyGap,omitempty"`
 	PendingRestore *PendingRestore        `json:"incoming,omitempty"`
 	Lease          *intent.Lease          `json:"lease,omitempty"`
-	Restriction    intent.Path            `json:"restriction,omitempty"`
 }
 
 // Header has the fields of a Set that belong to no object.
@@ -42,11 +41,10 @@ type Header struct {
 	StoreID  string          `json:"storeId,omitempty"`
 }
 
-// StoredObject is an object with the fields that the REST API does not show.
+// StoredObject is an object with its path.
 type StoredObject struct {
-	Path         intent.Path      `json:"path"`
-	Body         *intent.Object   `json:"body"`
-	LastGateways []intent.Gateway `json:"lastGateways,omitempty"`
+	Path intent.Path    `json:"path"`
+	Body *intent.Object `json:"body"`
 }
 
 // UnmarshalCBOR decodes the body according to the path.
@@ -59,9 +57,6 @@ func (o *StoredObject) UnmarshalCBOR(data []byte) error {
 	err := intent.CBORDecoding.Unmarshal(data, &aux)
 	if err == nil {
 		o.Body, err = intent.DecodeObjectWith(o.Path, aux.Body, intent.CBORDecoding.Unmarshal)
-	}
-	if err == nil {
-		o.Body.LastGateways = o.LastGateways
 	}
 	return err
 }
@@ -101,7 +96,7 @@ func (s *Set) Records() iter.Seq[Record] {
 		}
 		for _, k := range intent.AllKinds {
 			for o := range s.List(k, "") {
-				if !yield(Record{Object: &StoredObject{o.Path, o, o.LastGateways}}) {
+				if !yield(Record{Object: &StoredObject{o.Path, o}}) {
 					return
 				}
 			}
@@ -118,11 +113,6 @@ func (s *Set) Records() iter.Seq[Record] {
 		}
 		for l := range s.Leases() {
 			if !yield(Record{Lease: &l}) {
-				return
-			}
-		}
-		for p := range open(s.restrictions).Scan {
-			if !yield(Record{Restriction: p}) {
 				return
 			}
 		}
@@ -143,7 +133,7 @@ func (s *Set) yieldHistory(yield func(Record) bool) bool {
 	for _, e := range s.oldestFirst() {
 		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects}
 		if e.Before != nil {
-			stored.Before = &StoredObject{e.Path, e.Before, e.Before.LastGateways}
+			stored.Before = &StoredObject{e.Path, e.Before}
 		}
 		if !yield(Record{HistoryEntry: &stored}) {
 			return false
@@ -217,8 +207,6 @@ func (s *Set) add(r Record) error {
 		open(s.byID).Set(r.Command.ID, appliedCommand{seq, r.Command.Digest, r.Command.Revision, r.Command.Effects})
 	case r.Lease != nil:
 		open(s.leases).Set(r.Lease.Name, *r.Lease)
-	case r.Restriction != "":
-		open(s.restrictions).Set(r.Restriction, struct{}{})
 	case r.HistoryEntry != nil:
 		s.loadHistoryEntry(r.HistoryEntry)
 	case r.HistoryGap != nil:

@@ -86,7 +86,6 @@ func (s *Set) writableCopy() *Set {
 	tx.vips()
 	tx.acknowledged()
 	tx.leases()
-	tx.restrictions()
 	tx.historyGaps()
 	writable(tx, &tx.next.byID)
 	writable(tx, &tx.next.bySeq)
@@ -180,7 +179,6 @@ func (tx *txn) adoptBackup(backup *Set) error {
 	}
 	tx.next.objects, tx.next.index, tx.next.vips = backup.objects, backup.index, backup.vips
 	tx.next.selections = &selections{}
-	tx.next.restrictions = backup.restrictions
 	tx.next.nextVIP = cmp.Or(s.nextVIP, backup.nextVIP)
 	for _, k := range intent.AllKinds {
 		for o := range backup.List(k, "") {

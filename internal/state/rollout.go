@@ -155,6 +155,11 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect) error {
 		op.IfMatch, op.IfNoneMatch, op.State = nil, false, &state
 		r.Ops = append(r.Ops, op)
 	}
+	for _, p := range tx.base.limitedBy(r.Ops) {
+		if slices.ContainsFunc(c.Ops, func(op intent.Op) bool { return op.Path == p }) {
+			r.Ops = append(r.Ops, intent.Op{Method: intent.Put, Path: p, Object: tx.base.Get(p)})
+		}
+	}
 	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
 		return intent.Errorf(intent.Conflict, "there is nothing to roll out: another write has just made the same change")
 	}

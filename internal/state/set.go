@@ -34,7 +34,6 @@ type Set struct {
 	bySeq        tree[uint64, string]                  // their IDs, oldest first
 	gaps         tree[intent.Path, intent.Revision]    // the last change that the history lacks, by cluster; "" for all clusters
 	leases       tree[string, intent.Lease]            // by name
-	restrictions tree[intent.Path, struct{}]           // see restrictions.go
 
 	selections *selections // of the clusters in objects
 
@@ -67,7 +66,6 @@ func NewSet() *Set {
 		bySeq:        newTree[uint64, string](0),
 		gaps:         newTree[intent.Path, intent.Revision](0),
 		leases:       newTree[string, intent.Lease](0),
-		restrictions: newTree[intent.Path, struct{}](0),
 		staged:       &stagedSets{},
 		selections:   &selections{},
 	}

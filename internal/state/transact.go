@@ -24,6 +24,7 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 		}
 		r.Objects, r.Effects = append(r.Objects, o), append(r.Effects, effect)
 	}
+	tx.writeLimits(ops)
 	return tx.validateChanges(ops)
 }
 
@@ -155,7 +156,6 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	}
 	m.UpdatedAt = tx.next.at
 	m.ResourceVersion = tx.next.revision.String()
-	o.LastGateways = tx.next.lastGateways(&o, old)
 	if old == nil && op.State != nil {
 		tx.restoreState(&o, op.State)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // TestDeleteEverything deletes everything that random commands created, in a
-// random order. No object, address, restriction or index key may be left.
+// random order. No object, address or index key may be left.
 func TestDeleteEverything(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := seededSet(rt)
@@ -34,8 +34,8 @@ func TestDeleteEverything(t *testing.T) {
 			rt.Errorf("the index still has %q for %s", key, p)
 			return true
 		})
-		if open(s.vips).Len() > 0 || open(s.acknowledged).Len() > 0 || open(s.restrictions).Len() > 0 {
-			rt.Errorf("%d addresses, %d acknowledgments and %d restrictions are left", open(s.vips).Len(), open(s.acknowledged).Len(), open(s.restrictions).Len())
+		if open(s.vips).Len() > 0 || open(s.acknowledged).Len() > 0 {
+			rt.Errorf("%d addresses and %d acknowledgments are left", open(s.vips).Len(), open(s.acknowledged).Len())
 		}
 	})
 }

@@ -17,10 +17,9 @@ type txn struct {
 	changedPaths []intent.Path // in the order of the first write
 	seen         map[intent.Path]bool
 
-	wantedVIPs          map[intent.Path]intent.VIP // of new intents, which had them in another store
-	allocatedVIPs       map[string]intent.VIP      // by host
-	releasedVIPs        []StoredVIP
-	changedRestrictions []intent.Path // those that were added or removed, and maybe both
+	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
+	allocatedVIPs map[string]intent.VIP      // by host
+	releasedVIPs  []StoredVIP
 }
 
 // begin starts a txn on s. The time of a Set never goes back, whatever time the
@@ -67,10 +66,6 @@ func (tx *txn) acknowledged() *btree.Map[string, intent.Acknowledgment] {
 
 func (tx *txn) leases() *btree.Map[string, intent.Lease] { return writable(tx, &tx.next.leases) }
 
-func (tx *txn) restrictions() *btree.Map[intent.Path, struct{}] {
-	return writable(tx, &tx.next.restrictions)
-}
-
 func (tx *txn) historyGaps() *btree.Map[intent.Path, intent.Revision] {
 	return writable(tx, &tx.next.gaps)
 }
@@ -89,16 +84,10 @@ func (tx *txn) changes() []Change {
 	return out
 }
 
-// replace puts o in the place of old; either may be nil. It also keeps the restrictions of old.
-func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
-	tx.replaceObject(p, old, o)
-	tx.keepRestrictions(old, o)
-}
-
-// replaceObject is replace without the restrictions. It updates the data that derives from
+// replace puts o in the place of old; either may be nil. It updates the data that derives from
 // the object: its index keys, and the acknowledgments of a cluster. When a group's
 // namespace changes, the index keys of the objects in it change too.
-func (tx *txn) replaceObject(p intent.Path, old, o *intent.Object) {
+func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
 	var moved []*intent.Object
 	if old != nil && o != nil && p.Kind() == intent.KindGroup && old.Spec.(*intent.GroupSpec).Namespace != o.Spec.(*intent.GroupSpec).Namespace {
 		moved = tx.next.namespacedObjects(p)

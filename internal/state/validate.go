@@ -22,7 +22,6 @@ func conflictError(v *field.Violations, detail string) error {
 func (tx *txn) validateChanges(ops []intent.Op) error {
 	inbounds, resources := affectedObjects{}, affectedObjects{}
 	for _, c := range tx.changes() {
-		tx.keepPlacements(c)
 		if err := tx.validateChange(c, inbounds, resources); err != nil {
 			return withOp(err, lastOpOn(ops, c.Path), c.Path)
 		}

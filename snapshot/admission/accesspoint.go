@@ -17,9 +17,16 @@ func accessPointWarnings(set *state.Set, inbound *intent.Object) []plan.Problem 
 	for o := range set.List(intent.KindClient, inbound.Path) {
 		c := plan.NewClient(set, o)
 		allow, deny := c.SplitByAction()
+		if c.Spec.Access == intent.AccessAll {
+			allow = nil
+		}
 		for _, ap := range c.AccessPoints {
 			if w.spec.Authorization == intent.AuthorizeOpen {
 				w.warn(ap.Path, "authorization of the service is open, so this access point has no effect: everybody may call")
+				continue
+			}
+			if c.Spec.Access == intent.AccessAll && ap.Spec.Action == intent.Allow {
+				w.warn(ap.Path, "access of the client is all, so this access point has no effect: set that to listed")
 				continue
 			}
 			w.warnings = append(w.warnings, plan.AccessPointProblems(w.spec, ap)...)

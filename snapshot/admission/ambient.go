@@ -68,7 +68,7 @@ func enforcementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem 
 		case len(spec.JWT) > 0 && !set.RestrictsCallers(inbound) && plane == intent.Ambient:
 			out = append(out, "callers with sidecars or outside the mesh are refused, because only the waypoint checks tokens: move them to ambient mode")
 		case len(spec.JWT) > 0 && !set.RestrictsCallers(inbound) && plane == intent.Mixed:
-			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: declare its clients, or end the migration soon")
+			out = append(out, "nobody checks the tokens of calls that reach an ambient pod without the waypoint: set authorization to clients, or end the migration soon")
 		}
 		for other := range set.List(intent.KindInbound, group) {
 			if maySharePods(spec, other.Spec.(*intent.InboundSpec)) && plan.WaypointOf(set, other, cluster) != "" {

@@ -47,8 +47,8 @@ func clientIdentityWarnings(set *state.Set, inbound *intent.Object) []plan.Probl
 	return out
 }
 
-// missingClientWarnings warns of a service whose last client was deleted, and of clients
-// whose last ALLOW access point was. No intent shows any longer why calls are refused.
+// missingClientWarnings warns of a service that nobody may call, and of clients that may call
+// nothing.
 func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	if !set.RestrictsCallers(inbound) {
 		return nil
@@ -58,13 +58,13 @@ func missingClientWarnings(set *state.Set, inbound *intent.Object) []plan.Proble
 		c := plan.NewClient(set, o)
 		allow, _ := c.SplitByAction()
 		if len(allow) == 0 && set.RestrictsClient(o) {
-			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, with * for url and access if it may call everything"})
+			out = append(out, plan.Problem{Intent: o.Path, Message: "it has no ALLOW access point, so it may call nothing: declare one, or set its access to all"})
 		}
 	}
-	if hasNoClient(set, inbound) {
-		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client is declared any more, so nobody may call it: declare one, or set its authorization to open"})
-	} else if set.RestrictsAddresses(inbound) && inbound.Spec.(*intent.InboundSpec).ExternalSupport && len(set.ClientsWithCIDRs(inbound.Path)) == 0 {
-		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client has cidrs any more, so nobody outside the mesh may call it: declare one, with 0.0.0.0/0 and ::/0 for everybody"})
+	if isExposed := inbound.Spec.(*intent.InboundSpec).ExternalSupport; !isExposed && hasNoClient(set, inbound) && len(set.ServerClusters(inbound)) > 0 {
+		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client is declared, so nobody inside the mesh may call it: declare one, or set its authorization to audit or open"})
+	} else if isExposed && set.RestrictsAddresses(inbound) && len(set.ClientsWithCIDRs(inbound.Path)) == 0 {
+		out = append(out, plan.Problem{Intent: inbound.Path, Message: "no client has cidrs, so with external.clientsOnly nobody outside the mesh may call it: declare one, or remove that field"})
 	}
 	return out
 }

@@ -34,7 +34,7 @@ func liftedRestrictionWarnings(old, next *state.Set, path intent.Path) []plan.Pr
 		return []plan.Problem{{Intent: path, Message: "it is deleted, and the policies that limited its callers with it: from now on everybody inside the mesh may call the service"}}
 	}
 	spec := unit.Spec.(*intent.InboundSpec)
-	if spec.Authorization == intent.AuthorizeOpen || next.RestrictsCallers(unit) {
+	if !spec.EnforcesAccess() || next.RestrictsCallers(unit) {
 		return nil
 	}
 	return []plan.Problem{{Intent: path, Message: "no access point is declared, so from now on everybody may call it: set its authorization to clients to let in only declared clients"}}

@@ -20,7 +20,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 	}
 	a, b := fleettest.InboundPath(0, 0), fleettest.InboundPath(1, 1)
 	other := fleettest.InboundSpec(1)
-	other.AppLabel = fleettest.InboundSpec(0).AppLabel
+	other.AppLabel, other.Authorization = fleettest.InboundSpec(0).AppLabel, intent.AuthorizeOpen
 	m.MustApply(t, fleettest.ServiceOps(t, 0, 0)...)
 	m.MustApply(t, fleettest.PutOp(t, b, other))
 	warnings := func(p intent.Path) []string {
@@ -40,7 +40,7 @@ func TestOverlappingSelectorWarnings(t *testing.T) {
 		wantA, wantB []string
 	}{
 		{func() {}, nil, limited},
-		{func() { m.MustApply(t, fleettest.PutOp(t, b+"/clients/c", fleettest.ClientSpec())) }, both(b, a), both(a, b)},
+		{func() { other.Authorization = intent.AuthorizeClients }, both(b, a), both(a, b)},
 		{func() { other.TargetPort = 9090 }, nil, nil},
 	} {
 		step.change()

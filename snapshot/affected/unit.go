@@ -94,7 +94,7 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 		}
 	}
 	if c.Old != nil && c.New != nil {
-		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) || !reflect.DeepEqual(c.Old.LastGateways, c.New.LastGateways) {
+		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
 			f.clusters[c.Path] = true
 		}
 		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {

@@ -26,7 +26,10 @@ func addAuthorizationPolicies(in *plan.Inbound, out output) {
 	for _, policy := range in.Access.Policies {
 		spec := authorizationPolicy(&policy, out.cluster.TrustDomain)
 		spec.Selector = workloadSelector(in.Pods.Labels)
-		out.addNamed(resource.AuthorizationPolicy, in.Pods.Namespace, policyName(&policy), spec, append(slices.Clip(policy.Origins), policy.Owner)...)
+		config := out.addNamed(resource.AuthorizationPolicy, in.Pods.Namespace, policyName(&policy), spec, append(slices.Clip(policy.Origins), policy.Owner)...)
+		if policy.IsDryRun {
+			config.Annotations[resource.DryRunAnnotation] = "true"
+		}
 	}
 }
 
@@ -41,6 +44,9 @@ func policyName(policy *plan.Policy) string {
 		role = roleOpen
 	case policy.Action == intent.Deny:
 		role = roleDeny
+	}
+	if policy.IsDryRun {
+		role = roleAudit + "-" + role
 	}
 	return naming.Object(policy.Owner, role)
 }

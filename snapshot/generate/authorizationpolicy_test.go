@@ -78,6 +78,8 @@ func TestDeletions(t *testing.T) {
 		}
 	}
 	same := func(*intent.InboundSpec) {}
+	// These leave the service without access points, so EMCO's rule opens it.
+	opensByEMCO := []string{"the last client", "the last access point", "the inbound, while another describes its service", "the inbound with the cidrs, while another exposes its service"}
 	for _, c := range []struct {
 		name  string
 		steps []write // one write each
@@ -147,6 +149,10 @@ func TestDeletions(t *testing.T) {
 					}
 				case c.want != narrower && c.want != wider:
 					t.Errorf("it was accepted, want it refused for %s", c.want)
+				case mode == intent.AuthorizeAccessPoints && slices.Contains(opensByEMCO, c.name):
+					if len(admittedCalls(t, m.Set())) <= len(before) {
+						t.Error("the service is still closed")
+					}
 				default:
 					for _, call := range admittedCalls(t, m.Set()) {
 						if !slices.Contains(before, call) && c.want == narrower {

@@ -82,6 +82,7 @@ func addInbound(in *plan.Inbound, out output) {
 	}
 	addRequestAuthentication(in, out)
 	addAuthorizationPolicies(in, out)
+	addAuditLog(in, out)
 	if in.Ingress != nil {
 		addIngress(in.Ingress, out.of(in.Ingress.Source))
 	}

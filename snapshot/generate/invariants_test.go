@@ -59,13 +59,9 @@ func newGeneratedFleet(set *state.Set) *generatedFleet {
 	}
 	for cluster := range set.List(intent.KindCluster, "") {
 		f.objects[cluster.Path], _ = clusterObjects(set, cluster)
-		for _, gateways := range [][]intent.Gateway{cluster.LastGateways, cluster.Spec.(*intent.ClusterSpec).Gateways} {
-			for _, g := range gateways {
-				for _, address := range g.Addresses {
-					if g.Role == intent.EastWest {
-						f.gateways[address] = remoteGateway{cluster, g}
-					}
-				}
+		for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(intent.EastWest) {
+			for _, address := range g.Addresses {
+				f.gateways[address] = remoteGateway{cluster, *g}
 			}
 		}
 	}

@@ -18,7 +18,8 @@ const (
 	roleFailover        naming.Role = "failover"  // for ingress gateways that reach other clusters
 	roleAllow           naming.Role = "allow"
 	roleDeny            naming.Role = "deny"
-	roleOpen            naming.Role = "open" // for the open ports of the pods
+	roleOpen            naming.Role = "open"  // for the open ports of the pods
+	roleAudit           naming.Role = "audit" // for dry runs of policies
 	roleIPv4            naming.Role = "ipv4"
 	roleIPv6            naming.Role = "ipv6"
 	roleEgress          naming.Role = "egress"   // for the egress gateway

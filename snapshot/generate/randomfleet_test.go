@@ -105,13 +105,13 @@ func checkOrderOfWrites(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.
 
 // checkDeletedInbound deletes one of several inbounds that describe a service. Then every
 // cluster must have the objects that it would have if that inbound had never been there. It leaves out
-// services that restrict their callers, because they stay restricted, and returns how many
+// inbounds that limit the callers outside the mesh, because the others take that over, and returns how many
 // inbounds it deleted.
 func checkDeletedInbound(t *testing.T, d *fleettest.FleetBuilder) int {
 	t.Helper()
 	set := d.Store.Set()
 	for in := range set.List(intent.KindInbound, "") {
-		if len(set.InboundsOfService(in)) == 1 || set.RestrictsCallers(in) {
+		if len(set.InboundsOfService(in)) == 1 || set.ListsAddresses(in) {
 			continue
 		}
 		after, _, err := set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{fleettest.RemoveOp(in.Path)}})

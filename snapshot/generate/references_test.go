@@ -124,11 +124,10 @@ func (f *generatedFleet) checkSelector(cluster *intent.Object, r *resource.Confi
 	report(r, "its selector %v is not that of its intent's workload", labels)
 }
 
-// isGateway reports whether labels in a namespace select a gateway that the cluster has or
-// had.
+// isGateway reports whether labels in a namespace select a gateway that the cluster has.
 func (f *generatedFleet) isGateway(cluster *intent.Object, namespace string, labels map[string]string) bool {
 	of := func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, labels) }
-	return slices.ContainsFunc(cluster.Spec.(*intent.ClusterSpec).Gateways, of) || slices.ContainsFunc(cluster.LastGateways, of)
+	return slices.ContainsFunc(cluster.Spec.(*intent.ClusterSpec).Gateways, of)
 }
 
 // checkSecret checks that a Secret exists if its name is that of a generated one. Users

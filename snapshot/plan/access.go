@@ -22,6 +22,8 @@ type Policy struct {
 	Rules   []AccessRule
 	Origins []intent.Path // further intents that it comes from
 	Ztunnel ZtunnelMode
+
+	IsDryRun bool // proxies only record its verdict
 }
 
 // A PolicyKind says whose calls a policy is about.
@@ -81,6 +83,8 @@ func planAccess(p *service, x *Ingress, out *report) Access {
 		return a
 	}
 	switch a.JWT = planJWT(p, out); {
+	case p.spec.IsAudited():
+		a.Policies = auditPolicies(p, x, out)
 	case !p.spec.HasSidecar():
 	case !p.restrictsCallers():
 		a.Policies = append(openPolicies(p), tokenPolicies(p, x)...)
@@ -97,14 +101,13 @@ func (p *service) restrictsCallers() bool { return p.set.RestrictsCallers(p.inbo
 // who may call:
 //
 //   - open: there are no policies, apart from those of [openPolicies].
-//   - clients: everybody may call until a client is declared. From then on, each
-//     declared client may make the calls of its ALLOW access points, or all calls if it
-//     never had one.
+//   - clients: each declared client may make the calls of its ALLOW access points, or all
+//     calls (see [state.Set.RestrictsClient]).
 //   - access-points: everybody may call until an access point is declared. From then
 //     on it is like clients, but a client without access points may call nothing.
+//   - audit: the policies of clients are dry runs, see [auditPolicies].
 //
-// A client may never make the calls of its DENY access points. A deletion never lets in
-// more callers than before (see [state.Set.RestrictsCallers]).
+// A client may never make the calls of its DENY access points.
 //
 // Each client has its own ALLOW policy and, for its DENY access points, a DENY
 // policy. If no client may call, a policy without rules refuses every call: with no
@@ -129,12 +132,9 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 			}
 		}
 		allow, deny := c.SplitByAction()
-		scopes, origins := []Scope{{}}, allow
+		scopes, origins := []Scope{{}}, deny // the client may call everything else
 		if p.set.RestrictsClient(p.set.Get(c.Path)) {
-			scopes = mergedScopes(p.spec, allow, out)
-		}
-		if len(allow) == 0 {
-			origins = deny // because of these, the client may call everything else
+			scopes, origins = mergedScopes(p.spec, allow, out), allow
 		}
 		add(intent.Allow, scopes, origins)
 		add(intent.Deny, mergedScopes(p.spec, deny, out), deny)
@@ -150,10 +150,8 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 // namespaces if it has none, and by its CIDRs. A call has to match one of them. A
 // client without an identity can't be recognized, so it may not call.
 //
-// A client without a service account whose app is placed on no cluster is taken to
-// be in this cluster's trust domain: a namespace of the same name in another mesh
-// must not be accepted. If such a client gives only CIDRs, it runs outside the mesh,
-// and the workloads in its group's namespace are not accepted.
+// A client whose app is placed on no cluster has no identity: a workload of the same name on
+// this cluster is another one. If such a client gives only CIDRs, it runs outside the mesh.
 func clientCallers(p *service, c *Client, out *report) Callers {
 	callers := clientIdentities(p, c)
 	switch {
@@ -164,12 +162,8 @@ func clientCallers(p *service, c *Client, out *report) Callers {
 		}
 		return Callers{}
 	case p.set.IsOutsideClient(p.set.Get(c.Path)):
-	case c.ServiceAccount != "":
+	case c.ServiceAccount != "": // The others get only a warning: EMCO's orchestrator may leave their apps out.
 		out.problem(c.Path, "its app is placed on no cluster, so its identity has no trust domain and its calls are refused: place app %s", c.Spec.App)
-	case p.set.HasLostPlacement(p.set.Get(c.Path)):
-		out.problem(c.Path, "its app %s runs on no cluster any more, so it is allowed nothing by its identity: place the app, or delete the client", c.Spec.App)
-	default:
-		callers.Identities = identities([]string{p.ownTrustDomain()}, c.Namespaces, AnyAccount)
 	}
 	if len(c.Spec.CIDRs) > 0 {
 		callers.Addresses = clientAddresses(p, c, out)

@@ -53,15 +53,9 @@ func localityName(record *intent.ClusterSpec, subzone string) string {
 	return record.Region + "/" + record.Zone + "/" + subzone
 }
 
-// HasEastWestGateway reports whether a cluster has an east-west gateway, or has had one.
+// HasEastWestGateway reports whether a cluster has an east-west gateway.
 func HasEastWestGateway(cluster *intent.Object) bool {
-	return cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) != nil || lastGateway(cluster, intent.EastWest) != nil
-}
-
-// lastGateway returns the last known gateway of a role that a cluster has lost, or nil.
-func lastGateway(cluster *intent.Object, r intent.GatewayRole) *intent.Gateway {
-	last := intent.ClusterSpec{Gateways: cluster.LastGateways}
-	return last.Gateway(r)
+	return cluster.Spec.(*intent.ClusterSpec).Gateway(intent.EastWest) != nil
 }
 
 // DefaultTLSPort is the port on which east-west gateways listen by default.

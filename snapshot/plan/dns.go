@@ -37,7 +37,7 @@ func DNSRecords(set *state.Set, host string) (records []DNSRecord, omitted []str
 				continue
 			}
 			if x := newIngress(p, nil); x != nil { // the plan of the cluster reports the problems
-				addresses = append(addresses, publishedAddresses(p, x, nil)...)
+				addresses = append(addresses, publishedAddresses(x)...)
 			}
 		}
 	}
@@ -70,7 +70,7 @@ func planDNSRecords(p *service, x *Ingress, out *report) []DNSRecord {
 
 // dnsRecords returns the records of the external name.
 func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
-	records, omitted := newDNSRecords(x.Host, publishedAddresses(p, x, out))
+	records, omitted := newDNSRecords(x.Host, publishedAddresses(x))
 	switch {
 	case len(records) == 0:
 		out.problem(p.inbound.Path, "%s is not published: the ingress gateways of this cluster have no address: add one", x.Host)
@@ -80,27 +80,12 @@ func dnsRecords(p *service, x *Ingress, out *report) []DNSRecord {
 	return records
 }
 
-func publishedAddresses(p *service, x *Ingress, out *report) []string {
+func publishedAddresses(x *Ingress) []string {
 	var addresses []string
-	for _, g := range publishedGateways(p, x, out) {
+	for _, g := range x.Gateways {
 		addresses = append(addresses, g.Addresses...)
 	}
 	return addresses
-}
-
-// publishedGateways returns the gateways whose addresses are published. If no gateway has an
-// address, it returns the last known ones: resolvers cache for long that a name does
-// not exist.
-func publishedGateways(p *service, x *Ingress, out *report) []*intent.Gateway {
-	if slices.ContainsFunc(x.Gateways, func(g *intent.Gateway) bool { return len(g.Addresses) > 0 }) {
-		return x.Gateways
-	}
-	last := intent.ClusterSpec{Gateways: p.cluster.LastGateways}
-	gateways := last.GatewaysOf(intent.Ingress)
-	if len(gateways) > 0 {
-		out.problem(p.inbound.Path, "the ingress gateways of this cluster no longer have an address: %s is published with the last known ones", x.Host)
-	}
-	return gateways
 }
 
 // newDNSRecords returns the records of a name that leads to some addresses and host

@@ -128,8 +128,7 @@ func remoteEndpoint(p *service, path intent.Path, role intent.GatewayRole, out *
 	return s, true
 }
 
-// remoteGateway returns a gateway of another cluster that has addresses, or nil. If
-// the gateway has lost its addresses, it has the last known ones.
+// remoteGateway returns a gateway of another cluster that has addresses, or nil.
 func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *report) *intent.Gateway {
 	cluster, noun := p.set.Get(path), roleNouns[r]
 	for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(r) {
@@ -137,19 +136,8 @@ func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *repo
 			return g
 		}
 	}
-	g := cluster.Spec.(*intent.ClusterSpec).Gateway(r)
-	last := lastGateway(cluster, r)
-	if last == nil || len(last.Addresses) == 0 {
-		out.problem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
-		return nil
-	}
-	out.problem(p.inbound.Path, "cluster %s no longer has an address of its %s gateway: the last known one is kept", path.ClusterName(), noun)
-	if g == nil {
-		return last
-	}
-	known := *g // the cluster's record still says on which ports it listens
-	known.Addresses = last.Addresses
-	return &known
+	out.problem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
+	return nil
 }
 
 // roleNouns names the gateway roles in messages.

@@ -4,8 +4,9 @@ package plan
 // Each of the inbounds that describe a service has its own.
 type Inbound struct {
 	Pods          Pods
-	MutualTLS     *MutualTLS // nil if the pods get no policies from the mesh
+	MutualTLS     *MutualTLS // nil if the inbound leaves it to the policies of others
 	Access        Access     // that the pods enforce
+	HasAuditLog   bool       // the sidecars log the calls that dry-run policies would refuse
 	Ingress       *Ingress
 	NetworkPolicy *NetworkPolicy
 }
@@ -23,6 +24,7 @@ func planInbound(p *service, out *report) *Inbound {
 	in.MutualTLS, in.Ingress = planMutualTLS(p, out), planIngress(p, out)
 	in.Access = planAccess(p, in.Ingress, out)
 	for i, policy := range in.Access.Policies {
+		in.HasAuditLog = in.HasAuditLog || policy.IsDryRun && logsAudit(p)
 		if policy.Kind == IngressPolicy {
 			in.Access.Policies[i].Origins = in.Ingress.Others
 		}

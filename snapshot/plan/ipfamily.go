@@ -15,7 +15,7 @@ type IPFamilies struct {
 }
 
 // clusterIPFamilies returns the families that a cluster's record states, else those of its
-// gateways' addresses, else those of their last known addresses.
+// gateways' addresses.
 func clusterIPFamilies(cluster *intent.Object) IPFamilies {
 	spec := cluster.Spec.(*intent.ClusterSpec)
 	if len(spec.IPFamilies) > 0 {
@@ -23,11 +23,7 @@ func clusterIPFamilies(cluster *intent.Object) IPFamilies {
 			V4: slices.Contains(spec.IPFamilies, intent.IPv4), V6: slices.Contains(spec.IPFamilies, intent.IPv6), IsStated: true,
 		}
 	}
-	f := gatewayIPFamilies(spec.Gateways)
-	if !f.isKnown() {
-		f = gatewayIPFamilies(cluster.LastGateways)
-	}
-	return f
+	return gatewayIPFamilies(spec.Gateways)
 }
 
 func gatewayIPFamilies(gateways []intent.Gateway) IPFamilies {

@@ -16,13 +16,17 @@ type MutualTLS struct {
 }
 
 // planMutualTLS requires mutual TLS at a port if one of its inbounds does, or if no inbound has
-// the port or leaves it open, and some inbound requires it.
+// the port or leaves it open, and some inbound requires it. An audited inbound requires nothing and
+// has no policy of its own, which would override a stricter one of the namespace or the mesh.
 func planMutualTLS(p *service, out *report) *MutualTLS {
 	if !p.spec.HasSidecar() {
 		return nil
 	}
 	if p.inRootNamespace() {
 		out.problem(p.inbound.Path, "namespace %s is the root namespace of Istio on this cluster, where policies would match workloads of every namespace: it gets no PeerAuthentication, no RequestAuthentication and no AuthorizationPolicy", p.Namespace)
+		return nil
+	}
+	if p.spec.IsAudited() {
 		return nil
 	}
 	m := &MutualTLS{}
@@ -33,7 +37,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 			continue
 		}
 		m.Origins = append(m.Origins, o.Path)
-		if ports := TargetPorts(spec.AllPorts()); spec.TLSMode() == intent.TLSMutual {
+		if ports := TargetPorts(spec.AllPorts()); spec.TLSMode() == intent.TLSMutual && !spec.IsAudited() {
 			closed = append(closed, ports...)
 		} else {
 			open = append(open, ports...)

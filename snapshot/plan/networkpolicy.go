@@ -45,6 +45,9 @@ type Peer struct {
 // also opens the ports of other services of the same pods that have no policy of
 // their own, to every pod of the cluster.
 func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
+	if !p.spec.HasSidecar() && p.spec.IsAudited() {
+		out.problem(p.inbound.Path, "calls are neither refused nor audited, because a NetworkPolicy has no dry run: give the pods a sidecar, or set authorization to clients or open")
+	}
 	if !hasNetworkPolicy(p.set, p.inbound) {
 		return nil
 	}
@@ -98,7 +101,7 @@ func unprotectedPorts(p *service) (others []intent.Path, ports []intent.ServiceP
 // runs.
 func hasNetworkPolicy(set *state.Set, inbound *intent.Object) bool {
 	spec := inbound.Spec.(*intent.InboundSpec)
-	return !spec.HasSidecar() && (!spec.IsInMesh() || set.RestrictsCallers(inbound))
+	return !spec.HasSidecar() && !spec.IsAudited() && (!spec.IsInMesh() || set.RestrictsCallers(inbound))
 }
 
 // networkClient is a client as a NetworkPolicy describes it.

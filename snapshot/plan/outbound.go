@@ -183,17 +183,9 @@ func EgressGateway(set *state.Set, unit, cluster *intent.Object) (gateway *inten
 	return gateway, gateway != nil
 }
 
-// findEgressGateway returns the cluster's egress gateway, or reports why there is none. If
-// the cluster's record no longer has one, it uses the last known one: without a
-// gateway, apps might call the service directly, in plain text where the gateway
-// opened TLS.
+// findEgressGateway returns the cluster's egress gateway, or reports why there is none.
 func findEgressGateway(o, cluster *intent.Object, out *report) *intent.Gateway {
 	g := cluster.Spec.(*intent.ClusterSpec).Gateway(intent.Egress)
-	if g == nil {
-		if g = lastGateway(cluster, intent.Egress); g != nil {
-			out.problem(o.Path, "this cluster no longer has an egress gateway: the last known one is kept")
-		}
-	}
 	switch {
 	case g == nil:
 		out.problem(o.Path, "this cluster has no egress gateway, so calls can't leave it: add one to its gateways")

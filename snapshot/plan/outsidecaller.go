@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
-// Callers outside the mesh arrive with the identity of an ingress gateway. Once a client has CIDRs, they
+// Callers outside the mesh arrive with the identity of an ingress gateway. If a client has CIDRs, they
 // must be such a client, and its access points apply to them.
 //
 // The pods judge HTTP requests. A gateway appends the address of its peer to X-Forwarded-For, and a
@@ -203,12 +203,15 @@ func ingressPolicies(p *service, x *Ingress, out *report) []Policy {
 		return nil
 	}
 	if p.spec.TLSMode() != intent.TLSMutual {
-		out.problem(p.inbound.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused", p.spec.TLSMode())
+		out.problem(p.inbound.Path, "ingress gateways are recognized by their mutual TLS identity, and with management.tlsType %s they have none: calls from outside the mesh are refused. Use MUTUAL, or set authorization to open", p.spec.TLSMode())
 	}
 	var scopes []Scope
 	var ports []string // that need no token
 	for _, l := range x.Listeners {
 		limiting, users := limitingInbounds(p.set, p.podInbounds(), &l.Exposure), ingressUsers(p.spec)
+		if p.spec.IsAudited() && p.set.ListsAddresses(p.inbound) {
+			limiting = append(limiting, p.inbound)
+		}
 		switch port := podPort(&l.Exposure); {
 		case !l.Port.Protocol.IsHTTP():
 			ports = append(ports, port)

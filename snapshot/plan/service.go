@@ -225,13 +225,8 @@ func findEastWestGateway(p *service, out *report) {
 		out.problem(p.inbound.Path, "clients on other clusters can't reach it: they call with mutual TLS, and with management.sidecarProxy no nothing terminates it")
 		return
 	}
-	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway != nil {
-		return
-	}
-	if p.EastWestGateway = lastGateway(p.cluster, intent.EastWest); p.EastWestGateway == nil {
+	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway == nil {
 		out.problem(p.inbound.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
-	} else {
-		out.problem(p.inbound.Path, "this cluster no longer has an east-west gateway: the last known one is kept")
 	}
 }
 

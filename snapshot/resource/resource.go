@@ -19,6 +19,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
+// DryRunAnnotation makes proxies record the verdict of an AuthorizationPolicy without enforcing it.
+const DryRunAnnotation = "istio.io/dry-run"
+
 // Config is the configuration of one object, before it is encoded.
 type Config struct {
 	Type        *Type

@@ -152,6 +152,9 @@ func (e *evaluation) judge(policies []object) verdict {
 			v.notEvaluated = append(v.notEvaluated, o.unevaluated(o.doubt))
 		}
 	}
+	if allowsAny(&v.Access) {
+		v.Audit = e.audit(ofType(certain, resource.AuthorizationPolicy))
+	}
 	return v
 }
 
@@ -258,7 +261,7 @@ func addVerdicts(w *response.Way, verdicts map[intent.Path]verdict) {
 			v.Allow = []response.Permission{}
 		}
 		i := slices.IndexFunc(w.Access, func(a response.Access) bool {
-			return reflect.DeepEqual(a.Allow, v.Allow) && reflect.DeepEqual(a.Deny, v.Deny)
+			return reflect.DeepEqual(a.Allow, v.Allow) && reflect.DeepEqual(a.Deny, v.Deny) && reflect.DeepEqual(a.Audit, v.Audit)
 		})
 		if i < 0 {
 			i, w.Access = len(w.Access), append(w.Access, v.Access)

@@ -9,7 +9,7 @@
 //	survey.go              collects calls; servicecalls.go has those of one service
 //	rawobject.go           finds raw objects, and the pods that they select
 //	access.go              the verdict of a service's pods; evaluation.go has AuthorizationPolicy,
-//	                       and peerauthentication.go the TLS mode
+//	                       audit.go its dry runs, and peerauthentication.go the TLS mode
 //	unevaluated.go         raw objects that route calls or extend proxies
 //	change.go, drain.go    the effect of a write on calls, and on open connections
 //	sentence.go            all this in words

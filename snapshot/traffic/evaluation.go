@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // evaluation evaluates policies for the calls of one caller to one port.
@@ -49,7 +50,7 @@ func actionOf(o object) security.AuthorizationPolicy_Action {
 }
 
 func isDryRun(o object) bool {
-	is, err := strconv.ParseBool(o.Annotations["istio.io/dry-run"])
+	is, err := strconv.ParseBool(o.Annotations[resource.DryRunAnnotation])
 	return is && err == nil
 }
 

@@ -101,7 +101,7 @@ func (s *survey) otherPorts(namespace, appLabel string, cluster intent.Path) (cl
 		for _, port := range spec.AllPorts() {
 			listed = append(listed, port.PodPort())
 		}
-		if spec.TLSMode() == intent.TLSMutual {
+		if spec.TLSMode() == intent.TLSMutual && !spec.IsAudited() {
 			closedTo = "callers without a sidecar"
 		}
 	}

@@ -14,7 +14,7 @@ func TestNotes(t *testing.T) {
 	m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 1))...)
 	inbound := func(openPorts ...int) intent.Op {
 		spec := fleettest.InboundSpec(0)
-		spec.OpenPorts = openPorts
+		spec.OpenPorts, spec.Authorization = openPorts, intent.AuthorizeAccessPoints
 		return fleettest.PutOp(t, path, spec)
 	}
 	named := fleettest.GroupSpec("shop", 0, 1)
@@ -25,7 +25,8 @@ func TestNotes(t *testing.T) {
 	}{
 		{inbound(), []string{"on edge/c0 are closed to callers without a sidecar"}},
 		{inbound(9090), []string{"on edge/c0 is open to every caller"}},
-		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as", "closed to every caller that no intent admits"}},
+		{fleettest.PutOp(t, path+"/clients/c", fleettest.ClientSpec()), []string{"accept any workload of the mesh as"}},
+		{fleettest.PutOp(t, path+"/clients/c/access-points/all", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}), []string{"closed to every caller that no intent admits"}},
 		{fleettest.PutOp(t, path.Group(), named), nil},
 		{inbound(), []string{"is no longer open to every caller"}},
 		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as"}},

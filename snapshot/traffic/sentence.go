@@ -196,6 +196,7 @@ func accessWords(w *response.Way) []string {
 				out = append(out, describeVerdict(&p, "denied")+at)
 			}
 		}
+		out = append(out, auditWords(a.Audit, at)...)
 	}
 	return out
 }

@@ -32,7 +32,7 @@ func storeShop(t *testing.T, node *meshwright.Node) {
 	node.Put(t, shop, shopRecord)
 	node.Put(t, shopGroup, `{metadata: {name: g}, spec: {namespace: shop, placements: [{app: web, clusters: [{clusterProvider: edge, cluster: shop}]}]}}`)
 	node.Put(t, shopIntents, `{metadata: {name: t}}`)
-	node.Put(t, shopIntents+"/inbound-intents/web", `{metadata: {name: web}, spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP}}`)
+	node.Put(t, shopIntents+"/inbound-intents/web", `{metadata: {name: web}, spec: {app: web, appLabel: app=web, serviceName: web, port: 80, protocol: HTTP, authorization: open}}`)
 }
 
 // serviceEntry returns an intent for a ServiceEntry of the shop.

@@ -84,6 +84,18 @@ func TestAccessPoints(t *testing.T) {
 		{orders, "GET http" + host + "/anything", 403},
 		{orders, "GET http" + host + ":9000", mesh.NoAnswer},
 	}))
+
+	// Its document says so, and decides.
+	path := mesh.Expand(t, inboundPath("catalog")+"/clients/orders")
+	var stored struct{ Spec struct{ Access string } }
+	if m.Hub.Get(t, path, &stored); stored.Spec.Access != "listed" {
+		t.Errorf("the client has the access %q, want listed", stored.Spec.Access)
+	}
+	m.Apply(t, intentDoc(path, "app: orders, appLabel: app=orders, serviceAccount: orders, namespaces: [], cidrs: [], access: all"))
+	expectCases(t, byBothNames([]callCase{
+		{orders, "GET http" + host + "/anything", 200},
+		{orders, "POST http" + host + "/orders/internal/1", 403},
+	}))
 }
 
 // TestEndUsers checks access points with users, and issuers whose keys are in the intent.

@@ -72,7 +72,7 @@ func TestClients(t *testing.T) {
 
 		{frontend, get("open"), 200},
 		{teller, get("open"), 200},
-		{teller, get("no-client"), 200},
+		{teller, get("no-client"), 403},
 		{frontend, get("no-client"), mesh.NoAnswer},
 		{frontend, get("no-access-point"), 200},
 		{teller, get("no-access-point"), 200},

@@ -181,13 +181,14 @@ func TestIngressClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	token, inside := "Authorization: Bearer "+issuer.Token("ann"), mesh.Expand(t, "http://api.${NS}.svc.cluster.local:8001/")
+	jwt := fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)
 
-	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)))
+	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", "authorization: access-points, "+jwt))
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url)
 	expectAtIngress(t, stranger, http.StatusOK, 8001, url, token)
 	s.pod.Expect(t, http.StatusOK, "GET", inside)
 
-	s.mesh.Apply(t, outsideClientDoc("api", "office", officeIP+"/32"))
+	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", jwt)+outsideClientDoc("api", "office", officeIP+"/32"))
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token)
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token, "X-Forwarded-For: "+officeIP)
 	expectAtIngress(t, office, http.StatusOK, 8001, url, token)
@@ -217,4 +218,9 @@ func TestIngressTCP(t *testing.T) {
 	s.mesh.Apply(t, outsideClientDoc("db", "office", officeIP+"/32"))
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
 	expectAtIngress(t, office, http.StatusOK, 7432, url)
+
+	// The deletion of the last client with cidrs does not open the port to everybody.
+	s.mesh.Hub.Delete(t, mesh.Expand(t, inboundPath("db")+"/clients/office"))
+	expectAtIngress(t, office, mesh.NoAnswer, 0, url)
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
 }

@@ -14,7 +14,7 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 spec: {}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/frontend
-spec: {app: frontend, appLabel: app=frontend, serviceName: frontend, port: 80, protocol: HTTP, externalSupport: true, externalName: shop.example.com}
+spec: {app: frontend, appLabel: app=frontend, serviceName: frontend, port: 80, protocol: HTTP, externalSupport: true, externalName: shop.example.com, authorization: open}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/catalog
 spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}

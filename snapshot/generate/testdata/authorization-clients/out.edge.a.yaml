@@ -122,10 +122,6 @@ spec:
   rules:
   - from:
     - source:
-        principals:
-        - cluster.local/ns/office/sa/*
-  - from:
-    - source:
         ipBlocks:
         - 10.0.0.0/24
         - 10.1.0.0/16

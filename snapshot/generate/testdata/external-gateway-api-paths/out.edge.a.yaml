@@ -42,6 +42,39 @@ spec:
     matchLabels:
       app: api
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: api
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -243,6 +276,39 @@ spec:
     matchLabels:
       app: help
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-help-allow-uaff55bixlqkocxb
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: help
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/help
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-help-external-7ohtfpo4nvxbw3p7
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: help
+---
 apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
@@ -322,6 +388,39 @@ metadata:
 spec:
   mtls:
     mode: STRICT
+  selector:
+    matchLabels:
+      app: pages
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pages-allow-wtg5q3lrswq2trss
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: pages
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
   selector:
     matchLabels:
       app: pages
@@ -489,6 +588,39 @@ spec:
     matchLabels:
       app: search
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-search-allow-pzgih2iayf3cuwgo
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: search
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/search
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-search-external-7gd5vchq5humtd5r
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: search
+---
 apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
@@ -532,6 +664,39 @@ metadata:
 spec:
   mtls:
     mode: STRICT
+  selector:
+    matchLabels:
+      app: stores
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stores-allow-reqdppus6k42ykuf
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: stores
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stores-external-4pzslfa2gz75t62c
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
   selector:
     matchLabels:
       app: stores

@@ -42,6 +42,7 @@ spec:
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/copy
 spec:
   app: copy
+  authorization: open
   appLabel: app=copy
   serviceName: copy
   port: 8080

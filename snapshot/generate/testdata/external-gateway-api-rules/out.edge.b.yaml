@@ -288,17 +288,12 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web/clients/cart
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-web-cart-allow-ihcldj53m5kihhnv
+  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
   namespace: shop
 spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/*
   selector:
     matchLabels:
       app: web

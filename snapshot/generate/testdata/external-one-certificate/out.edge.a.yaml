@@ -90,6 +90,39 @@ spec:
     matchLabels:
       app: api
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: api
+---
 apiVersion: v1
 data:
   tls.crt: LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUJORENCNTZBREFnRUNBaFIxU0tsY29VR09QdSs3MmYvVGUwRlJhaUxPZURBRkJnTXJaWEF3RHpFTk1Bc0cKQTFVRUF3d0VkR1Z6ZERBZ0Z3MHlOakV4TWpFeU1qQXhNak5hR0E4eU1USTJNVEF5T0RJeU1ERXlNMW93RHpFTgpNQXNHQTFVRUF3d0VkR1Z6ZERBcU1BVUdBeXRsY0FNaEFHNnJyTWZtbWJmeUZURGxPNzJTai80WmErK2xlQ1dmClRsYWdIcUpWaVdFMG8xTXdVVEFkQmdOVkhRNEVGZ1FVRUdNTmxxd1A3Nlo3UEgwa3czcDNWZmZFQVNNd0h3WUQKVlIwakJCZ3dGb0FVRUdNTmxxd1A3Nlo3UEgwa3czcDNWZmZFQVNNd0R3WURWUjBUQVFIL0JBVXdBd0VCL3pBRgpCZ01yWlhBRFFRRGFOUDBicW9OYjMrVHZ2Z1lONVNYclFSeTMrcXk4SHZkbnZqcXNRVmN1NStUOEwrT3FISTRUCkttM0oyTGZTUytlek5oQmVXbEVYQ3IwM2d5VDNmc1lJCi0tLS0tRU5EIENFUlRJRklDQVRFLS0tLS0K
@@ -182,6 +215,39 @@ spec:
     matchLabels:
       app: blog
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-blog-allow-2b6pspnphdjn6fwk
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: blog
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/blog
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-blog-external-etbsunxpz4iupv7h
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: blog
+---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
@@ -232,6 +298,39 @@ metadata:
 spec:
   mtls:
     mode: STRICT
+  selector:
+    matchLabels:
+      app: news
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-news-allow-lv5vlb55brxjjri4
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: news
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/news
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-news-external-g57yd4gh5dvjtkd4
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
   selector:
     matchLabels:
       app: news
@@ -290,6 +389,39 @@ spec:
     matchLabels:
       app: paris
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-paris-allow-om7f63ijvoh5qfav
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: paris
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/paris
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-paris-external-oyxlso7drurgjma7
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: paris
+---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
@@ -344,6 +476,39 @@ spec:
     matchLabels:
       app: stores
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stores-allow-reqdppus6k42ykuf
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: stores
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/stores
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-stores-external-4pzslfa2gz75t62c
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: stores
+---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
@@ -394,6 +559,39 @@ metadata:
 spec:
   mtls:
     mode: STRICT
+  selector:
+    matchLabels:
+      app: www
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-www-allow-mmep4pgidnyowqmd
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: www
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/www
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-www-external-4udopwzxloahwfog
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
   selector:
     matchLabels:
       app: www

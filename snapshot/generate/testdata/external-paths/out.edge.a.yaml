@@ -136,6 +136,39 @@ spec:
     matchLabels:
       app: api
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-allow-avkvr7yco2xml7ss
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: api
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/api
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-api-external-n4dbf6twmlxovz4n
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
+  selector:
+    matchLabels:
+      app: api
+---
 apiVersion: externaldns.k8s.io/v1alpha1
 kind: DNSEndpoint
 metadata:
@@ -260,6 +293,39 @@ metadata:
 spec:
   mtls:
     mode: STRICT
+  selector:
+    matchLabels:
+      app: pages
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pages-allow-wtg5q3lrswq2trss
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: pages
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/pages
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-pages-external-m4lgzdkjsu7pnfwx
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/edge/sa/*
   selector:
     matchLabels:
       app: pages

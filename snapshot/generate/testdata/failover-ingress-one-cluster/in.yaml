@@ -30,6 +30,7 @@ spec: {}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/cart
 spec:
+  authorization: access-points
   app: cart
   appLabel: app=cart
   serviceName: cart

@@ -1,5 +1,5 @@
-# Clusters lose the addresses of their ingress gateways, and an egress gateway. Calls
-# must still go through the last known gateways, and never around them.
+# Clusters lose the addresses of their ingress gateways, and an egress gateway. Nothing
+# leads to these any more, and no call goes around the egress gateway.
 anchor: /v2/cluster-providers/edge/clusters/a
 spec:
   gateways:

@@ -126,8 +126,22 @@ spec:
     matchLabels:
       app: web
 ---
-apiVersion: externaldns.k8s.io/v1alpha1
-kind: DNSEndpoint
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: web
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
 metadata:
   annotations:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
@@ -136,11 +150,14 @@ metadata:
   name: mw-shop-prod-web-external-hbwf547aipruudoh
   namespace: shop
 spec:
-  endpoints:
-  - dnsName: web.example.com
-    recordType: A
-    targets:
-    - 203.0.113.10
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/istio-ingress/sa/*
+  selector:
+    matchLabels:
+      app: web
 ---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
@@ -149,183 +166,16 @@ metadata:
     meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
-  namespace: istio-egress
+  name: mw-shop-prod-pay-a43fa6qdozpi5zle
+  namespace: shop
 spec:
-  endpoints:
-  - address: api.example.com
   exportTo:
   - .
   hosts:
-  - mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
+  - api.example.com
   ports:
   - name: http-80
     number: 80
     protocol: HTTP
     targetPort: 443
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
-  namespace: shop
-spec:
-  endpoints:
-  - address: egress.istio-egress.svc.cluster.local
-    ports:
-      http-80: 443
-  exportTo:
-  - .
-  hosts:
-  - api.example.com
-  ports:
-  - name: http-80
-    number: 80
-    protocol: HTTP
-  resolution: DNS
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
-  namespace: istio-egress
-spec:
-  exportTo:
-  - .
-  host: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        caCertificates: system
-        mode: SIMPLE
-        sni: api.example.com
-        subjectAltNames:
-        - api.example.com
----
-apiVersion: networking.istio.io/v1
-kind: DestinationRule
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  host: api.example.com
-  trafficPolicy:
-    portLevelSettings:
-    - port:
-        number: 80
-      tls:
-        mode: ISTIO_MUTUAL
-        sni: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
----
-apiVersion: networking.istio.io/v1
-kind: Gateway
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
-  namespace: istio-egress
-spec:
-  selector:
-    istio: egress
-  servers:
-  - hosts:
-    - mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
-    port:
-      name: https
-      number: 443
-      protocol: HTTPS
-    tls:
-      mode: ISTIO_MUTUAL
----
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
-  namespace: istio-egress
-spec:
-  exportTo:
-  - .
-  gateways:
-  - mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
-  hosts:
-  - mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
-  http:
-  - rewrite:
-      authority: api.example.com
-    route:
-    - destination:
-        host: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
-        port:
-          number: 80
----
-apiVersion: networking.istio.io/v1
-kind: VirtualService
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-a43fa6qdozpi5zle
-  namespace: shop
-spec:
-  exportTo:
-  - .
-  hosts:
-  - api.example.com
-  http:
-  - match:
-    - port: 80
-    rewrite:
-      authority: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
-    route:
-    - destination:
-        host: api.example.com
-        port:
-          number: 80
----
-apiVersion: security.istio.io/v1
-kind: AuthorizationPolicy
-metadata:
-  annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/pay
-  labels:
-    app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27
-  namespace: istio-egress
-spec:
-  action: DENY
-  rules:
-  - from:
-    - source:
-        notPrincipals:
-        - cluster.local/ns/shop/sa/*
-    when:
-    - key: connection.sni
-      values:
-      - mw-shop-prod-pay-egress-r3qo6uyxbhcu4i27.egress.meshwright
-  selector:
-    matchLabels:
-      istio: egress
+  resolution: STATIC

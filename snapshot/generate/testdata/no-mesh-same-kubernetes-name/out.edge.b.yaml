@@ -41,3 +41,17 @@ spec:
   selector:
     matchLabels:
       app: other
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-other-allow-fp4spdgigwkgujrc
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: other

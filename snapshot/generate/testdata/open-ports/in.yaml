@@ -19,10 +19,10 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 spec: {app: web, appLabel: app=web, namespaces: [], cidrs: []}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/admin
-spec: {app: orders, appLabel: app=closed, serviceName: admin, port: 80, protocol: HTTP, targetPort: 9091}
+spec: {app: orders, appLabel: app=closed, serviceName: admin, port: 80, protocol: HTTP, targetPort: 9091, authorization: open}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/unrestricted
-spec: {app: orders, appLabel: app=unrestricted, serviceName: unrestricted, port: 80, protocol: HTTP, openPorts: [9090]}
+spec: {app: orders, appLabel: app=unrestricted, serviceName: unrestricted, port: 80, protocol: HTTP, openPorts: [9090], authorization: open}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/plain
 spec: {app: orders, appLabel: app=plain, serviceName: plain, port: 80, protocol: HTTP, serviceMesh: none, openPorts: [9090]}

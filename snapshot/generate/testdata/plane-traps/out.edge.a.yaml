@@ -545,6 +545,60 @@ spec:
     matchLabels:
       track: canary
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-allow-6l3bshtzl2m7ndd6
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      track: canary
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-allow-fxz7x7wkzwrau64q
+  namespace: shop
+spec:
+  targetRefs:
+  - kind: Service
+    name: canary
+  - group: networking.istio.io
+    kind: ServiceEntry
+    name: mw-shop-prod-canary-opamdqbbgahop6co
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/canary
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-canary-waypoint-tpj45ai65enutqlk
+  namespace: shop
+spec:
+  rules:
+  - from:
+    - source:
+        principals:
+        - cluster.local/ns/shop/sa/mw-shop-prod-waypoint-qnbkx2holav26gww
+    to:
+    - operation:
+        ports:
+        - "81"
+  selector:
+    matchLabels:
+      track: canary
+---
 apiVersion: v1
 kind: Service
 metadata:

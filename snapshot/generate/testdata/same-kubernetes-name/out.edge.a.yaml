@@ -42,6 +42,20 @@ spec:
     matchLabels:
       app: reviews
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/one/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-one-reviews-allow-3lgi6wz52f2fgc5a
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: reviews
+---
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata:

@@ -19,4 +19,4 @@ anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/
 spec: {app: web, appLabel: app=front, namespaces: [], cidrs: [], serviceAccount: front}
 ---
 anchor: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/other
-spec: {app: web, appLabel: app=web, serviceName: other, port: 81, protocol: HTTP}
+spec: {app: web, appLabel: app=web, serviceName: other, port: 81, protocol: HTTP, authorization: open}

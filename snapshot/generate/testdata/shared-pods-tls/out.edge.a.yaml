@@ -87,6 +87,20 @@ spec:
     matchLabels:
       app: web
 ---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/probe
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-probe-allow-f5tbd7fvaaecnwmw
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: web
+---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
 metadata:
@@ -117,6 +131,20 @@ spec:
   portLevelMtls:
     "9000":
       mode: PERMISSIVE
+  selector:
+    matchLabels:
+      app: web
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-web-allow-decwo5apmdfq3uld
+  namespace: shop
+spec:
   selector:
     matchLabels:
       app: web

@@ -487,3 +487,17 @@ spec:
   selector:
     matchLabels:
       app: reviews
+---
+apiVersion: security.istio.io/v1
+kind: AuthorizationPolicy
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/reviews
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-reviews-allow-phxoyundd44qql5a
+  namespace: shop
+spec:
+  selector:
+    matchLabels:
+      app: reviews

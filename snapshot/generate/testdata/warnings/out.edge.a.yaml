@@ -46,17 +46,12 @@ apiVersion: security.istio.io/v1
 kind: AuthorizationPolicy
 metadata:
   annotations:
-    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere/clients/nowhere
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/inbound-intents/called-from-nowhere
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-shop-prod-called-from-nowhere-nowhere-allow-afn52yyldjzo6sx5
+  name: mw-shop-prod-called-from-nowhere-allow-jkqi5cl7ucmrjd3u
   namespace: shop
 spec:
-  rules:
-  - from:
-    - source:
-        principals:
-        - cluster.local/ns/shop/sa/*
   selector:
     matchLabels:
       app: web

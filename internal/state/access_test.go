@@ -1,0 +1,47 @@
+package state
+
+import (
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+)
+
+// TestListedAccess removes a client's last ALLOW access point in each kind of transaction. The client
+// gets the access listed unless the transaction has its document.
+func TestListedAccess(t *testing.T) {
+	const inbound = "G/web/T/t/I/cart"
+	client := putOp(lengthen(inbound+"/K/front"), &intent.ClientSpec{App: "front", AppLabel: "app=front"}, nil)
+	allow := func(name string) intent.Op {
+		return putOp(lengthen(inbound+"/K/front/A/"+name), &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"/" + name}}, nil)
+	}
+	settings := intent.DefaultSettings()
+	unlimited := mustApply(t, mustApply(t, NewSet(), Command{Kind: Configure, Settings: &settings}), transaction(
+		putOp(lengthen("G/web"), &intent.GroupSpec{Namespace: "shop"}, nil),
+		putOp(lengthen("G/web/T/t"), &intent.TrafficGroupSpec{}, nil),
+		putOp(lengthen(inbound), &intent.InboundSpec{App: "cart", AppLabel: "app=cart", ServiceName: "cart", Port: 80, Protocol: "HTTP"}, nil),
+		client,
+	))
+	limited := mustApply(t, unlimited, transaction(allow("read")))
+	remove := intent.Op{Method: intent.Delete, Path: allow("read").Path}
+	for name, c := range map[string]struct {
+		ops  []intent.Op
+		want string
+	}{
+		"deletion":    {[]intent.Op{remove}, intent.AccessListed},
+		"replacement": {[]intent.Op{remove, allow("list")}, ""},
+		"prune":       {[]intent.Op{client, remove}, ""},
+		"restore":     {limited.OpsToRestore(unlimited, lengthen("G/web")), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rollout := transaction(c.ops...)
+			rollout.Rollout = &RolloutPlan{Steps: []waves.Step{{Clusters: []string{"acme/a"}}}}
+			started := mustApply(t, limited, rollout)
+			for how, set := range map[string]*Set{"at once": mustApply(t, limited, transaction(c.ops...)), "in a rollout": started.WithRollout(started.ActiveRollouts()[0])} {
+				if got := set.Get(client.Path).Spec.(*intent.ClientSpec).Access; got != c.want || set.Get(remove.Path) != nil {
+					t.Errorf("%s, the client has the access %q, want %q; the access point is %v", how, got, c.want, set.Get(remove.Path))
+				}
+			}
+		})
+	}
+}

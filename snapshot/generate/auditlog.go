@@ -1,0 +1,73 @@
+package generate
+
+import (
+	"google.golang.org/protobuf/types/known/structpb"
+	networking "istio.io/api/networking/v1alpha3"
+
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// The lines of the audit log. A caller without mutual TLS has the identity "-".
+const (
+	auditLine     = "[%START_TIME%] meshwright audit: would refuse %DOWNSTREAM_PEER_URI_SAN% from %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT% at port %DOWNSTREAM_LOCAL_PORT%"
+	httpAuditLine = auditLine + ": %REQ(:METHOD)% %REQ(:PATH)%"
+)
+
+// addAuditLog gives the sidecars of the pods an access log for the calls that dry-run policies would
+// refuse. By itself Envoy only counts these calls, and its debug log has every other call, too.
+//
+// A Telemetry can't do this: a workload has only one, and its format is a setting of the mesh.
+func addAuditLog(in *plan.Inbound, out output) {
+	if !in.HasAuditLog {
+		return
+	}
+	out.add(resource.EnvoyFilter, in.Pods.Namespace, roleAudit, &networking.EnvoyFilter{
+		WorkloadSelector: &networking.WorkloadSelector{Labels: in.Pods.Labels},
+		ConfigPatches: []*networking.EnvoyFilter_EnvoyConfigObjectPatch{
+			auditLogPatch("http_connection_manager", "HttpConnectionManager", "envoy.filters.http.rbac", httpAuditLine),
+			auditLogPatch("tcp_proxy", "TcpProxy", "envoy.filters.network.rbac", auditLine),
+		},
+	})
+}
+
+// auditLogPatch adds the log to a network filter with a configuration message. The RBAC filter
+// leaves its verdicts in the metadata under its own name.
+func auditLogPatch(filter, message, rbacFilter, line string) *networking.EnvoyFilter_EnvoyConfigObjectPatch {
+	type object = map[string]any
+	var refusals []any
+	for _, action := range []string{"allow", "deny"} {
+		refusals = append(refusals, object{"metadata_filter": object{
+			"match_if_key_not_found": false,
+			"matcher": object{
+				"filter": rbacFilter,
+				"path":   []any{object{"key": "istio_dry_run_" + action + "_shadow_engine_result"}},
+				"value":  object{"string_match": object{"exact": "denied"}},
+			},
+		}})
+	}
+	value, err := structpb.NewStruct(object{"typed_config": object{
+		"@type": "type.googleapis.com/envoy.extensions.filters.network." + filter + ".v3." + message,
+		"access_log": []any{object{
+			"name":   "envoy.access_loggers.file",
+			"filter": object{"or_filter": object{"filters": refusals}},
+			"typed_config": object{
+				"@type":      "type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog",
+				"path":       "/dev/stdout",
+				"log_format": object{"text_format_source": object{"inline_string": line + "\n"}},
+			},
+		}},
+	}})
+	if err != nil {
+		panic(err) // it takes all these types
+	}
+	chain := &networking.EnvoyFilter_ListenerMatch_FilterChainMatch{Filter: &networking.EnvoyFilter_ListenerMatch_FilterMatch{Name: "envoy.filters.network." + filter}}
+	return &networking.EnvoyFilter_EnvoyConfigObjectPatch{
+		ApplyTo: networking.EnvoyFilter_NETWORK_FILTER,
+		Match: &networking.EnvoyFilter_EnvoyConfigObjectMatch{
+			Context:     networking.EnvoyFilter_SIDECAR_INBOUND,
+			ObjectTypes: &networking.EnvoyFilter_EnvoyConfigObjectMatch_Listener{Listener: &networking.EnvoyFilter_ListenerMatch{FilterChain: chain}},
+		},
+		Patch: &networking.EnvoyFilter_Patch{Operation: networking.EnvoyFilter_Patch_MERGE, Value: value},
+	}
+}

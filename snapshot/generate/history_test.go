@@ -1,0 +1,93 @@
+package generate_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// TestHistories brings three stores to the same documents: one by random writes and deletions, one
+// from nothing, and one by a prune from another fleet. Each cluster must have the same objects and
+// problems in all of them, apart from virtual addresses.
+func TestHistories(t *testing.T) {
+	for _, seed := range fleettest.FleetSeeds() {
+		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
+			roll := fleettest.SeededDice(seed)
+			newFleet := func() *fleettest.FleetBuilder { // all have the same paths
+				return fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: 4, Groups: 2, PerGroup: 4, Namespaces: 2}, fleettest.NewTally())
+			}
+			for range 10 {
+				edited, pruned, fresh := newFleet().Store, newFleet().Store, fleettest.NewMemoryStore()
+				editAtRandom(edited, newFleet().Writes, roll)
+				documents := documentsOf(t, edited.Set())
+				fresh.MustApply(t, documents...)
+				applyWithPrune(t, pruned, documents)
+				for name, other := range map[string]*state.Set{"new": fresh.Set(), "pruned": pruned.Set()} {
+					for cluster := range edited.Set().List(intent.KindCluster, "") {
+						if diff := cmp.Diff(withoutVIPs(t, edited.Set(), cluster), withoutVIPs(t, other, cluster)); diff != "" {
+							t.Fatalf("%s has other objects in a %s store (-edited +%[2]s):\n%s", cluster.Path, name, diff)
+						}
+					}
+				}
+			}
+		})
+	}
+}
+
+// editAtRandom mixes some writes of another fleet with deletions. The store refuses some of both.
+func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleettest.Dice) {
+	kinds := []intent.Kind{intent.KindAccessPoint, intent.KindAccessPoint, intent.KindAccessPoint, intent.KindClient, intent.KindClient, intent.KindInbound, intent.KindCluster}
+	for range 40 {
+		op := writes[roll("write", len(writes))]
+		if all := slices.Collect(store.Set().List(kinds[roll("kind", len(kinds))], "")); len(all) > 0 && roll("delete", 3) == 0 {
+			op = fleettest.RemoveOp(all[roll("object", len(all))].Path)
+		}
+		_ = store.Apply(op)
+	}
+}
+
+// documentsOf returns a write for each object of a Set, with only the content that users can read.
+func documentsOf(t *testing.T, set *state.Set) (ops []intent.Op) {
+	t.Helper()
+	for o := range set.Exported() {
+		text, err := json.Marshal(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		document, err := intent.DecodeObject(o.Path, text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ops = append(ops, intent.Op{Method: intent.Put, Path: o.Path, Object: document})
+	}
+	return ops
+}
+
+// applyWithPrune writes documents and deletes all other objects in one transaction. It creates an
+// object anew if the store refuses to change it.
+func applyWithPrune(t *testing.T, store *fleettest.MemoryStore, documents []intent.Op) {
+	t.Helper()
+	ops := slices.Clone(documents)
+	for _, o := range slices.Backward(slices.Collect(store.Set().Exported())) {
+		if !slices.ContainsFunc(documents, func(op intent.Op) bool { return op.Path == o.Path }) {
+			ops = append(ops, fleettest.RemoveOp(o.Path))
+		}
+	}
+	var refusal *intent.Error
+	if err := store.Apply(ops...); errors.As(err, &refusal) && store.Set().Get(refusal.Path) != nil {
+		if store.Apply(fleettest.RemoveOp(refusal.Path)) != nil { // others refer to it
+			store.MustApply(t, fleettest.RemoveOp(fleettest.GroupPath(0)), fleettest.RemoveOp(fleettest.GroupPath(1)))
+		}
+		applyWithPrune(t, store, documents)
+	} else if err != nil {
+		t.Fatal(err)
+	}
+}

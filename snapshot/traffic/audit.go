@@ -1,0 +1,61 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// audit returns the verdict of the dry runs among some AuthorizationPolicies, or nil if they refuse no
+// call. Envoy evaluates them apart from the other policies.
+func (e *evaluation) audit(policies []object) *response.Audit {
+	var enforced []object
+	for _, o := range policies {
+		if isDryRun(o) {
+			config := *o.Config
+			config.Annotations, o.Config = nil, &config
+			enforced = append(enforced, o)
+		}
+	}
+	if len(enforced) == 0 {
+		return nil
+	}
+	a := e.evaluate(enforced)
+	switch {
+	case !allowsAny(&a):
+		return &response.Audit{Allow: []response.Permission{}}
+	case len(a.Deny) == 0 && allowsEverything(a.Allow):
+		return nil
+	}
+	return &response.Audit{Allow: a.Allow, Deny: a.Deny}
+}
+
+func allowsEverything(allow []response.Permission) bool {
+	return slices.ContainsFunc(allow, func(p response.Permission) bool { return isEverything(&p) })
+}
+
+// auditWords says which calls an audit, which may be nil, would refuse. Each phrase ends with a suffix.
+func auditWords(a *response.Audit, suffix string) (out []string) {
+	if a == nil {
+		return nil
+	}
+	describe := func(all []response.Permission) string {
+		var words []string
+		for _, p := range all {
+			words = append(words, cmp.Or(describeCalls(&p), "calls")+strings.Replace(describeConditions(p.When), " if ", " where ", 1))
+		}
+		return strings.Join(words, " and ")
+	}
+	switch {
+	case len(a.Allow) == 0:
+		out = append(out, "the audit would refuse all calls"+suffix)
+	case !allowsEverything(a.Allow):
+		out = append(out, "the audit would refuse all calls but "+describe(a.Allow)+suffix)
+	}
+	if len(a.Deny) > 0 {
+		out = append(out, "the audit would refuse "+describe(a.Deny)+suffix)
+	}
+	return out
+}
