@@ -134,14 +134,6 @@ func TestEachWarning(t *testing.T) {
 		other            [2]string // intent and message of another one that follows
 	}{
 		{
-			name:       "a client without an instance in scope",
-			before:     []string{clustersPath, `{"metadata":{"name":"edge-3"},"spec":{"network":"n3"}}`, groupsPath, `{"metadata":{"name":"callers"},"spec":{"namespace":"callers","placements":[{"app":"cli","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]}],"serviceAccounts":{"cli":"cli"}}}`, inboundsPath, `{"metadata":{"name":"near"},"spec":{"app":"basket","appLabel":"app=near","serviceName":"near","port":80,"protocol":"HTTP","scope":"cluster"}}`},
-			collection: inboundsPath + "/near/clients",
-			body:       `{"metadata":{"name":"cli"},"spec":{"app":"cli","appLabel":"app=cli","namespaces":[],"cidrs":[],"group":{"project":"shop","compositeApp":"store","version":"v1","group":"callers"}}}`,
-			intent:     inboundsPath + "/near/clients/cli",
-			message:    "its calls from acme/edge-3 fail, because no instance is in their scope, cluster: place app basket there, or widen the scope",
-		},
-		{
 			name:       "a service with no placement",
 			collection: inboundsPath,
 			body:       `{"metadata":{"name":"lone"},"spec":{"app":"lone","appLabel":"app=lone","serviceName":"lone","port":80,"protocol":"HTTP"}}`,

@@ -220,6 +220,7 @@ func (r *randomIntents) inbound(group, in intent.Path) *intent.InboundSpec {
 			spec.TrafficPolicy.Locality.Weights = map[string]int{"edge/" + r.one(fleetClusters...): 100}
 		}
 	}
+	spec.Scope = intent.Scope(r.one("", "fleet", "fleet", "region"))
 	switch r.random.IntN(12) {
 	case 0:
 		spec.ServiceMesh, spec.ServiceName = "none", withoutMesh

@@ -132,6 +132,7 @@ func randomCluster(t *testing.T, rt *rapid.T, i int) intent.Op {
 	if rapid.Bool().Draw(rt, "egress") {
 		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: drawOne(rt, "egress name", "out", "Out_1"), Role: intent.Egress})
 	}
+	spec.Region = drawOne(rt, "region", "r1", "r2")
 	spec.ClusterDomain = drawOne(rt, "cluster domain", "", "k8s.local")
 	spec.TrustDomain = drawOne(rt, "trust domain", "", "td.example.com")
 	switch drawOne(rt, "families", "shown", "IPv6", "both") {
@@ -243,6 +244,8 @@ func randomInbound(rt *rapid.T, in intent.Path, n int) *intent.InboundSpec {
 		spec.AppLabel, spec.Port = "app=shared", 8080+n
 	}
 	spec.Headless = rapid.Bool().Draw(rt, "headless")
+	spec.Scope = intent.Scope(drawOne(rt, "scope", "", "fleet", "region", "label:tier", "label:index"))
+	spec.PerClusterNames = spec.HasSidecar() && rapid.Bool().Draw(rt, "per-cluster names")
 	if spec.HasSidecar() && rapid.Bool().Draw(rt, "tokens") {
 		spec.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: jwksURI}}
 	}

@@ -137,9 +137,9 @@ func TestTraffic(t *testing.T) {
 	trafficInbound(t, h, "weighted-here", "wide", "web", "targetPort: 8080, "+httpPolicy("locality: {mode: weighted, weights: {edge/one: 60, edge/both: 40}}"))
 	trafficInbound(t, h, "anywhere", "wide", "web", "targetPort: 8080, "+httpPolicy("locality: {mode: none}"))
 	trafficInbound(t, h, "behind-name", "behind-name", "web", httpPort)
-	trafficInbound(t, h, "grpc", "wide", "web", "port: 9090, targetPort: 9090, protocol: GRPC")
-	trafficInbound(t, h, "tcp", "wide", "web", "port: 5432, targetPort: 5432, protocol: TCP")
-	trafficInbound(t, h, "tls", "wide", "web", "port: 8443, targetPort: 8443, protocol: TLS")
+	trafficInbound(t, h, "grpc", "wide", "web", "port: 9090, targetPort: 9090, protocol: GRPC, scope: fleet")
+	trafficInbound(t, h, "tcp", "wide", "web", "port: 5432, targetPort: 5432, protocol: TCP, scope: fleet")
+	trafficInbound(t, h, "tls", "wide", "web", "port: 8443, targetPort: 8443, protocol: TLS, scope: fleet")
 	trafficInbound(t, h, "near", "here", "checkout", httpPort)
 
 	for _, name := range []string{"nearest", "weighted-here", "anywhere", "grpc", "tcp", "tls"} {
@@ -279,7 +279,7 @@ func (w *trafficViews) checkLocalities(t *testing.T) {
 			places{one(0), at("eu/z2", 1, 2, "gateway.example.com:15443")},
 			places{at("eu/z2", 0, 2, "gateway.example.com:15443"), one(1)},
 		},
-		{"near", 8080, nil, places{at("eu/z2", 0, 1, "near.shop.svc.cluster.local:8080")}},
+		{"near", 8080, nil, places{at("", 0, 1, "near.shop.svc.cluster.local:8080")}},
 	}
 	for name, port := range map[string]int{"nearest": 8080, "grpc": 9090, "tcp": 5432, "tls": 8443} {
 		local := fmt.Sprint("10.0.0.2:", port)

@@ -103,19 +103,6 @@ func (r Reach) splitCallers(client *intent.Object, server intent.Path) (shared [
 	return shared, contains(r.set.SelectClusters(callers), server)
 }
 
-// CallersWithoutServer returns the clusters of a client whose scope excludes all instances.
-func (r Reach) CallersWithoutServer(client *intent.Object) (out []intent.Path) {
-	if r.scope == intent.ScopeDefault || r.scope == intent.ScopeFleet {
-		return nil
-	}
-	for _, caller := range r.clustersWithoutInstance(r.set.Placement(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)) {
-		if len(r.ServersFor(caller)) == 0 {
-			out = append(out, caller)
-		}
-	}
-	return out
-}
-
 // clustersByValue divides the clusters of a choice by their value for a shared scope.
 func (r Reach) clustersByValue(choice intent.ClusterChoice) map[string][]intent.Path {
 	type key intent.Scope

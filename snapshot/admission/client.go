@@ -17,19 +17,6 @@ func clientPlacementWarnings(set *state.Set, inbound *intent.Object) []plan.Prob
 	return out
 }
 
-// clientScopeWarnings warns of clients on clusters from which no instance is in scope. Each of these
-// clusters has a problem that says why.
-func clientScopeWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
-	reach := set.Reach(inbound)
-	for o := range set.List(intent.KindClient, inbound.Path) {
-		if without := reach.CallersWithoutServer(o); len(without) > 0 {
-			out = append(out, plan.NewProblem(o.Path, "its calls from %s fail, because no instance is in their scope, %s: place app %s there, or widen the scope",
-				set.DescribeClusters(without), reach.Scope(), inbound.Spec.(*intent.InboundSpec).App))
-		}
-	}
-	return out
-}
-
 // clientIdentityWarnings warns of clients that are recognized only by the namespace of
 // their group, so that every workload there is accepted. A client that lists namespaces
 // or CIDRs asks for that itself.

@@ -21,7 +21,6 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 	intent.KindInbound: {
 		unplacedServiceWarnings,
 		clientPlacementWarnings,
-		clientScopeWarnings,
 		clientIdentityWarnings,
 		longListWarnings,
 		missingClientWarnings,

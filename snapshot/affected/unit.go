@@ -21,6 +21,7 @@ func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, t
 	}
 	if len(f.clusters) > 0 { // An inbound's policies have the clients of all inbounds of its pods, in any cluster.
 		f.addRelatedUnits(old, next)
+		f.addSidecarGroups(old, next)
 	}
 	f.addMirroringInbounds(old, next)
 	f.addIngressNeighbors(old, next)

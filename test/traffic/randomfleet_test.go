@@ -143,12 +143,14 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	in := "/inbound-intents/" + app
 	// An ejected endpoint would stay away for the next rounds.
 	policy := "circuitBreaking: {consecutive5xxErrors: 0}"
+	// The clusters are in one region, and in two zones. The scope cluster would refuse the routing rules below.
+	scope := f.one("", "", "fleet", "region", "zone")
 	if app == "orders" {
 		policy += f.one("", "", ", locality: {mode: none}", ", locality: {mode: weighted, weights: {edge/a: 30, edge/b: 70}}")
 	}
 	f.set(t, in, fmt.Sprintf("app: %s, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
-		"ports: [{name: tcp, port: 9090, targetPort: 9090, protocol: TCP}], authorization: %s, trafficPolicy: {%s}%s",
-		app, f.one("clients", "clients", "clients", "access-points", "open"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
+		"ports: [{name: tcp, port: 9090, targetPort: 9090, protocol: TCP}], authorization: %s, scope: %q, trafficPolicy: {%s}%s",
+		app, f.one("clients", "clients", "clients", "access-points", "open"), scope, policy, f.sometimes(6, ", management: {tlsType: NONE}")))
 	f.set(t, in+"/routing-rules/some", "") // it may name a client
 	var clients []string
 	for _, client := range []struct{ app, namespace string }{{"web", "plan"}, {"report", "office"}} {

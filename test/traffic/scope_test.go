@@ -68,7 +68,7 @@ func TestShops(t *testing.T) {
 	printerB.SetReady(t, false)
 	awaitUnavailable(t, fromA)
 
-	if out := m.Apply(t, place("a b", "")); !strings.Contains(out, "its calls from edge/c fail, because no instance is in their scope, region") {
+	if out := m.Apply(t, place("a b", "")); !strings.Contains(out, "on edge/c: its calls fail, because the scope is region") {
 		t.Errorf("the write does not warn of the till that has no printer in its region:\n%s", out)
 	}
 }

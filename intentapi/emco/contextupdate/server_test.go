@@ -155,13 +155,13 @@ func TestLifeOfAGroup(t *testing.T) {
 	}{
 		{"instantiate", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1}] frontend[{shop-2}]", "", "blue"},
 		{"update", func() error {
-			blue.Clusters = map[string][]string{"catalog": {"edge+shop-1", "edge+shop-2"}, "frontend": {"edge+shop-1"}}
+			blue.Clusters = map[string][]string{"catalog": {"edge+shop-1", "edge+shop-2"}, "frontend": {"edge+shop-2"}}
 			return emco.Update(t.Context(), blue)
-		}, "catalog[{shop-1} {shop-2}] frontend[{shop-1}]", "", "blue"},
+		}, "catalog[{shop-1} {shop-2}] frontend[{shop-2}]", "", "blue"},
 		{"roll back", func() error { return emco.Rollback(t.Context(), blue) }, "catalog[{shop-1}] frontend[{shop-2}]", "", "blue"},
 		{"migrate", func() error { return emco.Migrate(t.Context(), blue, green) }, "", "catalog[{shop-2}] frontend[{shop-1}]", "green"},
 		{"terminate", func() error { return emco.Terminate(t.Context(), green) }, "", "", ""},
-		{"instantiate again", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1} {shop-2}] frontend[{shop-1}]", "", "blue"},
+		{"instantiate again", func() error { return emco.Instantiate(t.Context(), blue) }, "catalog[{shop-1} {shop-2}] frontend[{shop-2}]", "", "blue"},
 	} {
 		if err := step.do(); err != nil {
 			t.Fatalf("%s: %v", step.name, err)

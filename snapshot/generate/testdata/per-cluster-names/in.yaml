@@ -1,4 +1,4 @@
-# The office calls each printer by a name of its own, and tills call only theirs. Shop_2 is no DNS label.
+# The office calls each printer by a name of its own, and tills call only theirs.
 anchor: /v2/cluster-providers/edge/clusters/center
 spec:
   network: center
@@ -11,9 +11,9 @@ spec:
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.2]}
 ---
-anchor: /v2/cluster-providers/edge/clusters/Shop_2
+anchor: /v2/cluster-providers/edge/clusters/shop-2
 spec:
-  network: Shop_2
+  network: shop-2
   trustDomain: shop-2.example
   gateways:
     - {name: eastwestgateway, role: eastwest, addresses: [192.0.2.3]}
@@ -24,8 +24,8 @@ spec:
   sidecarScope: true
   serviceAccounts: {printer: printer, till: till, office: office}
   placements:
-    - {app: printer, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: Shop_2}]}
-    - {app: till, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: Shop_2}]}
+    - {app: printer, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}
+    - {app: till, clusters: [{clusterProvider: edge, cluster: shop-1}, {clusterProvider: edge, cluster: shop-2}]}
     - {app: office, clusters: [{clusterProvider: edge, cluster: center}]}
 ---
 anchor: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web

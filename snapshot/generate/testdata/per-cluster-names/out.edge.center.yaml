@@ -90,7 +90,7 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/office
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-on-edge-shop-2-5bbrpmrcqibnswa2
+  name: mw-retail-prod-printer-on-edge-shop-2-x5lbadztsfavn2ks
   namespace: shop
 spec:
   addresses:
@@ -99,13 +99,13 @@ spec:
   - address: 192.0.2.3
     labels:
       security.istio.io/tlsMode: istio
-    network: Shop_2
+    network: shop-2
     ports:
       http-8080: 15443
   exportTo:
   - .
   hosts:
-  - shop-2-zqhzggkyip24dbhn.edge.printer.shop.mesh.internal
+  - shop-2.edge.printer.shop.mesh.internal
   location: MESH_INTERNAL
   ports:
   - name: http-8080
@@ -128,16 +128,16 @@ spec:
   addresses:
   - 240.241.0.1
   endpoints:
-  - address: 192.0.2.3
-    labels:
-      security.istio.io/tlsMode: istio
-    network: Shop_2
-    ports:
-      http-8080: 15443
   - address: 192.0.2.2
     labels:
       security.istio.io/tlsMode: istio
     network: shop-1
+    ports:
+      http-8080: 15443
+  - address: 192.0.2.3
+    labels:
+      security.istio.io/tlsMode: istio
+    network: shop-2
     ports:
       http-8080: 15443
   exportTo:
@@ -217,12 +217,12 @@ metadata:
     meshwright.io/intents: /v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer,/v2/projects/retail/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/web/inbound-intents/printer/clients/office
   labels:
     app.kubernetes.io/managed-by: meshwright
-  name: mw-retail-prod-printer-on-edge-shop-2-5bbrpmrcqibnswa2
+  name: mw-retail-prod-printer-on-edge-shop-2-x5lbadztsfavn2ks
   namespace: shop
 spec:
   exportTo:
   - .
-  host: shop-2-zqhzggkyip24dbhn.edge.printer.shop.mesh.internal
+  host: shop-2.edge.printer.shop.mesh.internal
   trafficPolicy:
     connectionPool:
       tcp:
