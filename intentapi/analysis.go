@@ -37,6 +37,7 @@ func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 	found, leftOut := admission.Findings(r.Set, clusters, maxAnalyzed)
 	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}, LeftOut: leftOut}}
 	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
+	var having [][]intent.Path     // the clusters of each finding
 	for _, cluster := range clusters {
 		canSee := func(origins ...intent.Path) bool { return r.CanSee(cluster, origins...) }
 		for _, f := range found[cluster] {
@@ -51,10 +52,13 @@ func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 			i, isListed := indexes[key]
 			if !isListed {
 				i, indexes[key] = len(out.Findings), len(out.Findings)
-				out.Findings = append(out.Findings, finding)
+				out.Findings, having = append(out.Findings, finding), append(having, nil)
 			}
-			out.Findings[i].Clusters = append(out.Findings[i].Clusters, cluster.ClusterName())
+			having[i] = append(having[i], cluster)
 		}
+	}
+	for i := range out.Findings {
+		out.Findings[i].Clusters = r.Set.NameClusters(&out.ClusterGroups, slices.Compact(having[i]))
 	}
 	slices.SortStableFunc(out.Findings, func(a, b response.Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))

@@ -22,16 +22,41 @@ type builder struct {
 	set            *state.Set
 	pool           *resourcePool
 	shared         *sharedCache // Istio resources, which outlive a Set
-	sharedInSet    sharedCache  // all other units
-	log            *slog.Logger
+	sharedInSet    *sharedCache // all other units
+	log            *slog.Logger // of the panics of generators; without one they are not recovered
 	generatedCount atomic.Int64 // how many units were generated, counted once per cluster
+}
+
+// newBuilder returns a builder that shares no output with others.
+func newBuilder(set *state.Set, pool *resourcePool, log *slog.Logger) *builder {
+	return &builder{set: set, pool: pool, shared: &sharedCache{}, sharedInSet: &sharedCache{}, log: log}
 }
 
 // sharedCache holds objects that are the same for several clusters.
 type sharedCache struct {
-	mu    sync.Mutex // guards units
-	units map[sharedKey]*generated
+	mu       sync.Mutex // guards the rest
+	units    map[sharedKey]*generated
+	variants map[sharedKey]plan.VariantFunc // by unit and Set
 }
+
+// variantsOf is [plan.VariantsOf], which costs more than a lookup.
+func (c *sharedCache) variantsOf(set *state.Set, unit *intent.Object) plan.VariantFunc {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	key := sharedKey{unit: unit, set: set}
+	variantOf := c.variants[key]
+	if variantOf == nil {
+		if c.variants == nil || len(c.variants) >= maxVariantFuncs {
+			c.variants = map[sharedKey]plan.VariantFunc{}
+		}
+		variantOf = plan.VariantsOf(set, unit)
+		c.variants[key] = variantOf
+	}
+	return variantOf
+}
+
+// maxVariantFuncs limits the memory for fleets in which each cluster has units of its own.
+const maxVariantFuncs = 10_000
 
 // sharedKey holds everything that shared objects depend on.
 type sharedKey struct {
@@ -61,43 +86,56 @@ func (c *sharedCache) put(of sharedKey, made *generated) {
 func (c *sharedCache) clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.units = nil
+	c.units, c.variants = nil, nil
 }
 
 // unitBuild generates one unit for one cluster after another.
 type unitBuild struct {
 	*builder
-	set       *state.Set     // that the clusters get
-	unit      *intent.Object // nil: there is no such intent
-	clusters  []intent.Path  // for which it is built, in path order
-	variantOf func(cluster *intent.Object) plan.Variant
-
-	// Most clusters have the variant of the one before.
-	lastVariant plan.Variant
-	lastShared  *generated
+	set       *state.Set       // that the clusters get
+	unit      *intent.Object   // nil: there is no such intent
+	clusters  []intent.Path    // for which it is built, in path order
+	records   []*intent.Object // of these clusters
+	next      int              // the index of the first cluster that forCluster has not passed
+	variantOf plan.VariantFunc
+	byVariant map[plan.Variant]*generated
 }
 
 func (b *builder) unitBuild(set *state.Set, path intent.Path, clustersOf affected.ClusterLister) *unitBuild {
-	out := &unitBuild{builder: b, set: set, unit: set.Get(path)}
+	out := &unitBuild{builder: b, set: set, unit: set.Get(path), byVariant: map[plan.Variant]*generated{}}
 	if out.unit != nil {
-		out.clusters, out.variantOf = clustersOf(set, out.unit), plan.VariantsOf(set, out.unit)
+		out.clusters = clustersOf(set, out.unit)
 	}
 	return out
 }
 
+// clustersOfBoth returns the clusters of two builds, in path order.
+func clustersOfBoth(a, b *unitBuild) []intent.Path {
+	if slices.Equal(a.clusters, b.clusters) {
+		return a.clusters
+	}
+	return state.UniteClusters(a.clusters, b.clusters)
+}
+
 // forCluster returns the unit's output for a cluster, or nil if the unit does not
-// concern the cluster. See [builder.generate].
+// concern the cluster. Callers must ask in path order. See [builder.generate].
 func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool bool) (made *generated, reliable bool) {
-	if _, concerned := slices.BinarySearch(u.clusters, cluster); !concerned {
+	for u.next < len(u.clusters) && u.clusters[u.next] < cluster {
+		u.next++
+	}
+	if u.next == len(u.clusters) || u.clusters[u.next] != cluster {
 		return nil, true
 	}
-	record := u.set.Get(cluster)
-	variant := u.variantOf(record)
-	if u.lastShared != nil && variant == u.lastVariant {
-		return u.lastShared, true
+	if u.records == nil {
+		u.records, u.variantOf = u.set.RecordsOf(u.clusters), u.sharedInSet.variantsOf(u.set, u.unit)
 	}
-	if made, reliable = u.generate(u.set, u.unit, record, last, usePool); reliable {
-		u.lastVariant, u.lastShared = variant, made
+	record := u.records[u.next]
+	variant := u.variantOf(record)
+	if made = u.byVariant[variant]; made != nil {
+		return made, true
+	}
+	if made, reliable = u.generate(u.set, u.unit, record, last, usePool); reliable && variant.IsShared() {
+		u.byVariant[variant] = made
 	}
 	return made, reliable
 }
@@ -107,6 +145,9 @@ func (u *unitBuild) forCluster(cluster intent.Path, last *generated, usePool boo
 // kept come from the pool.
 func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, last *generated, usePool bool) (made *generated, reliable bool) {
 	defer func() {
+		if b.log == nil {
+			return
+		}
 		if r := recover(); r != nil {
 			b.log.Error("generator panicked", "intent", string(unit.Path), "cluster", cluster.Path.ClusterName(), "panic", fmt.Sprint(r))
 			made = &generated{problems: []plan.Problem{{Intent: unit.Path, Message: "an internal error kept this intent from being generated: see the server's log"}}}
@@ -114,11 +155,11 @@ func (b *builder) generate(set *state.Set, unit, cluster *intent.Object, last *g
 			made, reliable = made.seal(unit.Path), false
 		}
 	}()
-	variant := plan.VariantsOf(set, unit)(cluster)
+	variant := b.sharedInSet.variantsOf(set, unit)(cluster)
 	if !variant.IsShared() {
 		return b.encode(set, unit, cluster, usePool), true
 	}
-	cache, key := &b.sharedInSet, sharedKey{unit: unit, variant: variant, set: set}
+	cache, key := b.sharedInSet, sharedKey{unit: unit, variant: variant, set: set}
 	if unit.Kind() == intent.KindIstioResource {
 		cache, key.set, key.namespace, key.isAmbient = b.shared, nil, set.ResourceNamespace(unit), plan.UsesAmbient(set, unit, cluster)
 	}

@@ -57,7 +57,8 @@ type Cache struct {
 	metrics *metrics
 	pool    *resourcePool
 	shared  sharedCache
-	built   *builtState // owned by Run
+	inSet   *sharedCache // the shared output of the Set in built
+	built   *builtState  // owned by Run
 
 	revision atomic.Uint64
 	ready    atomic.Bool
@@ -86,6 +87,7 @@ func New(config Config) *Cache {
 		config:  config,
 		metrics: newMetrics(config.Registerer),
 		pool:    newResourcePool(),
+		inSet:   &sharedCache{},
 		built: &builtState{
 			snapshots: map[intent.Path]*Snapshot{}, summaries: map[intent.Path]*Summary{}, unbuilt: map[intent.Path]struct{}{},
 		},
@@ -150,20 +152,22 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *state.Set, changes []state.Ch
 	if record == nil {
 		return nil
 	}
-	b := builder{set: next, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
+	b := newBuilder(next, c.pool, c.config.Logger)
 	units, _ := affected.Units(old, next, stagedChanges(old, next, changes))
 	var d clusterDelta
 	for _, unit := range units {
 		was, _ := snap.units.Get(unit)
-		is, _ := b.unitBuild(next, unit, plan.UnitClusters).forCluster(snap.Cluster, nil, false)
+		var is *generated
+		if o := next.Get(unit); o != nil && plan.Concerns(next, o, record) {
+			is, _ = b.generate(next, o, record, nil, false)
+		}
 		d.add(unit, was, is)
 	}
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))
 }
 
 func (c *Cache) buildUnits(set *state.Set, cluster intent.Path, units unitLister) *Snapshot {
-	b := builder{set: set, pool: c.pool, shared: &sharedCache{}, log: c.config.Logger}
-	return b.build(cluster, units, false, 1)
+	return newBuilder(set, c.pool, c.config.Logger).build(cluster, units, false, 1)
 }
 
 // Revision returns the revision of the store that all snapshots are built from.

@@ -6,10 +6,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 
@@ -17,118 +17,184 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
-	"github.com/meshwright/meshwright/snapshot/generate"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
-	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Preview returns the effect of a change on each cluster. It compares the objects of all
-// affected units together, because an object may move from one unit to another. It leaves
-// out an object unless canShow returns true for its cluster and the intents that it comes
-// from; a nil canShow means all objects.
+// Preview returns the effect of a change on each cluster. More than three clusters with the same effect are one
+// group. It compares the objects of all affected units together, because an object may move from one unit to
+// another. It leaves out an object unless canShow returns true for the intents that it comes from and
+// for its cluster, or for the cluster "", which stands for all. A nil canShow means all objects.
 func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
-	d := &response.Preview{Revision: old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
-	before, after, err := affectedObjects(transitions(old, next, changes), canShow)
-	if err != nil {
-		return nil, err
+	type effect struct {
+		diff     response.ClusterDiff
+		clusters []intent.Path
 	}
-	for _, cluster := range sortedClusters(before, after) {
-		c := response.ClusterDiff{Cluster: cluster.ClusterName(), Added: []map[string]any{}, Changed: []response.ObjectPatch{}, Removed: []response.ObjectRef{}}
-		if err := compareObjects(&c, before[cluster], after[cluster]); err != nil {
-			return nil, err
-		}
-		if len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
-			d.Clusters = append(d.Clusters, c)
+	effects := map[string]*effect{} // by the encoded diff
+	for _, c := range sharedChanges(transitions(old, next, changes)) {
+		for _, visible := range c.visibleParts(canShow) {
+			diff, err := compareObjects(visible.objects)
+			if err != nil {
+				return nil, err
+			}
+			key, err := json.Marshal(diff)
+			if err != nil {
+				return nil, fmt.Errorf("compare the changes of %s: %w", visible.clusters[0].ClusterName(), err)
+			}
+			if effects[string(key)] == nil {
+				effects[string(key)] = &effect{diff: diff}
+			}
+			effects[string(key)].clusters = append(effects[string(key)].clusters, visible.clusters...)
 		}
 	}
-	return d, nil
+	byFirstCluster := map[intent.Path]*effect{}
+	for _, e := range effects {
+		if slices.Sort(e.clusters); len(e.clusters) > response.MaxNamedClusters {
+			byFirstCluster[e.clusters[0]] = e
+			continue
+		}
+		for i, cluster := range e.clusters {
+			byFirstCluster[cluster] = &effect{e.diff, e.clusters[i : i+1]}
+		}
+	}
+	p := &response.Preview{Revision: old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
+	for _, first := range slices.Sorted(maps.Keys(byFirstCluster)) {
+		e, set := byFirstCluster[first], next
+		if next.Get(first) == nil {
+			set = old
+		}
+		e.diff.Cluster = set.NameClusters(&p.ClusterGroups, e.clusters)[0]
+		p.Clusters = append(p.Clusters, e.diff)
+	}
+	return p, nil
 }
 
 // ChangedClusters lists the clusters whose objects differ between two Sets, in path order. It takes
 // the Sets as they are, whatever rollouts they have.
-func ChangedClusters(old, next *state.Set, changes []state.Change) ([]intent.Path, error) {
-	before, after, err := affectedObjects([]*transition{{old: old, next: next, changes: changes, isDefault: true}}, nil)
-	return slices.DeleteFunc(sortedClusters(before, after), func(cluster intent.Path) bool {
-		return maps.EqualFunc(before[cluster], after[cluster], sameObject)
-	}), err
+func ChangedClusters(old, next *state.Set, changes []state.Change) (clusters []intent.Path) {
+	for _, c := range sharedChanges([]*transition{{old: old, next: next, changes: changes, isDefault: true}}) {
+		clusters = append(clusters, c.clusters...)
+	}
+	slices.Sort(clusters)
+	return clusters
 }
 
-// affectedObjects generates the objects of the units that transitions affect.
-func affectedObjects(all []*transition, canShow func(intent.Path, ...intent.Path) bool) (before, after objectsByCluster, err error) {
-	before, after = objectsByCluster{}, objectsByCluster{}
+// A sharedChange has the objects that change alike on some clusters.
+type sharedChange struct {
+	clusters []intent.Path
+	objects  []objectChange // never empty
+}
+
+// sharedChanges generates the units that transitions affect, once for each variant, and compares their objects.
+func sharedChanges(all []*transition) (out []sharedChange) {
+	pool := newResourcePool()
 	for _, t := range all {
-		units, _ := affected.Units(t.old, t.next, t.changes)
-		for _, path := range units {
-			if err := errors.Join(before.add(t, t.old, path, canShow), after.add(t, t.next, path, canShow)); err != nil {
-				return nil, nil, err
+		old, next := newBuilder(t.old, pool, nil), newBuilder(t.next, pool, nil)
+		next.shared = old.shared
+		units, _, clustersOf := affected.ChangedClusters(t.old, t.next, t.changes)
+		deltas := map[intent.Path]clusterDelta{}
+		for _, unit := range units {
+			before, after := old.unitBuild(t.old, unit, clustersOf), next.unitBuild(t.next, unit, clustersOf)
+			for _, cluster := range clustersOfBoth(before, after) {
+				if !t.includes(cluster) {
+					continue
+				}
+				was, _ := before.forCluster(cluster, nil, false)
+				if is, _ := after.forCluster(cluster, nil, false); was.orNothing().hash != is.orNothing().hash {
+					deltas[cluster] = append(deltas[cluster], unitChange{unit, was, is})
+				}
+			}
+		}
+		byHash := map[setHash][]intent.Path{}
+		for cluster, d := range deltas {
+			hash := d.hashAfter(setHash{})
+			byHash[hash] = append(byHash[hash], cluster)
+		}
+		for _, clusters := range byHash {
+			types := deltas[clusters[0]].objectChanges()
+			if objects := slices.Concat(types[:]...); len(objects) > 0 {
+				out = append(out, sharedChange{clusters, objects})
 			}
 		}
 	}
-	return before, after, nil
+	return out
 }
 
-// objectsByCluster holds the objects of each cluster.
-type objectsByCluster map[intent.Path]map[response.ObjectRef]*resource.Resource
-
-// add generates the objects of one unit for its clusters that make a transition.
-func (m objectsByCluster) add(t *transition, set *state.Set, path intent.Path, canShow func(intent.Path, ...intent.Path) bool) error {
-	unit := set.Get(path)
-	if unit == nil {
-		return nil
+// visibleParts divides the clusters by the objects that canShow accepts there. See [Preview].
+func (c sharedChange) visibleParts(canShow func(intent.Path, ...intent.Path) bool) []*sharedChange {
+	if canShow == nil {
+		return []*sharedChange{&c}
 	}
-	for _, cluster := range plan.UnitClusters(set, unit) {
-		if !t.includes(cluster) {
-			continue
-		}
-		resources, _ := generate.Configs(plan.Build(set, unit, set.Get(cluster)))
-		if m[cluster] == nil {
-			m[cluster] = map[response.ObjectRef]*resource.Resource{}
-		}
-		for i := range resources {
-			if canShow != nil && !canShow(cluster, resources[i].Origins...) {
-				continue
+	var restricted []*resource.Resource // the objects that are not visible everywhere
+	for _, change := range c.objects {
+		for _, o := range []*resource.Resource{change.old, change.new} {
+			if o != nil && !canShow("", o.Origins...) {
+				restricted = append(restricted, o)
 			}
-			o, err := resource.NewResource(&resources[i])
-			if err != nil {
-				return err
-			}
-			m[cluster][response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}] = o
 		}
 	}
-	return nil
+	parts := map[string]*sharedChange{}
+	for _, cluster := range c.clusters {
+		var key []byte
+		hidden := map[*resource.Resource]bool{}
+		for _, o := range restricted {
+			hidden[o] = !canShow(cluster, o.Origins...)
+			key = strconv.AppendBool(key, hidden[o])
+		}
+		if parts[string(key)] == nil {
+			parts[string(key)] = &sharedChange{objects: withoutObjects(c.objects, hidden)}
+		}
+		parts[string(key)].clusters = append(parts[string(key)].clusters, cluster)
+	}
+	return slices.DeleteFunc(slices.Collect(maps.Values(parts)), func(part *sharedChange) bool { return len(part.objects) == 0 })
 }
 
-// sortedClusters lists the clusters that are in a or b.
-func sortedClusters(a, b objectsByCluster) []intent.Path {
-	return sorted.Unique(slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)))
+// withoutObjects returns the changes as they would be if some objects did not exist.
+func withoutObjects(changes []objectChange, hidden map[*resource.Resource]bool) (out []objectChange) {
+	for _, c := range changes {
+		if hidden[c.old] {
+			c.old = nil
+		}
+		if hidden[c.new] {
+			c.new = nil
+		}
+		if c.old != nil || c.new != nil {
+			out = append(out, c)
+		}
+	}
+	return out
 }
 
-// compareObjects adds the differences between two states of the cluster.
-func compareObjects(c *response.ClusterDiff, before, after map[response.ObjectRef]*resource.Resource) error {
-	for _, ref := range sortRefs(after) {
-		now, was := after[ref], before[ref]
+// compareObjects describes changes in the order of the objects' kinds, namespaces and names.
+func compareObjects(changes []objectChange) (response.ClusterDiff, error) {
+	diff := response.ClusterDiff{Added: []map[string]any{}, Changed: []response.ObjectPatch{}, Removed: []response.ObjectRef{}}
+	slices.SortFunc(changes, func(x, y objectChange) int {
+		a, b := x.ref(), y.ref()
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	for _, c := range changes {
 		switch {
-		case was == nil:
-			manifest, err := redactedManifest(now)
+		case c.new == nil:
+			diff.Removed = append(diff.Removed, c.ref())
+		case c.old == nil:
+			manifest, err := redactedManifest(c.new)
 			if err != nil {
-				return err
+				return diff, err
 			}
-			c.Added = append(c.Added, manifest)
-		case was.Hash != now.Hash:
-			patch, err := mergePatch(was, now)
+			diff.Added = append(diff.Added, manifest)
+		default:
+			patch, err := mergePatch(c.old, c.new)
 			if err != nil {
-				return err
+				return diff, err
 			}
-			c.Changed = append(c.Changed, response.ObjectPatch{ObjectRef: ref, Patch: patch})
+			diff.Changed = append(diff.Changed, response.ObjectPatch{ObjectRef: c.ref(), Patch: patch})
 		}
 	}
-	for _, ref := range sortRefs(before) {
-		if after[ref] == nil {
-			c.Removed = append(c.Removed, ref)
-		}
-	}
-	return nil
+	return diff, nil
+}
+
+func (c objectChange) ref() response.ObjectRef {
+	o := cmp.Or(c.new, c.old)
+	return response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
 }
 
 // redactedManifest returns an object's manifest with hashes instead of a Secret's values,
@@ -146,13 +212,6 @@ func redactedManifest(o *resource.Resource) (map[string]any, error) {
 		}
 	}
 	return manifest, nil
-}
-
-// sortRefs lists the objects by kind, namespace and name.
-func sortRefs(m map[response.ObjectRef]*resource.Resource) []response.ObjectRef {
-	return slices.SortedFunc(maps.Keys(m), func(a, b response.ObjectRef) int {
-		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	})
 }
 
 // mergePatch returns the difference between two states of an object.

@@ -22,10 +22,14 @@ func (c *Cache) refresh(set *state.Set) (more bool) {
 	for _, cluster := range c.evictIdle(started) {
 		delete(c.built.snapshots, cluster)
 	}
+	inOldSet := c.inSet
+	if set != c.built.set {
+		c.inSet = &sharedCache{}
+	}
 	u := &stateUpdate{
 		builtState: c.built, changed: map[intent.Path]struct{}{},
-		old:  &builder{set: c.built.set, pool: c.pool, shared: &c.shared, log: c.config.Logger},
-		next: &builder{set: set, pool: c.pool, shared: &c.shared, log: c.config.Logger},
+		old:  &builder{set: c.built.set, pool: c.pool, shared: &c.shared, sharedInSet: inOldSet, log: c.config.Logger},
+		next: &builder{set: set, pool: c.pool, shared: &c.shared, sharedInSet: c.inSet, log: c.config.Logger},
 	}
 	scope := "clusters"
 	if set != c.built.set {
@@ -80,6 +84,7 @@ func (c *Cache) buildMissing(u *stateUpdate, started time.Time) (more bool) {
 		}
 		if len(clusters) == 0 {
 			c.shared.clear()
+			c.inSet.clear()
 			return false
 		}
 		u.buildClusters(clusters, c.isWatched)

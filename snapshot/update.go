@@ -40,8 +40,8 @@ func (u *stateUpdate) applyChanges(changes []state.Change) {
 }
 
 func (u *stateUpdate) applyTransition(t *transition) {
-	units, touched := affected.Units(t.old, t.next, t.changes)
-	made, clustersOf := make([][]rebuild, len(units)), affected.ChangedClusters(t.old, t.next, touched)
+	units, touched, clustersOf := affected.ChangedClusters(t.old, t.next, t.changes)
+	made := make([][]rebuild, len(units))
 	forEach(len(units), maxWorkers(), func(i int) { made[i] = u.rebuildUnit(t, units[i], clustersOf) })
 	deltas := map[intent.Path]clusterDelta{}
 	for cluster := range touched {
@@ -74,12 +74,8 @@ type rebuild struct {
 // cluster without a snapshot, it also generates the unit's old output.
 func (u *stateUpdate) rebuildUnit(t *transition, path intent.Path, clustersOf affected.ClusterLister) []rebuild {
 	was, is := u.old.unitBuild(t.old, path, clustersOf), u.next.unitBuild(t.next, path, clustersOf)
-	clusters := is.clusters
-	if !slices.Equal(was.clusters, is.clusters) {
-		clusters = sorted.Unique(slices.Concat(was.clusters, is.clusters))
-	}
 	var out []rebuild
-	for _, cluster := range clusters {
+	for _, cluster := range clustersOfBoth(was, is) {
 		if !t.includes(cluster) || u.summaries[cluster] == nil {
 			continue
 		}

@@ -12,6 +12,8 @@ type Analysis struct {
 type FindingList struct {
 	Findings []Finding `json:"findings"`
 	LeftOut  int       `json:"leftOut,omitempty"` // clusters that were not analyzed
+
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // Finding is an analyzer's message about one object.
@@ -23,5 +25,5 @@ type Finding struct {
 	Name      string      `json:"name"`
 	Message   string      `json:"message"`
 	Intent    intent.Path `json:"intent,omitempty"`
-	Clusters  []string    `json:"clusters,omitempty"` // that have the finding
+	Clusters  []string    `json:"clusters,omitempty"` // that have the finding, or the name of their group
 }

@@ -10,13 +10,15 @@ import (
 // Preview is the result of a dry run, or the difference between two revisions.
 type Preview struct {
 	Revision intent.Revision `json:"revision"` // of the store before the change
-	Clusters []ClusterDiff   `json:"clusters"` // in name order; only those that see a change
+	Clusters []ClusterDiff   `json:"clusters"` // in the order of their first names; only those that see a change
 	Warnings []string        `json:"warnings"`
 	Objects  []ObjectChange  `json:"objects"`
 	Traffic  []CallChange    `json:"traffic"`
 	Drains   []Drain         `json:"drains,omitempty"`
 	Notes    []string        `json:"notes,omitempty"` // effects that belong to no declared call
 	Steps    []waves.Step    `json:"steps,omitempty"` // of a rollout
+
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 
 // ObjectChange is a stored object before and after a write.
@@ -27,9 +29,9 @@ type ObjectChange struct {
 	After  *Object       `json:"after,omitempty"`
 }
 
-// ClusterDiff is the effect of a change on the generated objects of one cluster.
+// ClusterDiff is the effect of a change on the generated objects of one cluster, or of each in a group.
 type ClusterDiff struct {
-	Cluster string           `json:"cluster"` // provider/cluster
+	Cluster string           `json:"cluster"` // provider/cluster, or the name of a [ClusterGroup]
 	Added   []map[string]any `json:"added"`   // manifests
 	Changed []ObjectPatch    `json:"changed"`
 	Removed []ObjectRef      `json:"removed"`

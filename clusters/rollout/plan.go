@@ -28,9 +28,7 @@ func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
 	var out impact
 	var err error
 	out.units, _ = affected.Units(old, next, changes)
-	if out.clusters, err = snapshot.ChangedClusters(old, next, changes); err != nil {
-		return nil, err
-	}
+	out.clusters = snapshot.ChangedClusters(old, next, changes)
 	if out.dependencies, err = traffic.Dependencies(old, next, out.units); err != nil {
 		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
 	}

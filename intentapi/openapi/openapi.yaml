@@ -2170,7 +2170,7 @@ components:
             required: [cluster, added, changed, removed]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: provider/cluster }
+              cluster: { type: string, description: 'provider/cluster, or the name of one of the clusterGroups if more than three clusters change alike.' }
               added: { type: array, items: { $ref: '#/components/schemas/Manifest' } }
               changed:
                 type: array
@@ -2185,6 +2185,17 @@ components:
                     patch: { type: object, description: A JSON merge patch (RFC 7396). }
               removed: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings that the write would return.' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
+    ClusterGroups:
+      type: array
+      description: 'The answer says the same of all clusters in a group, and has the name of the group in the place of theirs.'
+      items:
+        type: object
+        required: [name, clusters]
+        additionalProperties: false
+        properties:
+          name: { type: string, description: 'A description such as "300 clusters with tier=shop", which is unique in the answer.' }
+          clusters: { $ref: '#/components/schemas/Strings', description: 'The members, each as provider/cluster.' }
     Traffic:
       type: object
       required: [nodes, calls]
@@ -2570,7 +2581,8 @@ components:
               name: { type: string }
               message: { type: string }
               intent: { type: string, description: 'The path of the intent that the object comes from.' }
-              clusters: { type: array, items: { type: string }, description: 'The clusters on which it is wrong, each as provider/cluster.' }
+              clusters: { type: array, items: { type: string }, description: 'The clusters on which it is wrong, each as provider/cluster, or the name of one of the clusterGroups.' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         leftOut: { type: integer, description: 'How many clusters were not analyzed, because there are too many objects. Analyze them one by one.' }
     ClusterStatus:
       type: object

@@ -48,7 +48,7 @@ func (s *Set) ClientsWithCIDRs(inbound intent.Path) (out []*intent.Object) {
 func (s *Set) ClientsInNamespace(namespace string, cluster intent.Path) []*intent.Object {
 	found := map[intent.Path]bool{}
 	add := func(client *intent.Object) {
-		if slices.Contains(s.ClientNamespaces(client), namespace) && slices.Contains(s.ClientClusters(client), cluster) {
+		if slices.Contains(s.ClientNamespaces(client), namespace) && contains(s.ClientClusters(client), cluster) {
 			found[client.Path] = true
 		}
 	}

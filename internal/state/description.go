@@ -40,11 +40,32 @@ func (s *Set) DescribeClusters(clusters []intent.Path) string {
 	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)", len(clusters), len(matching), selector, clusters[0].ClusterName())
 }
 
+// NameClusters returns the names under which an answer lists equal clusters, which are in path order: their
+// own, or for more than [response.MaxNamedClusters] that of a group, which it adds to the answer's groups once.
+func (s *Set) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Path) []string {
+	names := make([]string, len(clusters))
+	for i, p := range clusters {
+		names[i] = p.ClusterName()
+	}
+	if len(clusters) <= response.MaxNamedClusters {
+		return names
+	}
+	if i := slices.IndexFunc(*groups, func(g response.ClusterGroup) bool { return slices.Equal(g.Clusters, names) }); i >= 0 {
+		return []string{(*groups)[i].Name}
+	}
+	description := s.DescribeClusters(clusters)
+	name := description
+	for n := 2; slices.ContainsFunc(*groups, func(g response.ClusterGroup) bool { return g.Name == name }); n++ {
+		name = fmt.Sprintf("%s, group %d", description, n)
+	}
+	*groups = append(*groups, response.ClusterGroup{Name: name, Clusters: names})
+	return []string{name}
+}
+
 // commonLabels returns the labels that all the clusters have. A cluster that the Set lacks has none.
 func (s *Set) commonLabels(clusters []intent.Path) map[string]string {
 	var common map[string]string
-	for i, p := range clusters {
-		o := s.Get(p)
+	for i, o := range s.RecordsOf(clusters) {
 		if o == nil {
 			return nil
 		}

@@ -213,8 +213,11 @@ func sameIngress(a, b *intent.ClusterSpec) bool {
 func (tx *txn) checkPublished(host string, clusters []intent.Path, other *intent.Object, v *field.Violations) {
 	for _, theirs := range tx.next.ServerClusters(other) {
 		zone := tx.next.publishedZone(theirs, host)
+		if zone == nil {
+			continue
+		}
 		for _, ours := range clusters {
-			if ours != theirs && zone != nil && isSameZone(zone, tx.next.publishedZone(ours, host)) {
+			if ours != theirs && isSameZone(zone, tx.next.publishedZone(ours, host)) {
 				v.In("externalName").Add("%q is published by %s, on cluster %s, in the DNS zone of cluster %s: choose another externalName", host, other.Path, theirs.ClusterName(), ours.ClusterName())
 				return
 			}

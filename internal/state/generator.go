@@ -41,7 +41,7 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 			return other
 		}
 		for other := range s.lookup(byOutboundHost, host) {
-			if slices.Contains(s.OutboundClusters(s.Get(other)), cluster) {
+			if contains(s.OutboundClusters(s.Get(other)), cluster) {
 				return other
 			}
 		}

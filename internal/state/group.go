@@ -1,6 +1,7 @@
 package state
 
 import (
+	"iter"
 	"reflect"
 	"slices"
 
@@ -39,6 +40,26 @@ func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent
 		out = append(out, s.Get(p))
 	}
 	return out
+}
+
+// GroupsWithNamespace yields the groups with a namespace that choose any cluster, each once.
+func (s *Set) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
+	return func(yield func(*intent.Object) bool) {
+		seen := map[intent.Path]bool{}
+		for _, paths := range []iter.Seq[intent.Path]{s.lookup(byNamespace, namespace), s.lookupPrefix(byNamespace, namespace+"/")} {
+			for p := range paths {
+				if !seen[p] && !yield(s.Get(p)) {
+					return
+				}
+				seen[p] = true
+			}
+		}
+	}
+}
+
+// SidecarScopeGroups yields the groups with a namespace that have sidecarScope, in path order.
+func (s *Set) SidecarScopeGroups(namespace string) iter.Seq[*intent.Object] {
+	return s.objectsAt(s.lookup(bySidecarScope, namespace))
 }
 
 // HasSidecarScope reports whether any group with a namespace has sidecarScope.

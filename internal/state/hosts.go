@@ -74,9 +74,9 @@ func (s *Set) InboundsRoutedBy(resource *intent.Object) []intent.Path {
 	return s.inboundsRoutedBy(&resource.Spec.(*intent.IstioResourceSpec).Resource, s.ResourceNamespace(resource))
 }
 
-// virtualServicesOf yields the Istio resources that route calls of an inbound's service, each
+// VirtualServicesOf yields the Istio resources that route calls of an inbound's service, each
 // with the host that it names.
-func (s *Set) virtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
+func (s *Set) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, string] {
 	return func(yield func(*intent.Object, string) bool) {
 		service := in.Spec.(*intent.InboundSpec).ServiceName + "." + s.Namespace(in.Path) + ".svc"
 		for _, host := range []string{routedHost(s.Host(in), ""), service} {
@@ -92,7 +92,7 @@ func (s *Set) virtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, str
 // HasVirtualService reports whether an Istio resource in one of some namespaces of a cluster
 // routes calls of an inbound's service.
 func (s *Set) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
-	for o := range s.virtualServicesOf(in) {
+	for o := range s.VirtualServicesOf(in) {
 		if slices.Contains(namespaces, s.ResourceNamespace(o)) && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) {
 			return true
 		}

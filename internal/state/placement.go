@@ -17,7 +17,7 @@ func (s *Set) ClustersOfApp(group intent.Path, app string) []intent.Path {
 // IsAppOnCluster reports whether a group's app is placed on a cluster. It does
 // not look at the other clusters, of which there may be thousands.
 func (s *Set) IsAppOnCluster(group intent.Path, app string, cluster *intent.Object) bool {
-	return s.Placement(group, app).Includes(cluster)
+	return s.Includes(s.Placement(group, app), cluster)
 }
 
 // Placement returns the clusters that a group chooses for an app. It is empty
@@ -97,8 +97,9 @@ func selectsLabels(o *intent.Object, labels map[string]string) bool {
 
 // choosesByLabel reports whether the object chooses a cluster because of its labels.
 func choosesByLabel(o *intent.Object, cluster *intent.Object) bool {
+	provider := cluster.Path.Segment(2)
 	return slices.ContainsFunc(clusterChoices(o), func(c intent.ClusterChoice) bool {
-		return c.MatchesLabels(cluster.Metadata.Labels, cluster.Path.Segment(2))
+		return c.MatchesLabels(cluster.Metadata.Labels, provider)
 	})
 }
 

@@ -178,7 +178,7 @@ func (s *Set) isRouted(in *intent.Object) bool {
 // namespace has two VirtualServices for one host, proxies follow the older one.
 func (tx *txn) competingVirtualService(in *intent.Object) (resource intent.Path, host string) {
 	namespaces, clusters := tx.next.callers(in)
-	for o, host := range tx.next.virtualServicesOf(in) {
+	for o, host := range tx.next.VirtualServicesOf(in) {
 		if namespaces[tx.next.ResourceNamespace(o)] && firstCommon(tx.next.SelectClusters(o.Spec.(*intent.IstioResourceSpec).Clusters), clusters) != "" {
 			return o.Path, host
 		}

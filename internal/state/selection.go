@@ -68,27 +68,39 @@ func (s *Set) ClusterRecords(choice intent.ClusterChoice) []*intent.Object {
 	selected := s.selectionOf(choice)
 	records, ok := selected.summaries.Load(recordsKey{})
 	if !ok {
-		records, _ = selected.summaries.LoadOrStore(recordsKey{}, s.recordsOf(selected.paths))
+		records, _ = selected.summaries.LoadOrStore(recordsKey{}, s.RecordsOf(selected.paths))
 	}
 	return records.([]*intent.Object)
 }
 
-// recordsOf returns the records of existing clusters, which are in path order.
-func (s *Set) recordsOf(paths []intent.Path) []*intent.Object {
+// RecordsOf returns the result of [Set.Get] for each of some clusters, which are in path order.
+func (s *Set) RecordsOf(clusters []intent.Path) []*intent.Object {
 	const stepsPerLookup = 16
-	records := make([]*intent.Object, 0, len(paths))
-	if len(paths)*stepsPerLookup <= s.Len(intent.KindCluster) {
-		for _, p := range paths {
-			records = append(records, s.Get(p))
+	records := make([]*intent.Object, len(clusters))
+	if len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
+		for i, p := range clusters {
+			records[i] = s.Get(p)
 		}
 		return records
 	}
+	i := 0
 	for o := range s.List(intent.KindCluster, "") {
-		if len(records) < len(paths) && o.Path == paths[len(records)] {
-			records = append(records, o)
+		for ; i < len(clusters) && clusters[i] <= o.Path; i++ {
+			if clusters[i] == o.Path {
+				records[i] = o
+			}
 		}
 	}
 	return records
+}
+
+// Includes is like [intent.ClusterChoice.Includes] for a cluster of the Set. It does not scan a long list.
+func (s *Set) Includes(choice intent.ClusterChoice, cluster *intent.Object) bool {
+	const longList = 16
+	if len(choice.Clusters) < longList {
+		return choice.Includes(cluster)
+	}
+	return contains(s.SelectClusters(choice), cluster.Path)
 }
 
 func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
@@ -155,3 +167,6 @@ func mergeClusters(long, short []intent.Path) []intent.Path {
 	}
 	return append(out, long...)
 }
+
+// HaveCommonCluster reports whether two lists in path order have a cluster in common.
+func HaveCommonCluster(a, b []intent.Path) bool { return firstCommon(a, b) != "" }

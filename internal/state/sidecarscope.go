@@ -26,15 +26,17 @@ const networkingAPI = "networking.istio.io"
 func (tx *txn) checkSidecarScope(o *intent.Object, v *field.Violations) {
 	spec := o.Spec.(*intent.IstioResourceSpec)
 	namespace := tx.next.ResourceNamespace(o)
-	if !isNamespaceSidecar(&spec.Resource) || !tx.next.HasSidecarScope(namespace) {
+	if !isNamespaceSidecar(&spec.Resource) {
 		return
 	}
-	for _, cluster := range tx.next.SelectClusters(spec.Clusters) {
-		if group := tx.next.SidecarScopeGroup(namespace, cluster); group != nil {
-			v.In("spec").In("resource").In("spec").Add(
-				"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
-				namespace, cluster.ClusterName(), group.Path)
-			return
+	for group := range tx.next.SidecarScopeGroups(namespace) {
+		for _, choice := range clusterChoices(group) {
+			if cluster := firstCommon(tx.next.SelectClusters(spec.Clusters), tx.next.SelectClusters(choice)); cluster != "" {
+				v.In("spec").In("resource").In("spec").Add(
+					"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
+					namespace, cluster.ClusterName(), group.Path)
+				return
+			}
 		}
 	}
 }

@@ -82,7 +82,7 @@ func (r Reach) SummarizeDomains(client *intent.Object, allowsPatterns bool) Doma
 // domainsOf returns the trust domains of a shared list of some of the clusters of a choice.
 func (s *Set) domainsOf(choice intent.ClusterChoice, clusters []intent.Path, allowsPatterns bool) CallerDomains {
 	if len(clusters) < minPatternDomains { // Such lists are many, and not worth a place in the cache.
-		return s.describeDomains(s.recordsOf(clusters), false)
+		return s.describeDomains(s.RecordsOf(clusters), false)
 	}
 	type key struct {
 		first          *intent.Path
@@ -91,7 +91,7 @@ func (s *Set) domainsOf(choice intent.ClusterChoice, clusters []intent.Path, all
 	}
 	return SummarizeClusters(s, choice, key{&clusters[0], len(clusters), allowsPatterns}, func(records []*intent.Object) CallerDomains {
 		if len(records) != len(clusters) {
-			records = s.recordsOf(clusters)
+			records = s.RecordsOf(clusters)
 		}
 		return s.describeDomains(records, allowsPatterns && choice.SelectsByLabel())
 	})

@@ -16,44 +16,49 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// ambientWarnings warns of features that work for a service in ambient mode, but not as with sidecars.
-func ambientWarnings(set *state.Set, inbound *intent.Object) (out []plan.Problem) {
-	if !set.MayUseAmbient() {
+// ambientFailoverWarnings warns of callers that would fail over with sidecars, and don't in ambient mode.
+func ambientFailoverWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+	reach := set.Reach(inbound)
+	if scope := reach.Scope(); !set.MayUseAmbient() || scope == intent.ScopeDefault || scope == intent.ScopeCluster {
 		return nil
 	}
-	servers, reach := set.ServerClusters(inbound), set.Reach(inbound)
-	var called, ambientOnly []string
-	for _, path := range servers {
-		plane := plan.ServedPlane(set, inbound, set.Get(path))
-		if plane == intent.Ambient {
-			ambientOnly = append(ambientOnly, path.ClusterName())
+	clients := slices.Collect(set.List(intent.KindClient, inbound.Path))
+	var called []intent.Path
+	for _, cluster := range set.RecordsOf(set.ServerClusters(inbound)) {
+		runsHere := func(c *intent.Object) bool {
+			return set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, cluster)
 		}
-		for c := range set.List(intent.KindClient, inbound.Path) {
-			if plane.HasZtunnel() && len(reach.ServersFor(path)) > 1 && set.IsAppOnCluster(intent.ClientGroup(c), c.Spec.(*intent.ClientSpec).App, set.Get(path)) {
-				called = append(called, path.ClusterName())
-				break
-			}
+		if plan.ServedPlane(set, inbound, cluster).HasZtunnel() && len(reach.ServersFor(cluster.Path)) > 1 && slices.ContainsFunc(clients, runsHere) {
+			called = append(called, cluster.Path)
 		}
 	}
-	if len(called) > 0 {
-		out = append(out, plan.NewProblem(inbound.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", clusterList(called)))
+	if len(called) == 0 {
+		return nil
 	}
-	if inbounds := set.InboundsOfService(inbound); len(ambientOnly) > 0 && len(plan.RoutingRules(set, inbounds)) > 0 {
-		if !generate.HasHTTPRoutes(plan.Build(set, inbounds[0], set.Get(intent.ParseClusterName(ambientOnly[0])))) {
-			out = append(out, plan.NewProblem(inbound.Path, "on %s, its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routing rules: "+
-				"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority", clusterList(ambientOnly)))
-		}
+	return []plan.Problem{plan.NewProblem(inbound.Path, "on %s, clients reach only the instances on their own cluster, because of ambient mode: keep the service and its clients on sidecars if calls must fail over", set.DescribeClusters(called))}
+}
+
+// waypointRouteWarnings warns of routing rules that a waypoint follows only by an alpha feature.
+func waypointRouteWarnings(set *state.Set, inbound *intent.Object) clusterWarner {
+	inbounds := set.InboundsOfService(inbound)
+	if !set.MayUseAmbient() || len(plan.RoutingRules(set, inbounds)) == 0 {
+		return nil
 	}
-	return out
+	const message = "its waypoint gets a VirtualService with subsets, which is alpha in Istio, because an HTTPRoute can't express the routing rules: " +
+		"do without retries, faults, CORS, rewritten prefixes and splits of TCP, and give more specific matches a higher priority"
+	return warnWhere(message, func(cluster *intent.Object) bool {
+		return set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, cluster) &&
+			plan.ServedPlane(set, inbound, cluster) == intent.Ambient && !generate.HasHTTPRoutes(plan.Build(set, inbounds[0], cluster))
+	})
 }
 
 // enforcementWarnings says where ambient mode lets other callers reach a service than sidecars would.
-func enforcementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
+func enforcementWarnings(set *state.Set, inbound *intent.Object) clusterWarner {
 	if !set.MayUseAmbient() {
 		return nil
 	}
 	spec, group := inbound.Spec.(*intent.InboundSpec), inbound.Path.Group()
-	return warnByCluster(set, inbound, func(cluster *intent.Object) (out []string) {
+	return func(cluster *intent.Object) (out []string) {
 		if !set.IsAppOnCluster(group, spec.App, cluster) {
 			return nil
 		}
@@ -84,7 +89,7 @@ func enforcementWarnings(set *state.Set, inbound *intent.Object) []plan.Problem 
 			}
 		}
 		return out
-	})
+	}
 }
 
 const seesWaypoint = "sees the waypoint instead of the caller, and so may let in or refuse everybody: declare clients instead, or use targetRefs"
@@ -106,7 +111,7 @@ func judgesPodsOf(r *resource.Config, service *intent.InboundSpec) bool {
 }
 
 // ownPolicyWarnings warns of a policy among the Istio resources that does not fit the waypoints of the services.
-func ownPolicyWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func ownPolicyWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 	if !set.MayUseAmbient() {
 		return nil
 	}
@@ -117,7 +122,7 @@ func ownPolicyWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	targets := func(name string) bool {
 		return slices.ContainsFunc(ambient.Targets(r.Spec), func(t *apitype.PolicyTargetReference) bool { return t.Name == name })
 	}
-	return warnByCluster(set, unit, func(cluster *intent.Object) (out []string) {
+	return func(cluster *intent.Object) (out []string) {
 		for _, path := range plan.ClusterUnits(set, cluster.Path) {
 			spec, isInbound := set.Get(path).Spec.(*intent.InboundSpec)
 			if !isInbound || r.Namespace != set.Namespace(path) && r.Namespace != plan.RootNamespace(cluster.Spec.(*intent.ClusterSpec)) {
@@ -134,11 +139,11 @@ func ownPolicyWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 			}
 		}
 		return out
-	})
+	}
 }
 
 // limitationWarnings warns of an Istio resource that does not work for the ambient pods of its namespace.
-func limitationWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func limitationWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 	if !set.MayUseAmbient() {
 		return nil
 	}
@@ -150,7 +155,7 @@ func limitationWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 	if limitation == "" {
 		return nil
 	}
-	return warnWhere(set, unit, limitation, func(cluster *intent.Object) bool {
+	return warnWhere(limitation, func(cluster *intent.Object) bool {
 		record, groups := cluster.Spec.(*intent.ClusterSpec), set.GroupsInNamespace(r.Namespace, cluster.Path)
 		isDefault := len(groups) == 0 && record.DataPlane.HasZtunnel()
 		if r.Namespace == plan.RootNamespace(record) { // it applies to all namespaces
@@ -161,11 +166,11 @@ func limitationWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 }
 
 // sidecarScopeWarnings warns of a group whose ambient pods know more than it asks for.
-func sidecarScopeWarnings(set *state.Set, group *intent.Object) []plan.Problem {
+func sidecarScopeWarnings(set *state.Set, group *intent.Object) clusterWarner {
 	if !set.MayUseAmbient() || !group.Spec.(*intent.GroupSpec).SidecarScope {
 		return nil
 	}
-	return warnWhere(set, group, "sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
+	return warnWhere("sidecarScope has no effect on ambient pods: turn it off when the last sidecar is gone", func(cluster *intent.Object) bool {
 		return plan.UsesAmbient(set, group, cluster)
 	})
 }

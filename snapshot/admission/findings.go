@@ -19,10 +19,14 @@ import (
 // findings. When most objects have been analyzed, the other clusters are left out, and counted.
 func Findings(set *state.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int) {
 	found = map[intent.Path][]analysis.Finding{}
+	if set.Len(intent.KindIstioResource)+set.Len(intent.KindGeneratorResult) == 0 {
+		return found, 0
+	}
+	fleet := newFleet(set)
 	keys, known := newChangeKeys(), map[int][]analysis.Finding{} // clusters with the same objects share the work
 	analyzed := 0
 	for _, cluster := range clusters {
-		c := clusterChange{old: set, next: set, cluster: cluster, unchanged: plan.ClusterUnits(set, cluster)}
+		c := clusterChange{old: set, next: set, cluster: cluster, unchanged: fleet.unitsOf(cluster)}
 		if !slices.ContainsFunc(c.unchanged, isWritten) {
 			continue
 		}
@@ -75,7 +79,7 @@ func (w *writeWarnings) addFindings(old, next *state.Set, changed []intent.Path,
 	changes := clusterChanges(old, next, changed, related, clustersOf)
 	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
 		c := changes[cluster]
-		if next.Get(cluster) == nil || !c.findUnchanged(areKnown) {
+		if next.Get(cluster) == nil || !c.findUnchanged(w.fleet, areKnown) {
 			continue
 		}
 		key := keys.of(c)
@@ -89,7 +93,7 @@ func (w *writeWarnings) addFindings(old, next *state.Set, changed []intent.Path,
 			problems, size = c.newProblems(w.canRead)
 			known[key], analyzed = problems, analyzed+size
 		}
-		w.add(problems, cluster.ClusterName())
+		w.add(problems, cluster)
 	}
 	return skipped
 }
@@ -180,12 +184,12 @@ func relatedUnits(old, next *state.Set, changed []intent.Path) (related []intent
 // all units of the cluster: the object may refer to any of them. Otherwise it is enough to take the written
 // objects. Their references to other units are then broken before and after the change, and so are
 // no new findings.
-func (c *clusterChange) findUnchanged(hasRelated bool) bool {
+func (c *clusterChange) findUnchanged(f *fleet, hasRelated bool) bool {
 	changesWritten := slices.ContainsFunc(c.after, isWritten)
 	switch {
 	case hasRelated:
 	case changesWritten:
-		c.unchanged = plan.ClusterUnits(c.next, c.cluster)
+		c.unchanged = f.unitsOf(c.cluster)
 	default:
 		for o := range c.next.SelectingCluster(c.cluster) {
 			if isWritten(o.Path) {

@@ -171,7 +171,7 @@ func BenchmarkNewFindings(b *testing.B) {
 			before, next, _ := m.MustChange(b, op)
 			b.Run(fmt.Sprint(name, "/", services), func(b *testing.B) {
 				for b.Loop() {
-					newWriteWarnings([]intent.Path{op.Path}, nil).addFindings(before, next, []intent.Path{plan.UnitOf(op.Path)}, plan.UnitClusters)
+					newWriteWarnings(next, []intent.Path{op.Path}, nil).addFindings(before, next, []intent.Path{plan.UnitOf(op.Path)}, plan.UnitClusters)
 				}
 			})
 		}

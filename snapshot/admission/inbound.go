@@ -72,8 +72,7 @@ func overlappingSelectorWarnings(set *state.Set, inbound *intent.Object) []plan.
 
 // runTogether reports whether the services of two inbounds have a cluster in common.
 func runTogether(set *state.Set, a, b *intent.Object) bool {
-	servers := set.ServerClusters(a)
-	return slices.ContainsFunc(set.ServerClusters(b), func(c intent.Path) bool { return slices.Contains(servers, c) })
+	return state.HaveCommonCluster(set.ServerClusters(a), set.ServerClusters(b))
 }
 
 // sidecarlessWarnings finds settings that have no effect without a sidecar, and clients

@@ -87,7 +87,7 @@ func sharedAddressWarnings(set *state.Set, unit *intent.Object) (out []plan.Prob
 			if !isShared || slices.Equal(entry.Hosts, theirs.Hosts) || !shareNamespace(namespaces, theirNamespaces) {
 				continue
 			}
-			if slices.ContainsFunc(plan.UnitClusters(set, unit), func(c intent.Path) bool { return plan.Concerns(set, other, set.Get(c)) }) {
+			if state.HaveCommonCluster(plan.UnitClusters(set, unit), plan.UnitClusters(set, other)) {
 				out = append(out, plan.NewProblem(unit.Path, "its ServiceEntry has address %s and port %d, and so has that of %s: "+
 					"proxies send the connections to both to one of them: give each its own address", address, port, other.Path))
 			}
@@ -131,19 +131,19 @@ func shareNamespace(a, b []string) bool {
 const firstWithoutWasmPlugins = 30
 
 // wasmPluginWarnings warns of a WasmPlugin that istiods get over xDS, and don't use.
-func wasmPluginWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func wasmPluginWarnings(_ *state.Set, unit *intent.Object) clusterWarner {
 	spec := unit.Spec.(*intent.IstioResourceSpec)
 	if spec.Resource.Kind != resource.Types[resource.WasmPlugin].Kind {
 		return nil
 	}
-	return warnWhere(set, unit, "istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
+	return warnWhere("istiod uses a WasmPlugin only if it is in the API server: write a TrafficExtension, or install it with `meshwright install --channel all`", func(cluster *intent.Object) bool {
 		return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle && plan.ReleaseOf(cluster) >= firstWithoutWasmPlugins
 	})
 }
 
 // addresslessEntryWarnings warns of a ServiceEntry that would get a port's calls for all hosts. In the API
 // server istiod would allocate an address for it, but it allocates none for the objects of a config source.
-func addresslessEntryWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func addresslessEntryWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 	r, violation := generate.Decode(plan.IstioResource(set, unit))
 	if violation != nil {
 		return nil
@@ -155,7 +155,7 @@ func addresslessEntryWarnings(set *state.Set, unit *intent.Object) []plan.Proble
 	for _, port := range entry.Ports {
 		if p := intent.Protocol(strings.ToUpper(port.Protocol)); !p.IsHTTP() && !p.IsTLS() && p != "UDP" {
 			message := fmt.Sprintf("it gets the calls to port %d of every host, because istiod allocates no address for a ServiceEntry from Meshwright: give it addresses, or write an outbound intent", port.Number)
-			return warnWhere(set, unit, message, func(cluster *intent.Object) bool {
+			return warnWhere(message, func(cluster *intent.Object) bool {
 				return cluster.Spec.(*intent.ClusterSpec).Delivery != intent.DeliverBundle
 			})
 		}

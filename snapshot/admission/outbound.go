@@ -25,27 +25,27 @@ func egressCallerWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 }
 
 // egressWaypointWarnings says where calls leave through a waypoint, although the intent asks for a gateway.
-func egressWaypointWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func egressWaypointWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 	if !set.MayUseAmbient() || !unit.Spec.(*intent.OutboundSpec).EgressGateway {
 		return nil
 	}
-	return warnWhere(set, unit, "calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", func(cluster *intent.Object) bool {
+	return warnWhere("calls leave through a waypoint, because ambient pods can't call an egress gateway: let your firewalls pass its calls", func(cluster *intent.Object) bool {
 		return plan.WaypointOf(set, unit, cluster) != ""
 	})
 }
 
 // ambientNeighborWarnings warns of an outbound that changes the calls of other apps, too.
-func ambientNeighborWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+func ambientNeighborWarnings(set *state.Set, unit *intent.Object) clusterWarner {
 	spec := unit.Spec.(*intent.OutboundSpec)
 	if !set.MayUseAmbient() || !spec.OriginatesTLS() && !spec.EgressGateway && len(spec.Endpoints) == 0 {
 		return nil
 	}
-	return warnByCluster(set, unit, func(cluster *intent.Object) []string {
+	return func(cluster *intent.Object) []string {
 		for group := range set.SelectingCluster(cluster.Path) {
 			if group.Kind() == intent.KindGroup && plan.UsesAmbient(set, group, cluster) && (group.Path != unit.Path.Group() || !set.DataPlane(group.Path, spec.App, cluster).HasZtunnel()) {
 				return []string{"ztunnel applies it to all ambient pods that call " + spec.ExternalServiceName + ", whose calls may then be redirected, refused, or sent without TLS: give each app that calls this host an outbound intent"}
 			}
 		}
 		return nil
-	})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -20,15 +21,21 @@ func (w *accessPointWarner) warnOfEncodedPaths(ap *plan.AccessPoint) {
 			break
 		}
 	}
-	var clusters []string
-	for _, c := range w.set.ServerClusters(w.inbound) {
-		if !w.set.Get(c).Spec.(*intent.ClusterSpec).Istio.DecodesSlashes() {
-			clusters = append(clusters, c.ClusterName())
-		}
+	if consequence == "" {
+		return
 	}
-	if consequence != "" && len(clusters) > 0 {
+	type encodingKey struct{}
+	clusters := state.SummarizeClusters(w.set, w.set.Placement(w.inbound.Path.Group(), w.spec.App), encodingKey{}, func(servers []*intent.Object) (out []intent.Path) {
+		for _, c := range servers {
+			if !c.Spec.(*intent.ClusterSpec).Istio.DecodesSlashes() {
+				out = append(out, c.Path)
+			}
+		}
+		return out
+	})
+	if len(clusters) > 0 {
 		w.warn(ap.Path, "%s, because Istio does not decode slashes on %s: set meshConfig.pathNormalization to %s there, and remove istio.pathNormalization from the cluster's record",
-			consequence, clusterList(clusters), intent.DecodeAndMergeSlashes)
+			consequence, w.set.DescribeClusters(clusters), intent.DecodeAndMergeSlashes)
 	}
 }
 

@@ -8,28 +8,32 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
 // sidecarCallerClusters lists the clusters from which sidecars or ingress gateways call an inbound.
 func sidecarCallerClusters(set *state.Set, inbound *intent.Object) []intent.Path {
-	var out []intent.Path
-	for client := range set.List(intent.KindClient, inbound.Path) {
-		for _, cluster := range set.ClientClusters(client) {
-			if plan.ClientPlane(set, client, set.Get(cluster)).HasSidecars() {
-				out = append(out, cluster)
+	var lists [][]intent.Path
+	add := func(clusters []intent.Path, isCaller func(cluster *intent.Object) bool) {
+		var callers []intent.Path
+		for _, cluster := range set.RecordsOf(clusters) {
+			if isCaller(cluster) {
+				callers = append(callers, cluster.Path)
 			}
+		}
+		lists = append(lists, callers)
+	}
+	for client := range set.List(intent.KindClient, inbound.Path) {
+		if set.MayUseAmbient() {
+			add(set.ClientClusters(client), func(c *intent.Object) bool { return plan.ClientPlane(set, client, c).HasSidecars() })
+		} else {
+			lists = append(lists, set.ClientClusters(client))
 		}
 	}
 	if set.ExternalHost(inbound) != "" {
-		for _, cluster := range set.ServerClusters(inbound) {
-			if set.Get(cluster).Spec.(*intent.ClusterSpec).Gateway(intent.Ingress) != nil {
-				out = append(out, cluster)
-			}
-		}
+		add(set.ServerClusters(inbound), func(c *intent.Object) bool { return c.Spec.(*intent.ClusterSpec).Gateway(intent.Ingress) != nil })
 	}
-	return sorted.Unique(out)
+	return state.UniteClusters(lists...)
 }
 
 // podSettingWarnings warns of settings that choose among pods, if some calls go to other clusters
@@ -47,11 +51,11 @@ func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	}
 	locality := spec.TrafficPolicy.Locality
 	reach, isSpread := set.Reach(inbound), locality != nil && locality.Mode != "" && locality.Mode != "local-first"
-	var clusters []string
+	var clusters []intent.Path
 	for _, cluster := range sidecarCallerClusters(set, inbound) {
 		servers := reach.ServersFor(cluster)
 		if _, isLocal := slices.BinarySearch(servers, cluster); isSpread && len(servers) > 1 || !isLocal && len(servers) > 0 {
-			clusters = append(clusters, cluster.ClusterName())
+			clusters = append(clusters, cluster)
 		}
 	}
 	if len(clusters) == 0 {
@@ -59,7 +63,7 @@ func podSettingWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	}
 	return []plan.Problem{plan.NewProblem(inbound.Path,
 		"trafficPolicy.loadBalancing.%s does not choose the pod for calls from %s that go to another cluster, whose gateway gives each connection to any pod: run app %s beside its clients, with the locality mode local-first",
-		setting, clusterList(clusters), spec.App)}
+		setting, set.DescribeClusters(clusters), spec.App)}
 }
 
 // failoverPortWarnings warns of a port whose targetPort is not stated, if callers fail over from the

@@ -1,12 +1,12 @@
 package admission
 
 import (
-	"fmt"
 	"slices"
-	"strings"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -27,8 +27,7 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		accessPointWarnings,
 		overlappingSelectorWarnings,
 		targetPortWarnings,
-		ambientWarnings,
-		enforcementWarnings,
+		ambientFailoverWarnings,
 		routeWarnings,
 		sidecarlessWarnings,
 		publicNameWarnings,
@@ -36,17 +35,50 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		failoverPortWarnings,
 		idleTimeoutWarnings,
 	},
-	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings, egressWaypointWarnings, ambientNeighborWarnings},
+	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings},
+}
+
+// A clusterWarner returns the messages about a unit on one cluster. They may depend only on the cluster's
+// variant in [plan.ClusterVariants], because equal clusters are asked once.
+type clusterWarner func(cluster *intent.Object) []string
+
+// clusterWarners are like warners, for matters that depend on the cluster. They return nil if a matter does
+// not concern a unit on any cluster.
+var clusterWarners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) clusterWarner{
+	intent.KindInbound:       {enforcementWarnings, waypointRouteWarnings},
+	intent.KindOutbound:      {egressWaypointWarnings, ambientNeighborWarnings},
 	intent.KindGroup:         {sidecarScopeWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings, wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
+	intent.KindIstioResource: {wasmPluginWarnings, addresslessEntryWarnings, limitationWarnings, ownPolicyWarnings},
 }
 
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they
 // are about. It is pure, like [plan.Build].
 func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
+	return newFleet(set).warnings(unit, plan.UnitClusters)
+}
+
+// warnings is like [UnitWarnings], but asks the clusterWarners only about some clusters.
+func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
 	var out []plan.Problem
 	for _, warn := range warners[unit.Kind()] {
-		out = append(out, warn(set, unit)...)
+		out = append(out, warn(f.set, unit)...)
+	}
+	parts := sync.OnceValue(func() [][]intent.Path { return plan.VariantFunc(f.variantOf).Partition(f.set, clustersOf(f.set, unit)) })
+	byMessage := map[string][]intent.Path{}
+	for _, newWarner := range clusterWarners[unit.Kind()] {
+		warn := newWarner(f.set, unit)
+		if warn == nil {
+			continue
+		}
+		for _, clusters := range parts() {
+			for _, message := range warn(f.set.Get(clusters[0])) {
+				byMessage[message] = append(byMessage[message], clusters...)
+			}
+		}
+	}
+	for message, clusters := range byMessage {
+		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", f.set.DescribeClusters(sorted.Unique(clusters)), message))
 	}
 	plan.SortProblems(out)
 	return slices.Compact(out)
@@ -56,8 +88,9 @@ func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 // intents above it.
 func Warnings(set *state.Set, p intent.Path) []plan.Problem {
 	var out []plan.Problem
+	f := newFleet(set)
 	for _, unit := range plan.UnitsAt(set, p) {
-		for _, w := range UnitWarnings(set, unit) {
+		for _, w := range f.warnings(unit, plan.UnitClusters) {
 			if w.Intent.IsWithin(p) || p.IsWithin(w.Intent) {
 				out = append(out, w)
 			}
@@ -67,35 +100,12 @@ func Warnings(set *state.Set, p intent.Path) []plan.Problem {
 	return out
 }
 
-// warnByCluster returns each message about a unit once, with the clusters that have it.
-func warnByCluster(set *state.Set, unit *intent.Object, messagesOf func(cluster *intent.Object) []string) (out []plan.Problem) {
-	clusters := map[string][]string{}
-	for _, path := range plan.UnitClusters(set, unit) {
-		for _, message := range sorted.Unique(messagesOf(set.Get(path))) {
-			clusters[message] = append(clusters[message], path.ClusterName())
-		}
-	}
-	for message, names := range clusters { // UnitWarnings sorts them
-		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", clusterList(names), message))
-	}
-	return out
-}
-
-// warnWhere returns one message about a unit, with those of its clusters to which it applies.
-func warnWhere(set *state.Set, unit *intent.Object, message string, appliesTo func(cluster *intent.Object) bool) []plan.Problem {
-	return warnByCluster(set, unit, func(cluster *intent.Object) []string {
+// warnWhere returns a warner with one message, for the clusters to which it applies.
+func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clusterWarner {
+	return func(cluster *intent.Object) []string {
 		if !appliesTo(cluster) {
 			return nil
 		}
 		return []string{message}
-	})
-}
-
-// clusterList lists clusters for a message: the first three, and how many more there are.
-func clusterList(names []string) string {
-	const most = 3
-	if len(names) <= most {
-		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more clusters", strings.Join(names[:most], ", "), len(names)-most)
 }

@@ -25,12 +25,11 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 	for _, c := range changes {
 		paths = append(paths, c.Path)
 	}
-	warnings := newWriteWarnings(paths, canRead)
+	warnings := newWriteWarnings(next, paths, canRead)
 	isWritten := func(unit intent.Path) bool { // by the change itself; other units are only affected
 		return slices.ContainsFunc(paths, func(p intent.Path) bool { return unit.IsWithin(plan.UnitOf(p)) })
 	}
-	units, touched := affected.Units(old, next, changes)
-	clustersOf := affected.ChangedClusters(old, next, touched)
+	units, _, clustersOf := affected.ChangedClusters(old, next, changes)
 	rank := func(p intent.Path) int {
 		if p.Kind() == intent.KindIstioResource {
 			return 0
@@ -44,7 +43,7 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		unit := next.Get(path)
 		unitWarnings := liftedRestrictionWarnings(old, next, path)
 		if unit != nil {
-			unitWarnings = append(UnitWarnings(next, unit), unitWarnings...)
+			unitWarnings = append(warnings.fleet.warnings(unit, clustersOf), unitWarnings...)
 			if err := warnings.validateUnit(next, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
 				return nil, err
 			}
@@ -74,15 +73,8 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 			return err
 		}
 	}
-	variantOf, known := plan.VariantsOf(set, unit), map[plan.Variant][]plan.Problem{}
-	for _, cluster := range clusters {
-		variant := variantOf(set.Get(cluster))
-		if problems, isKnown := known[variant]; isKnown {
-			if len(problems) > 0 {
-				w.add(problems, cluster.ClusterName())
-			}
-			continue
-		}
+	for _, equal := range plan.VariantsOf(set, unit).Partition(set, clusters) {
+		cluster := equal[0]
 		if err := plan.ValidateAmbient(set, unit, set.Get(cluster)); err != nil {
 			return err
 		}
@@ -101,8 +93,7 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 				return err
 			}
 		}
-		known[variant] = slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(unitWarnings, p) })
-		w.add(known[variant], cluster.ClusterName())
+		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(unitWarnings, p) }), equal...)
 	}
 	return nil
 }
@@ -112,7 +103,7 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 // intents that the writer can't read; a nil canRead means that the writer can read
 // everything.
 func CurrentWarnings(set *state.Set, canRead func(intent.Path) bool, paths ...intent.Path) []string {
-	w := newWriteWarnings(paths, canRead)
+	w := newWriteWarnings(set, paths, canRead)
 	for _, p := range paths {
 		w.add(Warnings(set, p))
 	}
@@ -125,14 +116,15 @@ const maxWriteWarnings = 100
 // writeWarnings collects the warnings for the response to a write: those about the
 // intents that it affects, and the problems that some clusters have with them.
 type writeWarnings struct {
-	about    intent.Path               // contains all written intents; names in messages are relative to it
-	canRead  func(intent.Path) bool    // nil: the writer can read everything
-	clusters map[plan.Problem][]string // the clusters that have a problem; none for a warning about the intent itself
+	fleet    *fleet                         // after the write
+	about    intent.Path                    // contains all written intents; names in messages are relative to it
+	canRead  func(intent.Path) bool         // nil: the writer can read everything
+	clusters map[plan.Problem][]intent.Path // the clusters that have a problem; none for a warning about the intent itself
 }
 
 // newWriteWarnings returns an empty collection for a write of some intents.
-func newWriteWarnings(written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
-	w := &writeWarnings{canRead: canRead, clusters: map[plan.Problem][]string{}}
+func newWriteWarnings(next *state.Set, written []intent.Path, canRead func(intent.Path) bool) *writeWarnings {
+	w := &writeWarnings{fleet: newFleet(next), canRead: canRead, clusters: map[plan.Problem][]intent.Path{}}
 	for i, p := range written {
 		if i == 0 {
 			w.about = p
@@ -145,7 +137,7 @@ func newWriteWarnings(written []intent.Path, canRead func(intent.Path) bool) *wr
 }
 
 // add adds the problems of some clusters or, without clusters, warnings about intents.
-func (w *writeWarnings) add(list []plan.Problem, clusters ...string) {
+func (w *writeWarnings) add(list []plan.Problem, clusters ...intent.Path) {
 	for _, p := range list {
 		if w.canRead != nil {
 			if !w.canRead(p.Intent) {
@@ -168,7 +160,7 @@ func (w *writeWarnings) lines() []string {
 		}
 		name := plan.ShortName(p.Intent, w.about)
 		if clusters := w.clusters[p]; len(clusters) > 0 {
-			name += " on " + clusterList(sorted.Unique(clusters))
+			name += " on " + w.fleet.set.DescribeClusters(sorted.Unique(clusters))
 		}
 		out = append(out, name+": "+p.Message)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -196,9 +197,9 @@ func TestWriteWarnings(t *testing.T) {
 			"inbound intent reviews on edge/a, edge/b: this cluster has no region",
 		}},
 	} {
-		w := newWriteWarnings([]intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
-		w.add(problems, "edge/b")
-		w.add(problems, "edge/a")
+		w := newWriteWarnings(state.NewSet(), []intent.Path{reviews, reviews + "/clients/web"}, test.canRead)
+		w.add(problems, intent.ClusterPath("edge", "b"))
+		w.add(problems, intent.ClusterPath("edge", "a"))
 		if diff := cmp.Diff(test.want, w.lines()); diff != "" {
 			t.Errorf("warnings for %s (-want +got):\n%s", name, diff)
 		}

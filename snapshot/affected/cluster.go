@@ -30,14 +30,30 @@ func Clusters(old, next *state.Set, changes []state.Change) []intent.Path {
 // A ClusterLister lists clusters of a unit, in path order.
 type ClusterLister func(set *state.Set, unit *intent.Object) []intent.Path
 
-// ChangedClusters returns a lister of the [plan.UnitClusters] on which a unit may differ between two Sets. For an
-// Istio resource that is the same in both, these are only the touched ones of [Units].
-func ChangedClusters(old, next *state.Set, touched map[intent.Path]bool) ClusterLister {
-	sorted := slices.Sorted(maps.Keys(touched))
-	return func(set *state.Set, unit *intent.Object) []intent.Path {
-		if p := unit.Path; p.Kind() != intent.KindIstioResource || old.Get(p) != next.Get(p) || old.Get(p.Group()) != next.Get(p.Group()) {
-			return plan.UnitClusters(set, unit)
+// ChangedClusters returns the result of [Units], and a lister of the [plan.UnitClusters] on which one of these
+// units may differ between the two Sets. A unit that is affected only by the records of clusters differs on
+// these, and on the clusters that call them or are called by them.
+func ChangedClusters(old, next *state.Set, changes []state.Change) (units []intent.Path, touched map[intent.Path]bool, clustersOf ClusterLister) {
+	units, touched = Units(old, next, changes)
+	everywhere := slices.Clone(units) // callers may sort the units anew
+	if len(touched) > 0 {
+		everywhere, _ = Units(old, next, slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindCluster }))
+	}
+	p := &peerFinder{sets: []*state.Set{old, next}, touched: slices.Sorted(maps.Keys(touched)), units: slices.Clone(units)}
+	return units, touched, func(set *state.Set, unit *intent.Object) []intent.Path {
+		_, isEverywhere := slices.BinarySearch(everywhere, unit.Path)
+		if path := unit.Path; path.Kind() == intent.KindIstioResource {
+			isEverywhere = old.Get(path) != next.Get(path) || old.Get(path.Group()) != next.Get(path.Group())
 		}
-		return slices.DeleteFunc(slices.Clone(sorted), func(cluster intent.Path) bool { return !plan.Concerns(set, unit, set.Get(cluster)) })
+		if !isEverywhere {
+			if peers, areKnown := p.peersOf(set, unit); areKnown {
+				all := plan.UnitClusters(set, unit)
+				return slices.DeleteFunc(slices.Clone(state.UniteClusters(p.touched, peers)), func(cluster intent.Path) bool {
+					_, isConcerned := slices.BinarySearch(all, cluster)
+					return !isConcerned
+				})
+			}
+		}
+		return plan.UnitClusters(set, unit)
 	}
 }

@@ -19,15 +19,34 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.Set, group intent.Pat
 			continue
 		}
 		namespace := o.Spec.(*intent.GroupSpec).Namespace
-		for _, cluster := range plan.GroupClusters(at, o) {
-			was, is := namespaceOwner(old, namespace, cluster), namespaceOwner(next, namespace, cluster)
-			if was != is {
+		clusters := plan.GroupClusters(at, o)
+		f.addSidecarGroupsOn(old, namespace, clusters)
+		f.addSidecarGroupsOn(next, namespace, clusters)
+		if len(clusters) > fewClusters && !sharesNamespace(old, namespace, group) && !sharesNamespace(next, namespace, group) {
+			continue
+		}
+		if old.Get(group) == next.Get(group) { // only the labels of clusters have changed
+			clusters = slices.Collect(maps.Keys(f.touched))
+		}
+		for _, cluster := range clusters {
+			if was, is := namespaceOwner(old, namespace, cluster), namespaceOwner(next, namespace, cluster); was != is {
 				f.add(was, is)
 			}
-			f.addSidecarGroup(old, namespace, cluster)
-			f.addSidecarGroup(next, namespace, cluster)
 		}
 	}
+}
+
+// fewClusters is the number of clusters up to which it is cheaper to look at each than at all groups of a namespace.
+const fewClusters = 16
+
+// sharesNamespace reports whether another group has a namespace, too.
+func sharesNamespace(set *state.Set, namespace string, group intent.Path) bool {
+	for other := range set.GroupsWithNamespace(namespace) {
+		if other.Path != group {
+			return true
+		}
+	}
+	return false
 }
 
 // namespaceOwner returns the group to which a Namespace on a cluster belongs, or "".
@@ -38,10 +57,20 @@ func namespaceOwner(set *state.Set, namespace string, cluster intent.Path) inten
 	return ""
 }
 
-// addSidecarGroup adds the group to which a namespace's Sidecar on a cluster belongs.
-func (f *finder) addSidecarGroup(set *state.Set, namespace string, cluster intent.Path) {
-	if g := set.SidecarScopeGroup(namespace, cluster); g != nil {
-		f.units[g.Path] = true
+// addSidecarGroupsOn adds the groups to which a namespace's Sidecars on some clusters may belong.
+func (f *finder) addSidecarGroupsOn(set *state.Set, namespace string, clusters []intent.Path) {
+	if len(clusters) <= fewClusters {
+		for _, cluster := range clusters {
+			if g := set.SidecarScopeGroup(namespace, cluster); g != nil {
+				f.units[g.Path] = true
+			}
+		}
+		return
+	}
+	for g := range set.SidecarScopeGroups(namespace) {
+		if !f.units[g.Path] && state.HaveCommonCluster(clusters, plan.GroupClusters(set, g)) {
+			f.units[g.Path] = true
+		}
 	}
 }
 
@@ -59,11 +88,8 @@ func (f *finder) addSidecarGroups(sets ...*state.Set) {
 
 func (f *finder) addSidecarGroupsFor(set *state.Set, unit *intent.Object) {
 	add := func(namespace string, clusters func() []intent.Path) {
-		if !set.HasSidecarScope(namespace) {
-			return // saves the list of clusters, because most namespaces have no Sidecar
-		}
-		for _, cluster := range clusters() {
-			f.addSidecarGroup(set, namespace, cluster)
+		if set.HasSidecarScope(namespace) { // saves the list of clusters, because most namespaces have no Sidecar
+			f.addSidecarGroupsOn(set, namespace, clusters())
 		}
 	}
 	switch spec := unit.Spec.(type) {

@@ -43,6 +43,7 @@ func ChangesOf(transactions []state.Transaction) []state.Change {
 // A finder collects the units that have to be generated again after some changes.
 type finder struct {
 	units    map[intent.Path]bool
+	groups   map[intent.Path]bool // whose placements may have changed
 	clusters map[intent.Path]bool // whose records changed, so that all their units are affected
 	touched  map[intent.Path]bool // clusters that were added, removed or changed
 }
@@ -50,14 +51,14 @@ type finder struct {
 // newFinder finds the units that changes between two Sets affect directly. Placements can change without
 // their group: by the labels of a cluster, or by another group's apps.
 func newFinder(old, next *state.Set, changes []state.Change) finder {
-	f := finder{units: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
+	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
 	for _, c := range changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			f.addCluster(old, next, c)
 		case intent.KindGroup:
 			if c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
-				f.addGroup(old, next, c.Path)
+				f.groups[c.Path] = true
 			}
 		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult:
 			f.units[c.Path] = true
@@ -72,6 +73,9 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 		}
 	}
 	f.add(inboundsWithChangedPatterns(old, next, changes)...)
+	for group := range f.groups {
+		f.addGroup(old, next, group)
+	}
 	f.addRoutedInbounds(old, next)
 	f.addRelatedUnits(old, next)
 	f.addSidecarGroups(old, next)
@@ -109,7 +113,7 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 			if o.Kind() == intent.KindIstioResource {
 				f.units[o.Path] = true
 			} else {
-				f.addGroup(old, next, o.Path)
+				f.groups[o.Path] = true
 			}
 		}
 	}

@@ -2,13 +2,16 @@ package generate_test
 
 import (
 	"fmt"
+	"net/netip"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -16,16 +19,20 @@ import (
 )
 
 // checkVariants checks that a variant has all that generators read of a cluster. Few clusters of a fleet are
-// alike, so it also gives each record the fields of another one, one at a time.
+// alike, so it gives each a twin, and each record the fields of another one, one at a time.
 func checkVariants(t testing.TB, set *state.Set) {
 	t.Helper()
+	set = withTwins(t, set)
 	type key struct {
 		unit    intent.Path
 		variant plan.Variant
 	}
 	known, clusters := map[key][]string{}, slices.Collect(set.List(intent.KindCluster, ""))
 	for i, cluster := range clusters {
-		records := crossedRecords(cluster, clusters[(i+1)%len(clusters)])
+		records := []*intent.Object{cluster}
+		if !strings.HasSuffix(string(cluster.Path), twinSuffix) {
+			records = crossedRecords(cluster, clusters[(i+2)%len(clusters)])
+		}
 		for _, path := range plan.ClusterUnits(set, cluster.Path) {
 			unit := set.Get(path)
 			variantOf := plan.VariantsOf(set, unit)
@@ -45,6 +52,56 @@ func checkVariants(t testing.TB, set *state.Set) {
 				known[k] = got
 			}
 		}
+	}
+}
+
+const twinSuffix = "-twin"
+
+// withTwins adds a cluster for each that has the same apps, but its own name, network and addresses, and
+// its own trust domain unless that is the default. A twin lacks the apps that would conflict there.
+func withTwins(t testing.TB, set *state.Set) *state.Set {
+	for i, cluster := range slices.Collect(set.List(intent.KindCluster, "")) {
+		spec := fleettest.CopySpec(cluster.Path, cluster.Spec.(*intent.ClusterSpec))
+		spec.Network, spec.Authorities = fmt.Sprint("twin-", i), nil
+		if spec.TrustDomain != plan.DefaultTrustDomain {
+			spec.TrustDomain = "twin-" + spec.TrustDomain
+		}
+		for _, g := range spec.Gateways {
+			for j, address := range g.Addresses {
+				if ip, err := netip.ParseAddr(address); err == nil {
+					g.Addresses[j] = ip.Next().String()
+				}
+			}
+		}
+		twin := fleettest.PutOp(t, cluster.Path+twinSuffix, spec)
+		twin.Object.Metadata.Labels = cluster.Metadata.Labels
+		set = fleettest.MustTransact(t, set, fleettest.Epoch, twin)
+	}
+	for _, group := range slices.Collect(set.List(intent.KindGroup, "")) {
+		spec := fleettest.CopySpec(group.Path, group.Spec.(*intent.GroupSpec))
+		for i, p := range spec.Placements {
+			for _, ref := range p.Clusters {
+				if ref.Cluster += twinSuffix; ref.ClusterLabel == "" {
+					spec.Placements[i].Clusters = append(spec.Placements[i].Clusters, ref)
+				}
+			}
+		}
+		set, _, _ = set.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{fleettest.PutOp(t, group.Path, spec)}})
+	}
+	return set
+}
+
+// TestShopsShareVariants checks that two shops of one region share all units, and rightly so.
+func TestShopsShareVariants(t *testing.T) {
+	for _, chain := range []fleettest.Chain{{Shops: 5}, {Shops: 5, HasGateways: true, HasTrustDomains: true}} {
+		set := fleettest.Shops(t, chain).Set()
+		first, fifth := set.Get(fleettest.ShopPath(0)), set.Get(fleettest.ShopPath(4))
+		for _, unit := range plan.ClusterUnits(set, first.Path) {
+			if variantOf := plan.VariantsOf(set, set.Get(unit)); variantOf(first) != variantOf(fifth) {
+				t.Errorf("%+v: two shops have different variants of %s", chain, unit)
+			}
+		}
+		checkVariants(t, set)
 	}
 }
 

@@ -1,7 +1,8 @@
 package plan
 
 import (
-	"cmp"
+	"encoding/binary"
+	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -11,68 +12,316 @@ import (
 // A Variant holds all that the objects and problems of a unit depend on in a cluster. Clusters with
 // equal variants get the same objects, which are generated, validated and encoded only once.
 type Variant struct {
-	cluster intent.Path // set if the cluster shares nothing; the rest is zero then
-
-	istio                      intent.IstioInstall
-	clusterDomain, trustDomain string
-	dataPlane                  intent.DataPlane
-	delivery                   intent.Delivery
-	families                   IPFamilies
-	hasAmbientGateway          bool
-	scopeValue                 string
-	hasScopeValue              bool
-	clients                    string // a byte for each client, 1 if it runs on the cluster
+	cluster intent.Path // set if the cluster shares nothing
+	traits  string      // otherwise
 }
 
 // IsShared reports whether other clusters may have the same variant.
 func (v Variant) IsShared() bool { return v.cluster == "" }
 
-// VariantsOf returns a function that gives the variant of a unit for a cluster. Istio resources are shared,
-// and so are the objects by which clusters call a service that runs elsewhere.
-func VariantsOf(set *state.Set, unit *intent.Object) func(cluster *intent.Object) Variant {
-	var servers intent.ClusterChoice
-	var clients []intent.ClusterChoice
-	var scope intent.Scope
-	isShared := false
+// A VariantFunc returns the variant of a cluster.
+type VariantFunc func(cluster *intent.Object) Variant
+
+// Partition divides clusters by their variants. The clusters and the parts are in path order.
+func (variantOf VariantFunc) Partition(set *state.Set, clusters []intent.Path) (parts [][]intent.Path) {
+	indexes := map[Variant]int{}
+	for _, cluster := range set.RecordsOf(clusters) {
+		variant := variantOf(cluster)
+		i, isKnown := indexes[variant]
+		if !isKnown {
+			i, indexes[variant], parts = len(parts), len(parts), append(parts, nil)
+		}
+		parts[i] = append(parts[i], cluster.Path)
+	}
+	return parts
+}
+
+func ownVariant(cluster *intent.Object) Variant { return Variant{cluster: cluster.Path} }
+
+// maxRelated limits the other intents that a variant covers. A unit with more shares nothing.
+const maxRelated = 64
+
+// VariantsOf returns the variants of a unit. Clusters share nothing where the objects name them, or
+// list the other clusters that they fail over to.
+func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 	switch spec := unit.Spec.(type) {
 	case *intent.IstioResourceSpec:
-		isShared = !spec.Clusters.IsSingle()
+		if !spec.Clusters.IsSingle() {
+			return func(cluster *intent.Object) Variant { return newTraits(make(traits, 0, 128), cluster).variant() }
+		}
 	case *intent.OutboundSpec:
-		isShared = !spec.EgressGateway && len(slices.Collect(set.OutboundsWithSameHost(unit))) == 1
+		return outboundVariants(set, unit)
+	case *intent.GroupSpec:
+		return groupVariants(set, unit)
 	case *intent.InboundSpec:
-		for o := range set.List(intent.KindClient, unit.Path) {
-			clients = append(clients, set.Placement(intent.ClientGroup(o), o.Spec.(*intent.ClientSpec).App))
-			isShared = isShared || !clients[len(clients)-1].IsSingle()
-		}
-		servers, isShared = set.Placement(unit.Path.Group(), spec.App), isShared && isIndependent(set, unit)
-		scope = set.Reach(unit).Scope()
+		return inboundVariants(set, unit)
 	}
+	return ownVariant
+}
+
+// ClusterVariants returns the variants of the clusters themselves. Equal clusters have the same units, apps
+// and Istio, so the intents say the same about the workloads there. Their objects may still differ.
+func ClusterVariants(set *state.Set) VariantFunc {
 	return func(cluster *intent.Object) Variant {
-		if !isShared || servers.Includes(cluster) {
-			return Variant{cluster: cluster.Path}
+		for range set.GeneratorResults(cluster.Path) {
+			return ownVariant(cluster)
 		}
-		spec, runs := cluster.Spec.(*intent.ClusterSpec), make([]byte, len(clients))
-		for i, placement := range clients {
-			if placement.Includes(cluster) {
-				runs[i] = 1
+		t := newTraits(make(traits, 0, 512), cluster).addGateways(cluster)
+		for o := range set.SelectingCluster(cluster.Path) {
+			t = t.addText(string(o.Path))
+			if group, ok := o.Spec.(*intent.GroupSpec); ok {
+				for _, p := range group.Placements {
+					t = t.addBool(set.Includes(p.Choice(), cluster))
+				}
 			}
 		}
-		value, hasValue := scope.ValueOf(cluster)
-		return Variant{
-			scopeValue: value, hasScopeValue: hasValue,
-			istio: *cmp.Or(spec.Istio, &intent.IstioInstall{}), clusterDomain: spec.ClusterDomain, trustDomain: spec.TrustDomain,
-			dataPlane: spec.DataPlane, delivery: spec.Delivery, families: clusterIPFamilies(cluster),
-			hasAmbientGateway: spec.Gateway(intent.AmbientEastWest) != nil, clients: string(runs),
+		return t.variant()
+	}
+}
+
+func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
+	namespace := group.Spec.(*intent.GroupSpec).Namespace
+	if len(GroupClusters(set, group)) < 2 {
+		return ownVariant
+	}
+	if set.HasSidecarScope(namespace) || set.MayUseAmbient() { // Sidecars and waypoints follow from other units
+		variantOf := ClusterVariants(set)
+		return func(cluster *intent.Object) Variant {
+			v := variantOf(cluster)
+			if v.IsShared() && set.HasSidecarScope(namespace) {
+				v.traits += scopeValues(set, cluster)
+			}
+			return v
+		}
+	}
+	var placements placementList
+	for other := range set.GroupsWithNamespace(namespace) {
+		if placements.add(GroupClusters(set, other)); len(placements) > maxRelated {
+			return ownVariant
+		}
+	}
+	return func(cluster *intent.Object) Variant {
+		return newTraits(make(traits, 0, 128), cluster).addPlacements(placements, cluster).variant()
+	}
+}
+
+// scopeValues returns the traits of a cluster that decide which instances are in the scope of its callers.
+func scopeValues(set *state.Set, cluster *intent.Object) string {
+	spec := cluster.Spec.(*intent.ClusterSpec)
+	t := traits(nil).addText(spec.Region).addText(spec.Zone)
+	for _, key := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
+		for range set.InboundsScopedByLabel(key) {
+			t = t.addText(key).addText(cluster.Metadata.Labels[key])
+			break
+		}
+	}
+	return string(t)
+}
+
+func outboundVariants(set *state.Set, outbound *intent.Object) VariantFunc {
+	var placements placementList
+	hasGateway := false
+	for other := range set.OutboundsWithSameHost(outbound) {
+		if placements.add(set.OutboundClusters(other)); len(placements) > maxRelated {
+			return ownVariant
+		}
+		hasGateway = hasGateway || other.Spec.(*intent.OutboundSpec).EgressGateway
+	}
+	hasPolicy := hasGateway || set.MayUseAmbient() // of the gateway or the waypoint, which names the callers
+	return func(cluster *intent.Object) Variant {
+		t := newTraits(make(traits, 0, 256), cluster).addPlacements(placements, cluster)
+		if hasPolicy {
+			t = t.addGateways(cluster).addText(cluster.Spec.(*intent.ClusterSpec).TrustDomain)
+		}
+		return t.variant()
+	}
+}
+
+// A relatedService is a service on which the objects of an inbound depend.
+type relatedService struct {
+	servers     []intent.Path
+	scope       intent.Scope
+	isUnique    bool // each instance has objects of its own
+	isExposed   bool
+	hasVisitors bool // some callers run on other clusters
+}
+
+func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
+	if len(UnitClusters(set, inbound)) < 2 {
+		return ownVariant
+	}
+	related, isComplete := RelatedInbounds(set, inbound)
+	if !isComplete { // the callers may still share their objects
+		var ok bool
+		if related, ok = relatedInbounds(set, inbound, calledWith); !ok {
+			return ownVariant
+		}
+	}
+	var services []relatedService
+	var placements placementList
+	hasAmbientApp := false
+	addApp := func(group intent.Path, app string) {
+		placements.add(set.ClustersOfApp(group, app))
+		hasAmbientApp = hasAmbientApp || set.DataPlane(group, app, &intent.Object{Spec: &intent.ClusterSpec{}}).HasZtunnel()
+	}
+	for _, in := range related {
+		spec, reach := in.Spec.(*intent.InboundSpec), set.Reach(in)
+		s := relatedService{servers: set.ServerClusters(in), scope: reach.Scope(), isExposed: spec.ExternalSupport}
+		s.isUnique = !isComplete || spec.PerClusterNames || s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
+		addApp(in.Path.Group(), spec.App)
+		for client := range set.List(intent.KindClient, in.Path) {
+			addApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
+			if !s.isUnique && len(s.servers) > 0 { // then all instances have the same callers on other clusters
+				s.hasVisitors = s.hasVisitors || slices.ContainsFunc(reach.CallersOf(client, s.servers[0]), func(c intent.Path) bool { return c != s.servers[0] })
+			}
+		}
+		for o := range set.VirtualServicesOf(in) {
+			placements.add(UnitClusters(set, o))
+		}
+		services = append(services, s)
+	}
+	return func(cluster *intent.Object) Variant {
+		spec := cluster.Spec.(*intent.ClusterSpec)
+		t := newTraits(make(traits, 0, 256), cluster).addPlacements(placements, cluster)
+		serves, namesTrustDomain := false, hasAmbientApp || spec.DataPlane.HasZtunnel()
+		for _, s := range services {
+			value, hasValue := s.scope.ValueOf(cluster)
+			t = t.addText(value).addBool(hasValue)
+			if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
+				if s.isUnique || s.isExposed && spec.DNS != nil {
+					return ownVariant(cluster)
+				}
+				serves, namesTrustDomain = true, namesTrustDomain || s.hasVisitors || s.isExposed
+			}
+		}
+		if serves {
+			t = t.addGateways(cluster).addText(spec.Region).addText(spec.Zone)
+		}
+		if namesTrustDomain {
+			t = t.addText(spec.TrustDomain)
+		}
+		return t.variant()
+	}
+}
+
+// RelatedInbounds returns an inbound and the others on which its objects may depend. It is false if they
+// are too many.
+func RelatedInbounds(set *state.Set, inbound *intent.Object) (related []*intent.Object, isComplete bool) {
+	return relatedInbounds(set, inbound, calledWith, servedWith)
+}
+
+// A relation calls add with the neighbors of an inbound until add returns false.
+type relation func(set *state.Set, inbound *intent.Object, add func(*intent.Object) bool)
+
+func relatedInbounds(set *state.Set, inbound *intent.Object, relations ...relation) (related []*intent.Object, isComplete bool) {
+	related = []*intent.Object{inbound}
+	add := func(other *intent.Object) bool {
+		if other != nil && !slices.Contains(related, other) {
+			related = append(related, other)
+		}
+		return len(related) <= maxRelated
+	}
+	for i := 0; i < len(related) && len(related) <= maxRelated; i++ {
+		for _, relate := range relations {
+			relate(set, related[i], add)
+		}
+	}
+	return related, len(related) <= maxRelated
+}
+
+// calledWith relates the inbounds that matter to callers: those with the same Kubernetes name, and mirrors.
+func calledWith(set *state.Set, inbound *intent.Object, add func(*intent.Object) bool) {
+	set.InboundsWithSameService(inbound)(add)
+	for rule := range set.RoutingRules(inbound.Path) {
+		if target := rule.Spec.(*intent.RoutingRuleSpec).MirrorTarget(rule.Path); target != "" {
+			add(set.Get(target))
 		}
 	}
 }
 
-// isIndependent reports whether the objects for the callers of a service don't depend on where other inbounds are.
-func isIndependent(set *state.Set, inbound *intent.Object) bool {
-	for rule := range set.RoutingRules(inbound.Path) {
-		if rule.Spec.(*intent.RoutingRuleSpec).MirrorTarget(rule.Path) != "" {
-			return false
+// servedWith relates the inbounds that share pods or a server of the ingress gateways.
+func servedWith(set *state.Set, inbound *intent.Object, add func(*intent.Object) bool) {
+	set.InboundsWithSamePods(inbound)(add)
+	if host := set.ExternalHost(inbound); host != "" {
+		set.InboundsWithExternalHost(host)(add)
+		set.InboundsWithCertificateOf(inbound)(add)
+	}
+}
+
+// A placementList has lists of clusters in path order. Equal selections are in it once.
+type placementList [][]intent.Path
+
+func (l *placementList) add(clusters []intent.Path) {
+	isSame := func(other []intent.Path) bool { return len(other) == len(clusters) && &other[0] == &clusters[0] }
+	if len(clusters) > 0 && !slices.ContainsFunc(*l, isSame) {
+		*l = append(*l, clusters)
+	}
+}
+
+// traits is an encoding of facts about a cluster.
+type traits []byte
+
+// newTraits appends the facts on which all units depend. The trust domain is not among them, because
+// sidecars know their own.
+func newTraits(t traits, cluster *intent.Object) traits {
+	spec, families := cluster.Spec.(*intent.ClusterSpec), clusterIPFamilies(cluster)
+	var istio intent.IstioInstall
+	if spec.Istio != nil {
+		istio = *spec.Istio
+	}
+	return t.addText(istio.Version).addText(istio.Revision).addText(istio.RootNamespace).addText(istio.PathNormalization).
+		addText(spec.ClusterDomain).addText(string(spec.DataPlane)).addText(string(spec.Delivery)).
+		addBool(spec.TrustDomain == DefaultTrustDomain).addBool(spec.Gateway(intent.AmbientEastWest) != nil).
+		addBool(families.V4).addBool(families.V6).addBool(families.IsStated)
+}
+
+// addGateways appends the cluster's gateways. Only other clusters need their addresses.
+func (t traits) addGateways(cluster *intent.Object) traits {
+	if len(cluster.LastGateways) > 0 {
+		return t.addText(string(cluster.Path))
+	}
+	gateways := cluster.Spec.(*intent.ClusterSpec).Gateways
+	t = t.addNumber(len(gateways))
+	for i := range gateways {
+		g := &gateways[i]
+		t = t.addText(string(g.Role)).addText(g.Name).addText(g.Namespace).addBool(len(g.Addresses) > 0).addBool(g.Ports != nil)
+		if g.Ports != nil {
+			t = t.addNumber(g.Ports.TLS).addNumber(g.Ports.HTTP).addNumber(g.Ports.HTTPS)
+		}
+		t = t.addNumber(len(g.TCPPorts))
+		for _, m := range g.TCPPorts {
+			t = t.addNumber(m.Port).addNumber(m.TargetPort)
+		}
+		keys := make([]string, 0, 4)
+		for key := range g.Selector {
+			keys = append(keys, key)
+		}
+		slices.Sort(keys)
+		t = t.addNumber(len(keys))
+		for _, key := range keys {
+			t = t.addText(key).addText(g.Selector[key])
 		}
 	}
-	return inbound.Spec.(*intent.InboundSpec).IsInMesh() && len(slices.Collect(set.InboundsWithSameService(inbound))) == 0
+	return t
 }
+
+func (t traits) addPlacements(placements placementList, cluster *intent.Object) traits {
+	for _, clusters := range placements {
+		_, isMember := slices.BinarySearch(clusters, cluster.Path)
+		t = t.addBool(isMember)
+	}
+	return t
+}
+
+func (t traits) addText(s string) traits { return append(t.addNumber(len(s)), s...) }
+
+func (t traits) addNumber(n int) traits { return binary.AppendVarint(t, int64(n)) }
+
+func (t traits) addBool(b bool) traits {
+	if b {
+		return append(t, 1)
+	}
+	return append(t, 0)
+}
+
+func (t traits) variant() Variant { return Variant{traits: string(t)} }

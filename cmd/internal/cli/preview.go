@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -32,6 +33,7 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 		fmt.Fprintf(out, "wave %d, step %d: %s\n", step.Wave, i+1, strings.Join(step.Clusters, ", "))
 	}
 	if err := PrintEffects(out, p); err != nil || len(p.Clusters) > 0 {
+		PrintGroupHint(out, p.ClusterGroups)
 		return err
 	}
 	_, err := fmt.Fprintln(out, "No cluster's configuration would change.")
@@ -53,7 +55,11 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 		fmt.Fprintf(out, "  ! %s\n", d.Text)
 	}
 	for _, c := range p.Clusters {
-		fmt.Fprintf(out, "cluster %s\n", c.Cluster)
+		if slices.ContainsFunc(p.ClusterGroups, func(g response.ClusterGroup) bool { return g.Name == c.Cluster }) {
+			fmt.Fprintf(out, "each of %s\n", c.Cluster)
+		} else {
+			fmt.Fprintf(out, "cluster %s\n", c.Cluster)
+		}
 		for _, manifest := range c.Added {
 			o := unstructured.Unstructured{Object: manifest}
 			fmt.Fprintf(out, "  + %s %s/%s\n", o.GetKind(), o.GetNamespace(), o.GetName())

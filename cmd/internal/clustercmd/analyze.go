@@ -103,9 +103,6 @@ func analyzeFiles(cmd *cobra.Command, files documents.Input) (response.FindingLi
 	return found, nil
 }
 
-// maxClusterNames is how many clusters a row names.
-const maxClusterNames = 3
-
 func writeFindings(w io.Writer, f response.FindingList) {
 	if len(f.Findings) == 0 {
 		fmt.Fprintln(w, "Nothing was found.")
@@ -113,12 +110,9 @@ func writeFindings(w io.Writer, f response.FindingList) {
 		cli.WriteRow(w, "LEVEL", "CODE", "KIND", "NAMESPACE", "NAME", "CLUSTERS", "MESSAGE")
 	}
 	for _, found := range f.Findings {
-		clusters := strings.Join(found.Clusters[:min(len(found.Clusters), maxClusterNames)], ", ")
-		if more := len(found.Clusters) - maxClusterNames; more > 0 {
-			clusters += fmt.Sprintf(" and %d more", more)
-		}
-		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, clusters, found.Message)
+		cli.WriteRow(w, found.Level, found.Code, found.Kind, found.Namespace, found.Name, strings.Join(found.Clusters, ", "), found.Message)
 	}
+	cli.PrintGroupHint(w, f.ClusterGroups)
 	if f.LeftOut > 0 {
 		fmt.Fprintf(w, "%d clusters were left out, because there are too many objects: name one to analyze it.\n", f.LeftOut)
 	}

@@ -1,0 +1,113 @@
+package affected
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// A peerFinder finds the peers of changed clusters: the other clusters whose objects depend on their records.
+type peerFinder struct {
+	sets    []*state.Set  // before and after the change
+	touched []intent.Path // in path order
+	units   []intent.Path // that are affected
+
+	findCallers     sync.Once
+	callers         []intent.Path // of the affected inbounds, on the changed clusters
+	areCallersKnown bool
+}
+
+// peersOf returns the peers for a unit, in path order. It is false if they may be all of the unit's clusters.
+func (p *peerFinder) peersOf(set *state.Set, unit *intent.Object) (peers []intent.Path, areKnown bool) {
+	switch spec := unit.Spec.(type) {
+	case *intent.InboundSpec:
+		return p.peersOfInbounds(false, unit.Path)
+	case *intent.GroupSpec:
+		if set.HasSidecarScope(spec.Namespace) { // a Sidecar has the hosts of the services that its callers reach
+			p.findCallers.Do(func() { p.callers, p.areCallersKnown = p.peersOfInbounds(true, p.units...) })
+			return p.callers, p.areCallersKnown
+		}
+	}
+	return nil, true
+}
+
+// peersOfInbounds is like peersOf, for the inbounds among some units. It can leave out the servers.
+func (p *peerFinder) peersOfInbounds(wantsCallersOnly bool, units ...intent.Path) (peers []intent.Path, areKnown bool) {
+	found := peerLists{}
+	for _, unit := range units {
+		for _, set := range p.sets {
+			inbound := set.Get(unit)
+			if inbound == nil || inbound.Kind() != intent.KindInbound {
+				continue
+			}
+			related, isComplete := plan.RelatedInbounds(set, inbound)
+			if !isComplete || slices.ContainsFunc(related, p.gainsOrLosesApp) {
+				return nil, false
+			}
+			for _, in := range related {
+				p.addPeers(found, set, in, wantsCallersOnly)
+			}
+		}
+	}
+	return found.union(), true
+}
+
+// gainsOrLosesApp reports whether an inbound's app, or that of a client, gets its first cluster or loses its
+// last. All clusters report an app that runs nowhere.
+func (p *peerFinder) gainsOrLosesApp(inbound *intent.Object) bool {
+	old, next := p.sets[0], p.sets[1]
+	if (len(old.ServerClusters(inbound)) == 0) != (len(next.ServerClusters(inbound)) == 0) {
+		return true
+	}
+	for client := range next.List(intent.KindClient, inbound.Path) {
+		if (len(old.ClientClusters(client)) == 0) != (len(next.ClientClusters(client)) == 0) {
+			return true
+		}
+	}
+	return false
+}
+
+// addPeers adds the clusters that call an inbound on a changed cluster, and those that it calls.
+func (p *peerFinder) addPeers(found peerLists, set *state.Set, inbound *intent.Object, wantsCallersOnly bool) {
+	reach, servers := set.Reach(inbound), set.ServerClusters(inbound)
+	clients := slices.Collect(set.List(intent.KindClient, inbound.Path))
+	for _, cluster := range p.touched {
+		for _, client := range clients {
+			found.add(reach.CallersOf(client, cluster))
+		}
+		if wantsCallersOnly {
+			continue
+		}
+		// A cluster that does not call may matter, too, because policies exclude it from a pattern of trust domains.
+		found.add(reach.ServersFor(cluster))
+		if record := set.Get(cluster); record != nil && set.ExternalHost(inbound) != "" && record.Spec.(*intent.ClusterSpec).DNS != nil {
+			found.add(servers) // they may publish the name in the same zone
+		}
+	}
+}
+
+// peerLists collects lists of clusters, most of which are the same selection, by their first element and length.
+type peerLists map[listKey][]intent.Path
+
+type listKey struct {
+	first  *intent.Path
+	length int
+}
+
+func (l peerLists) add(clusters []intent.Path) {
+	if len(clusters) > 0 {
+		l[listKey{&clusters[0], len(clusters)}] = clusters
+	}
+}
+
+func (l peerLists) union() []intent.Path {
+	var all []intent.Path
+	for _, clusters := range l {
+		all = append(all, clusters...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
