@@ -280,7 +280,7 @@ bench-restart: ## Measure the time and memory of a start with a million intents.
 
 .PHONY: bench-peers
 bench-peers: build build-istiod ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
-	$(TEST_BENCH) -run '^Test$(or $(PART),B)' -name peers
+	$(TEST_BENCH) -run '^Test$(if $(PART),$(PART)$$,B)' -name peers
 
 .PHONY: bench-capacity
 bench-capacity: build ## Simulate fleets of up to a million clusters, with up to 20 GB of memory. PART=Storm runs one.

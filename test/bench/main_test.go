@@ -64,13 +64,16 @@ func child(t *testing.T, args ...string) *exec.Cmd {
 func newPart(t *testing.T, title string, plotted ...string) *report.Part {
 	p := &report.Part{Name: strings.TrimPrefix(t.Name(), "Test"), Title: title, Settings: map[string]string{}, Plotted: plotted}
 	results.Parts = append(results.Parts, p)
-	slices.SortFunc(results.Parts, func(a, b *report.Part) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(results.Parts, func(a, b *report.Part) int { return strings.Compare(sortName(a), sortName(b)) })
 	t.Cleanup(func() {
 		p.Figures = slices.DeleteFunc(p.Figures, func(f *report.Figure) bool { return len(f.Samples) == 0 })
 		fmt.Println(p.Table())
 	})
 	return p
 }
+
+// sortName puts B10 after B9.
+func sortName(p *report.Part) string { return strings.Replace(p.Name, "B10", "BX", 1) }
 
 // row collects the figures of one server.
 type row struct {

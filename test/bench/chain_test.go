@@ -1,0 +1,147 @@
+//go:build manual
+
+package bench
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+func TestB10(t *testing.T) {
+	part := newPart(t, "a chain: shops with 20 services that call each other, and 2 data centers with 10 that the shops call")
+	part.Settings["all"] = "defaults but for addresses and certificates; no edge is connected; CPU is the node's, from the request until it is idle"
+	for _, shape := range []struct {
+		name string
+		fleettest.Chain
+	}{
+		{"gateways", fleettest.Chain{HasGateways: true}},
+		{"no gateways", fleettest.Chain{}},
+		{"trust domains", fleettest.Chain{HasTrustDomains: true}},
+	} {
+		smallestBundle := 0
+		for _, shape.Shops = range []int{3, 100, 1000, 10_000} {
+			run(t, part, fmt.Sprintf("%s, %s, %d shops", ours, shape.name, shape.Shops), func(r row) {
+				c := &chainHub{r.startNode(), shape.Chain}
+				c.measure("storing the chain: CPU, ms", 0, func() { c.store(c.chain.Ops(r)...) })
+				size := len(c.bundle())
+				if smallestBundle == 0 {
+					smallestBundle = size
+				}
+				r.add("a shop's bundle, bytes", float64(size))
+				r.atMost("a shop's bundle, bytes", float64(smallestBundle))
+				if shape.Shops > 3 {
+					c.measureNewShops()
+					c.measureChanges()
+					c.measureReads()
+				}
+			})
+		}
+	}
+}
+
+// chainHub is a node with a retail chain.
+type chainHub struct {
+	*hub
+	chain fleettest.Chain
+}
+
+func (c *chainHub) body(op intent.Op) string {
+	body, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": op.Path.Name(), "labels": op.Object.Metadata.Labels}, "spec": op.Object.Spec})
+	c.check(err)
+	return string(body)
+}
+
+func (c *chainHub) store(ops ...intent.Op) {
+	for some := range slices.Chunk(ops, 500) {
+		var operations []string
+		for _, op := range some {
+			operations = append(operations, fmt.Sprintf(`{"method":"PUT","path":%q,"body":%s}`, op.Path, c.body(op)))
+		}
+		c.send("POST", c.node.URL()+"/v2/transactions", `{"operations":[`+strings.Join(operations, ",")+`]}`)
+	}
+}
+
+func (c *chainHub) putOne(op intent.Op, query string) string {
+	return c.send("PUT", c.node.URL()+string(op.Path)+query, c.body(op))
+}
+
+// bundle returns the objects of the first shop.
+func (c *chainHub) bundle() string {
+	objects, err := json.Marshal(c.node.Bundle(c, fleettest.ShopPath(0).ClusterName()))
+	c.check(err)
+	return string(objects)
+}
+
+// measure adds the CPU time of some work and its aftermath. A goal of 0 is none.
+func (c *chainHub) measure(metric string, goal float64, work func()) {
+	before := c.cpu(c.pid)
+	work()
+	c.settle(c.pid)
+	if c.add(metric, c.cpu(c.pid)-before); goal > 0 {
+		c.atMost(metric, goal)
+	}
+}
+
+// measureNewShops fails if a new shop changes another one.
+func (c *chainHub) measureNewShops() {
+	before, shops := c.bundle(), c.chain.Shops
+	addShop := func() { c.putOne(c.chain.ShopOp(c, shops), ""); shops++ }
+	for range 5 {
+		c.measure("a new shop: CPU, ms", 50, addShop)
+	}
+	var preview response.Preview
+	c.check(json.Unmarshal([]byte(c.putOne(c.chain.ShopOp(c, shops), "?dryRun=true")), &preview))
+	others := slices.DeleteFunc(preview.Clusters, func(d response.ClusterDiff) bool { return d.Cluster == fleettest.ShopPath(shops).ClusterName() })
+	c.add("other clusters that it changes", float64(len(others)))
+	if c.bundle() != before || slices.ContainsFunc(others, func(d response.ClusterDiff) bool { return !strings.HasPrefix(d.Cluster, "edge/dc-") }) {
+		c.Errorf("a new shop changes other shops: %+v", others)
+	}
+	c.profile(addShop)
+}
+
+// measureChanges changes one service of all shops, and then their group, on which all services depend.
+func (c *chainHub) measureChanges() {
+	accessPoint := func(n int) intent.Op {
+		spec := fleettest.AccessPointSpec("GET")
+		spec.URL = []string{fmt.Sprint("/items/", n)}
+		return fleettest.PutOp(c, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", spec)
+	}
+	ops := c.chain.Ops(c)
+	group := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })]
+	for n := range 3 {
+		c.measure("an access point, dry run: CPU, ms", 1000, func() {
+			document := fmt.Sprintf(`{"anchor":%q,%s`, accessPoint(n).Path, c.body(accessPoint(n))[1:])
+			c.add("lines of its plan", float64(strings.Count(c.node.Run(c, document, "apply", "--dry-run", "-f", "-"), "\n")))
+			c.atMost("lines of its plan", 50)
+		})
+		c.measure("an access point for all shops: CPU, ms", 1000, func() { c.putOne(accessPoint(n), "") })
+		group.Object.Spec.(*intent.GroupSpec).ServiceAccounts = map[string]string{"central-0": fmt.Sprint("account-", n)}
+		c.measure("the group, dry run: CPU, ms", 1000, func() { c.putOne(group, "?dryRun=true") })
+		c.measure("the group of all services: CPU, ms", 1000, func() { c.putOne(group, "") })
+	}
+}
+
+func (c *chainHub) measureReads() {
+	for _, page := range []struct{ name, path string }{
+		{"the graph", "/v2/traffic"},
+		{"the fleet's status", "/v2/status"},
+		{"an intent's status", string(fleettest.ChainInbound("local-0")) + "/status"},
+	} {
+		for range 3 {
+			started := time.Now()
+			c.send("GET", c.node.URL()+page.path, "")
+			c.add(page.name+", ms", ms(time.Since(started)))
+		}
+		c.atMost(page.name+", ms", 1000)
+	}
+	c.add(memoryMetric, c.memory(c.pid))
+	c.atMost(memoryMetric, 1000)
+}
