@@ -67,6 +67,41 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 	})
 }
 
+// TestChangedClusterReachesItsPeers gives the clusters of random fleets the labels and the records of
+// others. The cache then builds only these and their peers, and must miss no cluster.
+func TestChangedClusterReachesItsPeers(t *testing.T) {
+	const clusters = 7
+	for _, seed := range fleettest.FleetSeeds() {
+		roll := fleettest.SeededDice(seed)
+		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 4, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
+		cache := newBuiltCache(m)
+		for range 12 {
+			path, model := fleettest.ClusterPath(roll("cluster", clusters+1)), m.Set().Get(fleettest.ClusterPath(roll("record", clusters)))
+			spec := fleettest.CopySpec(path, model.Spec.(*intent.ClusterSpec))
+			spec.Authorities = nil
+			op := fleettest.PutOp(t, path, spec)
+			op.Object.Metadata.Labels = m.Set().Get(fleettest.ClusterPath(roll("labels", clusters))).Metadata.Labels
+			if path == fleettest.ClusterPath(clusters) && m.Set().Get(path) != nil {
+				op = fleettest.RemoveOp(path)
+			}
+			if m.Apply(op) != nil {
+				continue
+			}
+			cache.buildAll(m.Set())
+			fresh := newBuiltCache(m)
+			for cluster := range m.Set().List(intent.KindCluster, "") {
+				want, got := fresh.Snapshot(cluster.Path), cache.Snapshot(cluster.Path)
+				if got == nil { // nobody watches a new cluster
+					continue
+				}
+				if diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems("")); diff != "" {
+					t.Fatalf("fleet-seed=%d: %s after a change of %s (-built at once +kept current):\n%s", seed, cluster.Path, path, diff)
+				}
+			}
+		}
+	}
+}
+
 // checkPartlyWatched compares the summaries of all clusters, and the snapshots of watched
 // ones, with those of a new Cache.
 func checkPartlyWatched(t *testing.T, rt *rapid.T, m *fleettest.MemoryStore, some *Cache, watches map[intent.Path]*Watch) {

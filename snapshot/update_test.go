@@ -41,8 +41,8 @@ func TestWriteRebuildsOnlyAffectedClusters(t *testing.T) {
 		{"an access point", fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")), []string{"edge/c7"}, 2},
 		{"a traffic policy", fleettest.PutOp(t, in, policy), []string{"edge/c7", "edge/c8"}, 2},
 		{"a deleted service", fleettest.RemoveOp(fleettest.InboundPath(7, 4)), []string{"edge/c7", "edge/c8"}, 0},
-		{"a changed gateway address", fleettest.PutOp(t, fleettest.ClusterPath(7), moved), []string{"edge/c8"}, 42},
-		{"a removed gateway", fleettest.PutOp(t, fleettest.ClusterPath(7), removed), []string{"edge/c7", "edge/c8"}, 42},
+		{"a changed gateway address", fleettest.PutOp(t, fleettest.ClusterPath(7), moved), []string{"edge/c8"}, 40},
+		{"a removed gateway", fleettest.PutOp(t, fleettest.ClusterPath(7), removed), []string{"edge/c7", "edge/c8"}, 40},
 		{"cluster labels", fleettest.PutOp(t, fleettest.ClusterPath(9), fleettest.ClusterSpec(9), "tier", "shop"), nil, 0},
 		{"a new cluster", fleettest.PutOp(t, fleettest.ClusterPath(clusters), fleettest.ClusterSpec(clusters)), []string{fmt.Sprint("edge/c", clusters)}, 0},
 	} {

@@ -52,7 +52,7 @@ func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
 
 // SummarizeClusters returns the result of summarize for the clusters of a choice, and remembers it under a
 // key until a cluster changes. The result must depend on the key and the clusters' records alone, and
-// callers must not modify it. Like the key of a context's value, the key should have a type of its own.
+// all callers share it. Like the key of a context's value, the key should have a type of its own.
 func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summarize func(clusters []*intent.Object) T) T {
 	selected := s.selectionOf(choice)
 	summary, ok := selected.summaries.Load(key)

@@ -73,9 +73,8 @@ func withTwins(t testing.TB, set *state.Set) *state.Set {
 				}
 			}
 		}
-		twin := fleettest.PutOp(t, cluster.Path+twinSuffix, spec)
-		twin.Object.Metadata.Labels = cluster.Metadata.Labels
-		set = fleettest.MustTransact(t, set, fleettest.Epoch, twin)
+		twin := &intent.Object{Path: cluster.Path + twinSuffix, Spec: spec, Metadata: intent.Metadata{Name: cluster.Path.Name() + twinSuffix, Labels: cluster.Metadata.Labels}}
+		set = fleettest.MustTransact(t, set, fleettest.Epoch, intent.Op{Method: intent.Put, Path: twin.Path, Object: twin})
 	}
 	for _, group := range slices.Collect(set.List(intent.KindGroup, "")) {
 		spec := fleettest.CopySpec(group.Path, group.Spec.(*intent.GroupSpec))
@@ -91,13 +90,13 @@ func withTwins(t testing.TB, set *state.Set) *state.Set {
 	return set
 }
 
-// TestShopsShareVariants checks that two shops of one region share all units, and rightly so.
+// TestShopsShareVariants checks that two shops share all units, and rightly so.
 func TestShopsShareVariants(t *testing.T) {
-	for _, chain := range []fleettest.Chain{{Shops: 5}, {Shops: 5, HasGateways: true, HasTrustDomains: true}} {
+	for _, chain := range []fleettest.Chain{{Shops: 2}, {Shops: 2, HasGateways: true, HasTrustDomains: true}} {
 		set := fleettest.Shops(t, chain).Set()
-		first, fifth := set.Get(fleettest.ShopPath(0)), set.Get(fleettest.ShopPath(4))
+		first, second := set.Get(fleettest.ShopPath(0)), set.Get(fleettest.ShopPath(1))
 		for _, unit := range plan.ClusterUnits(set, first.Path) {
-			if variantOf := plan.VariantsOf(set, set.Get(unit)); variantOf(first) != variantOf(fifth) {
+			if variantOf := plan.VariantsOf(set, set.Get(unit)); variantOf(first) != variantOf(second) {
 				t.Errorf("%+v: two shops have different variants of %s", chain, unit)
 			}
 		}

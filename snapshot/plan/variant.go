@@ -2,6 +2,7 @@ package plan
 
 import (
 	"encoding/binary"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -24,12 +25,14 @@ type VariantFunc func(cluster *intent.Object) Variant
 
 // Partition divides clusters by their variants. The clusters and the parts are in path order.
 func (variantOf VariantFunc) Partition(set *state.Set, clusters []intent.Path) (parts [][]intent.Path) {
-	indexes := map[Variant]int{}
+	indexes, last, i := map[Variant]int{}, Variant{}, 0
 	for _, cluster := range set.RecordsOf(clusters) {
-		variant := variantOf(cluster)
-		i, isKnown := indexes[variant]
-		if !isKnown {
-			i, indexes[variant], parts = len(parts), len(parts), append(parts, nil)
+		if variant := variantOf(cluster); variant != last { // most clusters are like the one before
+			var isKnown bool
+			if i, isKnown = indexes[variant]; !isKnown {
+				i, indexes[variant], parts = len(parts), len(parts), append(parts, nil)
+			}
+			last = variant
 		}
 		parts[i] = append(parts[i], cluster.Path)
 	}
@@ -87,6 +90,9 @@ func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
 	if set.HasSidecarScope(namespace) || set.MayUseAmbient() { // Sidecars and waypoints follow from other units
 		variantOf := ClusterVariants(set)
 		return func(cluster *intent.Object) Variant {
+			if ValidateAmbient(set, group, cluster) != nil { // its message names the cluster
+				return ownVariant(cluster)
+			}
 			v := variantOf(cluster)
 			if v.IsShared() && set.HasSidecarScope(namespace) {
 				v.traits += scopeValues(set, cluster)
@@ -147,7 +153,8 @@ type relatedService struct {
 }
 
 func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
-	if len(UnitClusters(set, inbound)) < 2 {
+	clusters := len(UnitClusters(set, inbound))
+	if clusters < 2 {
 		return ownVariant
 	}
 	related, isComplete := RelatedInbounds(set, inbound)
@@ -180,6 +187,24 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 		}
 		services = append(services, s)
 	}
+	variantOf := serviceVariants(services, placements, hasAmbientApp)
+	if clusters < minCachedClusters {
+		return variantOf
+	}
+	rule := fmt.Sprint(hasAmbientApp) // the addresses identify selections, because the cached function keeps these alive
+	for _, s := range services {
+		rule += fmt.Sprintf(" %p %q %t %t %t", s.servers, s.scope, s.isUnique, s.isExposed, s.hasVisitors)
+	}
+	for _, p := range placements {
+		rule += fmt.Sprintf(" %p", p)
+	}
+	return cachedVariants(set, rule, variantOf)
+}
+
+// minCachedClusters is the number of clusters from which on a unit's variants are worth remembering.
+const minCachedClusters = 100
+
+func serviceVariants(services []relatedService, placements placementList, hasAmbientApp bool) VariantFunc {
 	return func(cluster *intent.Object) Variant {
 		spec := cluster.Spec.(*intent.ClusterSpec)
 		t := newTraits(make(traits, 0, 256), cluster).addPlacements(placements, cluster)
@@ -195,7 +220,7 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 			}
 		}
 		if serves {
-			t = t.addGateways(cluster).addText(spec.Region).addText(spec.Zone)
+			t = t.addGateways(cluster)
 		}
 		if namesTrustDomain {
 			t = t.addText(spec.TrustDomain)
@@ -277,10 +302,10 @@ func newTraits(t traits, cluster *intent.Object) traits {
 
 // addGateways appends the cluster's gateways. Only other clusters need their addresses.
 func (t traits) addGateways(cluster *intent.Object) traits {
-	if len(cluster.LastGateways) > 0 {
-		return t.addText(string(cluster.Path))
-	}
 	gateways := cluster.Spec.(*intent.ClusterSpec).Gateways
+	if t = t.addNumber(len(cluster.LastGateways)); len(cluster.LastGateways) > 0 {
+		gateways = slices.Concat(gateways, cluster.LastGateways)
+	}
 	t = t.addNumber(len(gateways))
 	for i := range gateways {
 		g := &gateways[i]
