@@ -40,6 +40,7 @@ func ChangedClusters(old, next *state.Set, changes []state.Change) (units []inte
 		everywhere, _ = Units(old, next, slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindCluster }))
 	}
 	p := &peerFinder{sets: []*state.Set{old, next}, touched: slices.Sorted(maps.Keys(touched)), units: slices.Clone(units)}
+	p.patterns = inboundsWithChangedPatterns(old, next, changes)
 	return units, touched, func(set *state.Set, unit *intent.Object) []intent.Path {
 		_, isEverywhere := slices.BinarySearch(everywhere, unit.Path)
 		if path := unit.Path; path.Kind() == intent.KindIstioResource {

@@ -11,9 +11,10 @@ import (
 
 // A peerFinder finds the peers of changed clusters: the other clusters whose objects depend on their records.
 type peerFinder struct {
-	sets    []*state.Set  // before and after the change
-	touched []intent.Path // in path order
-	units   []intent.Path // that are affected
+	sets     []*state.Set  // before and after the change
+	touched  []intent.Path // in path order
+	units    []intent.Path // that are affected
+	patterns []intent.Path // the inbounds whose patterns of trust domains change
 
 	findCallers     sync.Once
 	callers         []intent.Path // of the affected inbounds, on the changed clusters
@@ -44,7 +45,7 @@ func (p *peerFinder) peersOfInbounds(wantsCallersOnly bool, units ...intent.Path
 				continue
 			}
 			related, isComplete := plan.RelatedInbounds(set, inbound)
-			if !isComplete || slices.ContainsFunc(related, p.gainsOrLosesApp) {
+			if !isComplete || slices.ContainsFunc(related, p.changesEverywhere) {
 				return nil, false
 			}
 			for _, in := range related {
@@ -55,11 +56,11 @@ func (p *peerFinder) peersOfInbounds(wantsCallersOnly bool, units ...intent.Path
 	return found.union(), true
 }
 
-// gainsOrLosesApp reports whether an inbound's app, or that of a client, gets its first cluster or loses its
-// last. All clusters report an app that runs nowhere.
-func (p *peerFinder) gainsOrLosesApp(inbound *intent.Object) bool {
+// changesEverywhere reports whether a pattern of an inbound changes, or whether its app or that of a client
+// gets its first cluster or loses its last. All clusters report an app that runs nowhere.
+func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
 	old, next := p.sets[0], p.sets[1]
-	if (len(old.ServerClusters(inbound)) == 0) != (len(next.ServerClusters(inbound)) == 0) {
+	if slices.Contains(p.patterns, inbound.Path) || (len(old.ServerClusters(inbound)) == 0) != (len(next.ServerClusters(inbound)) == 0) {
 		return true
 	}
 	for client := range next.List(intent.KindClient, inbound.Path) {
@@ -78,12 +79,12 @@ func (p *peerFinder) addPeers(found peerLists, set *state.Set, inbound *intent.O
 		for _, client := range clients {
 			found.add(reach.CallersOf(client, cluster))
 		}
-		if wantsCallersOnly {
+		record := set.Get(cluster)
+		if wantsCallersOnly || !plan.Concerns(set, inbound, record) {
 			continue
 		}
-		// A cluster that does not call may matter, too, because policies exclude it from a pattern of trust domains.
 		found.add(reach.ServersFor(cluster))
-		if record := set.Get(cluster); record != nil && set.ExternalHost(inbound) != "" && record.Spec.(*intent.ClusterSpec).DNS != nil {
+		if set.ExternalHost(inbound) != "" && record.Spec.(*intent.ClusterSpec).DNS != nil {
 			found.add(servers) // they may publish the name in the same zone
 		}
 	}

@@ -145,11 +145,10 @@ func outboundVariants(set *state.Set, outbound *intent.Object) VariantFunc {
 
 // A relatedService is a service on which the objects of an inbound depend.
 type relatedService struct {
-	servers     []intent.Path
-	scope       intent.Scope
-	isUnique    bool // each instance has objects of its own
-	isExposed   bool
-	hasVisitors bool // some callers run on other clusters
+	servers   []intent.Path
+	scope     intent.Scope
+	isUnique  bool // each instance has objects of its own
+	isExposed bool
 }
 
 func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
@@ -172,15 +171,12 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 		hasAmbientApp = hasAmbientApp || set.DataPlane(group, app, &intent.Object{Spec: &intent.ClusterSpec{}}).HasZtunnel()
 	}
 	for _, in := range related {
-		spec, reach := in.Spec.(*intent.InboundSpec), set.Reach(in)
-		s := relatedService{servers: set.ServerClusters(in), scope: reach.Scope(), isExposed: spec.ExternalSupport}
-		s.isUnique = !isComplete || spec.PerClusterNames || s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
+		spec := in.Spec.(*intent.InboundSpec)
+		s := relatedService{servers: set.ServerClusters(in), scope: set.Reach(in).Scope(), isExposed: spec.ExternalSupport}
+		s.isUnique = !isComplete || s.scope != intent.ScopeDefault && s.scope != intent.ScopeCluster
 		addApp(in.Path.Group(), spec.App)
 		for client := range set.List(intent.KindClient, in.Path) {
 			addApp(intent.ClientGroup(client), client.Spec.(*intent.ClientSpec).App)
-			if !s.isUnique && len(s.servers) > 0 { // then all instances have the same callers on other clusters
-				s.hasVisitors = s.hasVisitors || slices.ContainsFunc(reach.CallersOf(client, s.servers[0]), func(c intent.Path) bool { return c != s.servers[0] })
-			}
 		}
 		for o := range set.VirtualServicesOf(in) {
 			placements.add(UnitClusters(set, o))
@@ -193,7 +189,7 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 	}
 	rule := fmt.Sprint(hasAmbientApp) // the addresses identify selections, because the cached function keeps these alive
 	for _, s := range services {
-		rule += fmt.Sprintf(" %p %q %t %t %t", s.servers, s.scope, s.isUnique, s.isExposed, s.hasVisitors)
+		rule += fmt.Sprintf(" %p %q %t %t", s.servers, s.scope, s.isUnique, s.isExposed)
 	}
 	for _, p := range placements {
 		rule += fmt.Sprintf(" %p", p)
@@ -216,7 +212,7 @@ func serviceVariants(services []relatedService, placements placementList, hasAmb
 				if s.isUnique || s.isExposed && spec.DNS != nil {
 					return ownVariant(cluster)
 				}
-				serves, namesTrustDomain = true, namesTrustDomain || s.hasVisitors || s.isExposed
+				serves, namesTrustDomain = true, namesTrustDomain || s.isExposed
 			}
 		}
 		if serves {
