@@ -116,8 +116,7 @@ func addTLSOrigination(e *plan.ExternalService, out output) {
 			labels = append(labels, o.Spec.AppLabel)
 		}
 	}
-	if slices.ContainsFunc(e.Outbounds, func(o plan.Outbound) bool { return o.Spec.TLS != nil }) {
-		spec := tlsOriginationRule(e, "")
+	if spec := tlsOriginationRule(e, ""); len(spec.TrafficPolicy.PortLevelSettings) > 0 { // Istio refuses an empty policy
 		if e.HasCredentials() {
 			spec.ExportTo = []string{e.Namespace}
 		}
