@@ -47,7 +47,7 @@ func ChangedClusters(old, next *state.Set, changes []state.Change) (units []inte
 			isEverywhere = old.Get(path) != next.Get(path) || old.Get(path.Group()) != next.Get(path.Group())
 		}
 		if !isEverywhere {
-			if peers, areKnown := p.peersOf(set, unit); areKnown {
+			if peers, areKnown := p.peersOf(unit); areKnown {
 				all := plan.UnitClusters(set, unit)
 				return slices.DeleteFunc(slices.Clone(state.UniteClusters(p.touched, peers)), func(cluster intent.Path) bool {
 					_, isConcerned := slices.BinarySearch(all, cluster)

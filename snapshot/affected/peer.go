@@ -22,12 +22,14 @@ type peerFinder struct {
 }
 
 // peersOf returns the peers for a unit, in path order. It is false if they may be all of the unit's clusters.
-func (p *peerFinder) peersOf(set *state.Set, unit *intent.Object) (peers []intent.Path, areKnown bool) {
+// The result is the same for both Sets, or a cluster would seem to gain or lose the unit.
+func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown bool) {
 	switch spec := unit.Spec.(type) {
 	case *intent.InboundSpec:
 		return p.peersOfInbounds(false, unit.Path)
 	case *intent.GroupSpec:
-		if set.HasSidecarScope(spec.Namespace) { // a Sidecar has the hosts of the services that its callers reach
+		// A Sidecar has the hosts of the services that its callers reach.
+		if p.sets[0].HasSidecarScope(spec.Namespace) || p.sets[1].HasSidecarScope(spec.Namespace) {
 			p.findCallers.Do(func() { p.callers, p.areCallersKnown = p.peersOfInbounds(true, p.units...) })
 			return p.callers, p.areCallersKnown
 		}

@@ -299,9 +299,6 @@ func newTraits(t traits, cluster *intent.Object) traits {
 // addGateways appends the cluster's gateways. Only other clusters need their addresses.
 func (t traits) addGateways(cluster *intent.Object) traits {
 	gateways := cluster.Spec.(*intent.ClusterSpec).Gateways
-	if t = t.addNumber(len(cluster.LastGateways)); len(cluster.LastGateways) > 0 {
-		gateways = slices.Concat(gateways, cluster.LastGateways)
-	}
 	t = t.addNumber(len(gateways))
 	for i := range gateways {
 		g := &gateways[i]
