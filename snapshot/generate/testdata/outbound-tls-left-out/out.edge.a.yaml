@@ -1,0 +1,32 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  annotations:
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: shop
+spec: {}
+---
+apiVersion: networking.istio.io/v1
+kind: ServiceEntry
+metadata:
+  annotations:
+    meshwright.io/intents: /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/job,/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod/traffic-group-intents/main/outbound-intents/web
+  labels:
+    app.kubernetes.io/managed-by: meshwright
+  name: mw-shop-prod-job-x57qf7sckixhrlbk
+  namespace: shop
+spec:
+  exportTo:
+  - .
+  hosts:
+  - rates.example.com
+  ports:
+  - name: http-80
+    number: 80
+    protocol: HTTP
+  resolution: DNS
