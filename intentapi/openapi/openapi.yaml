@@ -1090,7 +1090,7 @@ components:
           additionalProperties: false
           properties:
             sidecarProxy: { type: string, enum: ['yes', 'no'], default: 'yes', description: 'With no, the pods have no sidecar. See InboundSpec.' }
-            tlsType: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The default is MUTUAL, or NONE if there is no sidecar to terminate TLS. With SIMPLE, sidecars use TLS to call the service within its cluster, except on TLS and HTTPS ports, where the callers use TLS themselves.' }
+            tlsType: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The default is MUTUAL, or NONE if there is no sidecar to terminate TLS. With SIMPLE, sidecars use TLS to call the service within its cluster, except on TLS and HTTPS ports, where the callers use TLS themselves. Its certificate must have its global or its Kubernetes name, and a CA that the image of the sidecars has. Such calls have no identity, and a sidecar before the service refuses them on HTTP ports.' }
         external:
           type: object
           additionalProperties: false

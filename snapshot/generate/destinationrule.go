@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -238,6 +239,10 @@ func localitySetting(s *plan.Service, e *plan.Entry, subset plan.Subset) *networ
 // circuit breaking and idle timeout.
 func trafficPolicy(s *plan.Service, mode networking.ClientTLSSettings_TLSmode, k *plan.Keepalive, endpointsArePods bool) *networking.TrafficPolicy {
 	policy := &networking.TrafficPolicy{Tls: &networking.ClientTLSSettings{Mode: mode}}
+	if mode == networking.ClientTLSSettings_SIMPLE {
+		// Without them Istio expects a SPIFFE identity for the global name, and accepts any name on a TCP port.
+		policy.Tls.SubjectAltNames = sorted.Unique([]string{s.Host, s.KubernetesHost})
+	}
 	if s.CircuitBreaking != nil {
 		policy.ConnectionPool = connectionPool(s.CircuitBreaking, s.IsHTTP)
 		policy.OutlierDetection = outlierDetection(s.CircuitBreaking, endpointsArePods)

@@ -26,6 +26,7 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 		out.problem(p.inbound.Path, "namespace %s is the root namespace of Istio on this cluster, where policies would match workloads of every namespace: it gets no PeerAuthentication, no RequestAuthentication and no AuthorizationPolicy", p.Namespace)
 		return nil
 	}
+	checkSimpleTLS(p, out)
 	if p.spec.IsAudited() {
 		return nil
 	}
@@ -55,4 +56,17 @@ func planMutualTLS(p *service, out *report) *MutualTLS {
 		}
 	}
 	return m
+}
+
+// checkSimpleTLS reports the calls that the pods' sidecars refuse because they have TLS that is not Istio's.
+func checkSimpleTLS(p *service, out *report) {
+	if p.TLSMode != intent.TLSSimple || !p.Ambient.Plane.HasSidecars() {
+		return
+	}
+	if p.spec.IsHTTP() {
+		out.problem(p.inbound.Path, "sidecars refuse TLS for the app on HTTP ports, so with management.tlsType SIMPLE calls inside a cluster fail there: make these ports HTTPS, or use MUTUAL")
+	}
+	if len(p.clients) > 0 && p.restrictsCallers() {
+		out.problem(p.inbound.Path, "clients are recognized by their mutual TLS identity, and with management.tlsType SIMPLE calls inside a cluster have none: they are refused")
+	}
 }

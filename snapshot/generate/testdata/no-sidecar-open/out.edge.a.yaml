@@ -50,6 +50,9 @@ spec:
   trafficPolicy:
     tls:
       mode: SIMPLE
+      subjectAltNames:
+      - reviews.shop.mesh.internal
+      - reviews.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -67,6 +70,9 @@ spec:
   trafficPolicy:
     tls:
       mode: SIMPLE
+      subjectAltNames:
+      - reviews.shop.mesh.internal
+      - reviews.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService

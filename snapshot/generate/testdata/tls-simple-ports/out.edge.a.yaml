@@ -74,6 +74,9 @@ spec:
         mode: DISABLE
     tls:
       mode: SIMPLE
+      subjectAltNames:
+      - reviews.shop.mesh.internal
+      - reviews.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: DestinationRule
@@ -108,6 +111,9 @@ spec:
         mode: DISABLE
     tls:
       mode: SIMPLE
+      subjectAltNames:
+      - reviews.shop.mesh.internal
+      - reviews.shop.svc.cluster.local
 ---
 apiVersion: networking.istio.io/v1
 kind: VirtualService
