@@ -125,9 +125,7 @@ func TestTraffic(t *testing.T) {
 	t.Parallel()
 	h := meshwright.Start(t)
 	h.Run(t, trafficFleet, "apply", "-f", "-")
-	for name, lb := range balancings {
-		trafficInbound(t, h, name, "solo", "web", httpPolicy("loadBalancing: "+lb.asked))
-	}
+	trafficInbound(t, h, "round", "solo", "web", httpPolicy("loadBalancing: {type: ROUND_ROBIN}"))
 	trafficInbound(t, h, "limited", "solo", "web", httpPort+allLimits)
 	trafficInbound(t, h, "limited-tcp", "pair", "web", "port: 8081, protocol: TCP"+allLimits)
 	trafficInbound(t, h, "failing", "here", "web", httpPolicy("circuitBreaking: {maxConnections: 11}"))
@@ -147,7 +145,6 @@ func TestTraffic(t *testing.T) {
 	}
 
 	w := trafficViews{caller: readTraffic(t, h, 2, "caller", "eu/z1"), both: readTraffic(t, h, 3, "both", "eu/z2")}
-	t.Run("balancing", w.checkBalancing)
 	t.Run("limits", w.checkLimits)
 	t.Run("outliers", w.checkOutliers)
 	t.Run("localities", w.checkLocalities)
@@ -157,39 +154,6 @@ func TestTraffic(t *testing.T) {
 // one that also has servers.
 type trafficViews struct {
 	caller, both trafficView
-}
-
-// balancings are the possible values in an intent, and the expected results.
-var balancings = map[string]struct {
-	asked string
-	want  proxy.LoadBalancing
-	hash  string
-}{
-	"round":       {"{type: ROUND_ROBIN}", proxy.LoadBalancing{Policy: "ROUND_ROBIN"}, ""},
-	"least":       {"{type: LEAST_REQUEST}", proxy.LoadBalancing{Policy: "LEAST_REQUEST"}, ""},
-	"random":      {"{type: RANDOM}", proxy.LoadBalancing{Policy: "RANDOM"}, ""},
-	"passthrough": {"{type: PASSTHROUGH}", proxy.LoadBalancing{Policy: "LEAST_REQUEST"}, ""}, // can't apply to a virtual address
-	"warm":        {"{type: ROUND_ROBIN, warmupSeconds: 30}", proxy.LoadBalancing{Policy: "ROUND_ROBIN", Warmup: 30 * time.Second}, ""},
-	"warm-least":  {"{type: LEAST_REQUEST, warmupSeconds: 40}", proxy.LoadBalancing{Policy: "LEAST_REQUEST", Warmup: 40 * time.Second}, ""},
-	"header":      {"{consistentHash: {httpHeader: x-user, minimumRingSize: 512}}", proxy.LoadBalancing{Policy: "RING_HASH", RingSize: 512}, " by header x-user"},
-	"cookie":      {"{consistentHash: {httpCookie: {name: c, path: /p, ttl: 60s}}}", proxy.LoadBalancing{Policy: "RING_HASH", RingSize: 1024}, " by cookie c path=/p ttl=1m0s"},
-	"session":     {"{consistentHash: {httpCookie: {name: c}}}", proxy.LoadBalancing{Policy: "RING_HASH", RingSize: 1024}, " by cookie c path= ttl=0s"},
-	"parameter":   {"{consistentHash: {httpQueryParameter: q}}", proxy.LoadBalancing{Policy: "RING_HASH", RingSize: 1024}, " by parameter q"},
-	"source":      {"{consistentHash: {useSourceIp: true}}", proxy.LoadBalancing{Policy: "RING_HASH", RingSize: 1024}, " by source"},
-}
-
-func (w *trafficViews) checkBalancing(t *testing.T) {
-	sidecar := w.caller.sidecar
-	for name, lb := range balancings {
-		host := name + ".shop.mesh.internal"
-		cluster := proxy.Cluster(8080, "", host)
-		if diff := cmp.Diff(lb.want, sidecar.LoadBalancing(cluster)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", name, diff)
-		}
-		if diff := cmp.Diff([]string{cluster + lb.hash}, sidecar.VirtualHost("8080", host).Routes); diff != "" {
-			t.Errorf("routes of %s (-want +got):\n%s", name, diff)
-		}
-	}
 }
 
 func (w *trafficViews) checkLimits(t *testing.T) {

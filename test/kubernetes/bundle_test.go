@@ -25,7 +25,7 @@ func TestKubectl(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
 	c.Kubectl(t, "", "create", "namespace", "istio-system")
 	runDocumented(t, node, c)
-	fromCluster := istiod.Start(t, istiod.Config{Kubeconfig: c.Kubeconfig, Env: []string{"PILOT_ENABLE_GATEWAY_API=false", "PILOT_ENABLE_IP_AUTOALLOCATE=false"}})
+	fromCluster := istiod.Start(t, istiod.Config{Kubeconfig: c.Kubeconfig, Env: []string{"PILOT_ENABLE_GATEWAY_API=false"}})
 	node.Put(t, istiodCluster, "{metadata: {name: a}, spec: {authorities: [127.0.0.2]}}")
 	overXDS := istiod.Start(t, istiod.Config{ConfigSource: node.XDSAddr(2)})
 	installed := &checker{cluster: c, selector: "applyset.kubernetes.io/part-of"}

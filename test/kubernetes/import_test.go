@@ -148,7 +148,7 @@ func TestImport(t *testing.T) {
 	cluster := strings.Replace(strings.TrimPrefix(istiodCluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 	i := istiod.Start(t, istiod.Config{
 		ConfigSource: node.XDSAddr(2), Kubeconfig: c.Kubeconfig, DebounceAfter: 100 * time.Millisecond,
-		Env: []string{"PILOT_ENABLE_GATEWAY_API=false", "PILOT_ENABLE_IP_AUTOALLOCATE=false"},
+		Env: []string{"PILOT_ENABLE_GATEWAY_API=false"},
 	})
 	callers := startCallers(t, i, "reviews.bookinfo.svc.cluster.local:9080", "app-1.mesh.svc.cluster.local:8000", "app-2.mesh.svc.cluster.local:8000")
 	before := answers(t, i)

@@ -42,9 +42,9 @@ type Cluster struct {
 	ClusterConfig // with its defaults
 	*Host
 	Relay *meshwright.Relay // nil without HasRelay
+	WANIP string            // of its node, from which its pods call other clusters
 
 	mesh      *Mesh
-	wanIP     string
 	istiod    *process.Process
 	discovery corev1.Container // of istiod, as its chart has it
 	proxy     map[string]any   // meshConfig.defaultConfig
@@ -78,7 +78,7 @@ func (m *Mesh) AddCluster(t testing.TB, config ClusterConfig) *Cluster {
 		config.EastWestIP = cmp.Or(config.EastWestIP, fmt.Sprintf("198.18.%d.%d1", m.number, n))
 		config.IngressIP = cmp.Or(config.IngressIP, fmt.Sprintf("198.18.%d.%d2", m.number, n))
 		config.ConfigSource = cmp.Or(config.ConfigSource, "xds://"+config.Name+".edge.example:15010")
-		c = &Cluster{ClusterConfig: config, mesh: m, wanIP: fmt.Sprintf("172.31.%d.%d", m.number, n), gateways: map[string]*Pod{}}
+		c = &Cluster{ClusterConfig: config, mesh: m, WANIP: fmt.Sprintf("172.31.%d.%d", m.number, n), gateways: map[string]*Pod{}}
 		m.clusters[config.Name] = c
 	}
 	m.mu.Unlock()
@@ -123,11 +123,11 @@ func (c *Cluster) start(t testing.TB) {
 	}
 	c.Host = newHost(t, nodeIP)
 	runInRoot(t, fmt.Sprintf(`ip link add %s master %s up type veth peer wan netns %[1]s
-		ip route replace %[4]s via %[3]s; ip route replace %[5]s via %[3]s`, c.netns, c.mesh.bridge(), c.wanIP, c.EastWestIP, c.IngressIP))
+		ip route replace %[4]s via %[3]s; ip route replace %[5]s via %[3]s`, c.netns, c.mesh.bridge(), c.WANIP, c.EastWestIP, c.IngressIP))
 	c.Run(t, fmt.Sprintf(`ip address add %s/24 dev wan; ip link set wan up; ip route add default via %s
 		ip link add pods address 02:00:00:00:00:01 up type bridge; ip address add %s/16 dev pods
 		echo 1 | tee /proc/sys/net/{ipv4/ip_forward,bridge/bridge-nf-call-iptables}
-		iptables -t nat -A POSTROUTING -o wan -j MASQUERADE`, c.wanIP, c.mesh.HubIP, nodeIP))
+		iptables -t nat -A POSTROUTING -o wan -j MASQUERADE`, c.WANIP, c.mesh.HubIP, nodeIP))
 	c.startKubernetes(t)
 	c.Apply(t, ownObjects)
 	c.installIstio(t)

@@ -2,6 +2,8 @@ package mesh
 
 import (
 	"encoding/json"
+	"io"
+	"log"
 	"net"
 	"net/http"
 	"slices"
@@ -35,6 +37,7 @@ type EchoServer struct {
 // Serve serves a listener, such as one for TLS, until the test ends.
 func (s *EchoServer) Serve(t testing.TB, l net.Listener) {
 	server := &http.Server{Handler: http.HandlerFunc(s.answer), Protocols: new(http.Protocols)}
+	server.ErrorLog = log.New(io.Discard, "", 0) // Tests provoke failed handshakes.
 	server.Protocols.SetHTTP1(true)
 	server.Protocols.SetHTTP2(true)
 	server.Protocols.SetUnencryptedHTTP2(true)

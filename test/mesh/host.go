@@ -145,6 +145,25 @@ func (h *Host) dialAddr(ctx context.Context, network, address string) (conn net.
 	return conn, err
 }
 
+// ServeUDP sends each datagram at a port of the host back, until the test ends.
+func (h *Host) ServeUDP(t testing.TB, port int) {
+	t.Helper()
+	var conn net.PacketConn
+	if err := h.enter(func() (err error) {
+		conn, err = net.ListenPacket("udp4", ":"+strconv.Itoa(port))
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { conn.Close() })
+	go func() {
+		datagram := make([]byte, 1500)
+		for n, from, err := conn.ReadFrom(datagram); err == nil; n, from, err = conn.ReadFrom(datagram) {
+			_, _ = conn.WriteTo(datagram[:n], from) // The caller notices a loss.
+		}
+	}()
+}
+
 // Listen listens at a TCP port of the host until the test ends.
 func (h *Host) Listen(t testing.TB, port int) (l net.Listener) {
 	t.Helper()

@@ -22,9 +22,14 @@ var upstreamEnvoySettings = []string{"env.PILOT_ENABLE_METADATA_EXCHANGE=false",
 // IstioFile returns the path of a file in the source of the Istio release that the tests use.
 func IstioFile(t testing.TB, name string) string {
 	t.Helper()
-	dir, err := exec.Command("go", "list", "-C", repository.Path(t, "test"), "-m", "-f", "{{.Dir}}", "istio.io/istio").Output()
+	return moduleFile(t, "istio.io/istio", name)
+}
+
+func moduleFile(t testing.TB, module, name string) string {
+	t.Helper()
+	dir, err := exec.Command("go", "list", "-C", repository.Path(t, "test"), "-m", "-f", "{{.Dir}}", module).Output()
 	if err != nil {
-		t.Fatalf("find the module istio.io/istio: %v", err)
+		t.Fatalf("find the module %s: %v", module, err)
 	}
 	return filepath.Join(strings.TrimSpace(string(dir)), name)
 }

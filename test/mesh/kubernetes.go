@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -28,7 +29,7 @@ func (m *Mesh) Kubeconfig() string {
 	defer m.mu.Unlock()
 	var clusters, contexts []string
 	for name, c := range m.clusters {
-		clusters = append(clusters, fmt.Sprintf(`{name: %s, cluster: {server: "https://%s:6443", insecure-skip-tls-verify: true}}`, name, c.wanIP))
+		clusters = append(clusters, fmt.Sprintf(`{name: %s, cluster: {server: "https://%s:6443", insecure-skip-tls-verify: true}}`, name, c.WANIP))
 		contexts = append(contexts, fmt.Sprintf("{name: %s, context: {cluster: %[1]s, user: admin}}", name))
 	}
 	return fmt.Sprintf("apiVersion: v1\nkind: Config\nusers: [{name: admin, user: {token: admin}}]\nclusters: [%s]\ncontexts: [%s]\n",
@@ -62,7 +63,7 @@ metadata: { name: istio-system, labels: { topology.istio.io/network: %s } }
 apiVersion: v1
 kind: Node
 metadata: { name: node, labels: { topology.kubernetes.io/region: %q, topology.kubernetes.io/zone: %q } }
-status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c.Zone, c.wanIP))
+status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c.Zone, c.WANIP))
 
 	c.Host.start(t, "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers endpointslice")
 	c.Host.start(t, `kube-proxy --kubeconfig kubeconfig --hostname-override node --proxy-mode iptables --cluster-cidr 10.244.0.0/16 --oom-score-adj 0
@@ -82,6 +83,21 @@ status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c
 }
 `, nodeIP, c.mesh.dir))
 	c.Host.start(t, "coredns -conf Corefile")
+}
+
+// EnforceNetworkPolicies starts kube-router's controller on the node. It filters all pods of the
+// cluster, so it is for a mesh from [New].
+func (c *Cluster) EnforceNetworkPolicies(t testing.TB) {
+	t.Helper()
+	c.Host.start(t, repository.Binary(t, "firewall", "TEST_FIREWALL", "test-traffic"))
+}
+
+// InstallGatewayAPI installs the definitions of the Kubernetes Gateway API that HTTP services need.
+func (c *Cluster) InstallGatewayAPI(t testing.TB) {
+	t.Helper()
+	for _, kind := range []string{"gatewayclasses", "gateways", "httproutes", "grpcroutes", "referencegrants"} {
+		c.Apply(t, testfile.Read(t, moduleFile(t, "sigs.k8s.io/gateway-api", "config/crd/standard/gateway.networking.k8s.io_"+kind+".yaml")))
+	}
 }
 
 // request sends a request to the API server, and returns the body of the response. A PATCH is a server-side apply.

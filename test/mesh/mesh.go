@@ -136,6 +136,12 @@ func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string
 	return string(out), err
 }
 
+// Trust adds a CA to those of the system, for the proxies that start later. The machine's own file does not change.
+func (m *Mesh) Trust(t testing.TB, caFile string) {
+	t.Helper()
+	runInRoot(t, "mkdir -p /etc/ssl/certs; cat "+caFile+" >>/etc/ssl/certs/ca-certificates.crt")
+}
+
 // AddName publishes a name in the DNS outside the clusters. Clusters know it within a second.
 func (m *Mesh) AddName(t testing.TB, name string, ips ...string) {
 	t.Helper()

@@ -168,7 +168,7 @@ func (p *Pod) SetReady(t testing.TB, isReady bool) {
 	}
 	p.Cluster.mustRequest(t, http.MethodPatch, p.path()+"/status", fmt.Sprintf(
 		`{apiVersion: v1, kind: Pod, status: {phase: Running, podIP: %s, podIPs: [{ip: %[1]s}], conditions: [{type: Ready, status: %q}],`+
-			` containerStatuses: [{name: app, ready: %t, state: {running: {}}}]}}`, p.IP, status, isReady))
+			` containerStatuses: [{name: app, ready: %t, state: {running: {}}}], hostIP: %s, hostIPs: [{ip: %[4]s}]}}`, p.IP, status, isReady, p.Cluster.WANIP))
 }
 
 // Delete kills the pod's proxy, and deletes the pod at once.

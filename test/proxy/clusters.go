@@ -13,13 +13,6 @@ import (
 	httpv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/upstreams/http/v3"
 )
 
-// LoadBalancing is how a cluster chooses an endpoint.
-type LoadBalancing struct {
-	Policy   string        // ROUND_ROBIN, RING_HASH, …
-	RingSize uint64        // the least, with RING_HASH
-	Warmup   time.Duration // of a new endpoint
-}
-
 // CircuitBreakers are the circuit breakers of a cluster. A limit that nobody has set
 // is 0, although istiod sends Envoy's largest number for it.
 type CircuitBreakers struct {
@@ -40,19 +33,6 @@ type Locality struct {
 	Priority  uint32
 	Weight    uint32
 	Endpoints []string // host:port, and " x weight" where that is not 1
-}
-
-// LoadBalancing returns the load balancing of a cluster. For a missing cluster it
-// returns the zero value, as the methods below do.
-func (c *Config) LoadBalancing(cluster string) LoadBalancing {
-	found := c.Clusters[cluster]
-	if found == nil {
-		return LoadBalancing{}
-	}
-	b := LoadBalancing{Policy: found.GetLbPolicy().String(), RingSize: found.GetRingHashLbConfig().GetMinimumRingSize().GetValue()}
-	b.Warmup = found.GetRoundRobinLbConfig().GetSlowStartConfig().GetSlowStartWindow().AsDuration() +
-		found.GetLeastRequestLbConfig().GetSlowStartConfig().GetSlowStartWindow().AsDuration()
-	return b
 }
 
 // CircuitBreakers returns the circuit breakers of a cluster.

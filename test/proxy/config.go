@@ -5,15 +5,12 @@ import (
 	"net"
 	"slices"
 	"strconv"
-	"strings"
 
 	clusterv3 "github.com/envoyproxy/go-control-plane/envoy/config/cluster/v3"
-	corev3 "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
 	endpointv3 "github.com/envoyproxy/go-control-plane/envoy/config/endpoint/v3"
 	listenerv3 "github.com/envoyproxy/go-control-plane/envoy/config/listener/v3"
 	routev3 "github.com/envoyproxy/go-control-plane/envoy/config/route/v3"
 	hcmv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/filters/network/http_connection_manager/v3"
-	tlsv3 "github.com/envoyproxy/go-control-plane/envoy/extensions/transport_sockets/tls/v3"
 )
 
 // Config is the configuration that an istiod gave a proxy, by name.
@@ -38,40 +35,6 @@ func NewConfig() *Config {
 // empty.
 func Cluster(port int, subset, host string) string {
 	return "outbound|" + strconv.Itoa(port) + "|" + subset + "|" + host
-}
-
-// OutboundClusters returns the sorted names of the outbound clusters for a host,
-// including those of subsets.
-func (c *Config) OutboundClusters(host string) []string {
-	var names []string
-	for name := range c.Clusters {
-		if strings.HasPrefix(name, "outbound|") && strings.HasSuffix(name, "|"+host) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// OutboundSNIs returns the sorted server names that the outbound clusters for a host
-// send, with any of their transport sockets.
-func (c *Config) OutboundSNIs(host string) []string {
-	snis := map[string]bool{}
-	for _, name := range c.OutboundClusters(host) {
-		cluster := c.Clusters[name]
-		sockets := []*corev3.TransportSocket{cluster.GetTransportSocket()}
-		for _, match := range cluster.GetTransportSocketMatches() {
-			sockets = append(sockets, match.GetTransportSocket())
-		}
-		for _, socket := range sockets {
-			var tls tlsv3.UpstreamTlsContext
-			// Another kind of socket (raw buffer, internal upstream) has no SNI.
-			if socket.GetTypedConfig().UnmarshalTo(&tls) == nil && tls.GetSni() != "" {
-				snis[tls.GetSni()] = true
-			}
-		}
-	}
-	return slices.Sorted(maps.Keys(snis))
 }
 
 // EndpointAddrs returns the sorted host:port of a cluster's endpoints, from the cluster

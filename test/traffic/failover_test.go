@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -95,6 +96,29 @@ func TestFailoverByService(t *testing.T) {
 	next := a.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": "v2"}})
 	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v2}}}]"))
 	awaitServers(t, calls, next)
+}
+
+// TestIngressFailover checks that the limits of outside callers hold when the ingress leads to another cluster.
+func TestIngressFailover(t *testing.T) {
+	t.Parallel()
+	const url = "http://api.${NS}.example/"
+	s, issuer := newIngressSite(t, 8080), accesstest.NewIssuer(t)
+	b := s.mesh.Cluster(t, "b")
+	addServiceOf(t, b, "api", "site", servicePort("http", 8080, 8080))
+	other := b.Pod(t, mesh.PodConfig{App: "site"})
+	office, officeIP := s.caller(t)
+	stranger, _ := s.caller(t)
+	s.mesh.Apply(t, groupDoc("", "site a b")+s.expose(t, "api", "HTTP", 8080, "api", "trafficPolicy: {locality: {mode: local-first}}, "+jwtField(t, issuer))+
+		outsideClientDoc("api", "office", officeIP+"/32"))
+	token := "Authorization: Bearer " + issuer.Token("ann")
+	calls := map[string]namedCall{url: func(method string) mesh.Response { return mesh.Call(office, method, mesh.Expand(t, url), token) }}
+	for _, pod := range []*mesh.Pod{s.pod, other} {
+		awaitServers(t, calls, pod)
+		expectAtIngress(t, office, http.StatusForbidden, 0, url)
+		expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token)
+		expectAtIngress(t, stranger, http.StatusForbidden, 0, url, token, "X-Forwarded-For: "+officeIP)
+		s.pod.SetReady(t, false)
+	}
 }
 
 // TestSilentLink checks that a caller leaves a cluster whose link drops packets, but not one that answers

@@ -1,10 +1,10 @@
 package traffic
 
 import (
-	"encoding/json"
+	"crypto/tls"
 	"fmt"
 	"net"
-	"slices"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +18,7 @@ func TestProtocols(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
-	server := a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8000, 8001, 8002, 8003, 8010, 8011, 8012, 8013}, Hostname: "first", Subdomain: "headless"})
+	server := a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8000, 8001, 8002, 8003, 8009, 8010, 8011, 8020, 8021, 8022, 8023}, Hostname: "first", Subdomain: "headless"})
 	server.ServeGRPC(t, 8004)
 	serveAppTLS(t, server, 8005)
 	serveAppTLS(t, server, 8006)
@@ -45,6 +45,9 @@ func TestProtocols(t *testing.T) {
 		{"safe", "HTTPS", "https", 443, mesh.NoAnswer},
 		{name: "mail", protocol: "TCP", port: 25},
 		{name: "mysql", protocol: "MYSQL", port: 3306},
+		{"browser", "GRPC-WEB", "http", 80, 403},
+		{"documents", "MONGO", "http", 27017, mesh.NoAnswer},
+		{"cache", "REDIS", "http", 6379, mesh.NoAnswer},
 	} {
 		addServiceOf(t, a, s.name, "server", servicePort(strings.ToLower(s.protocol), s.port, 8000+i))
 		intents += inboundDoc(s.name, "server", fmt.Sprintf("port: %d, targetPort: %d, protocol: %s", s.port, 8000+i, s.protocol)) + clientDoc(s.name, "frontend")
@@ -53,21 +56,21 @@ func TestProtocols(t *testing.T) {
 		}
 	}
 
-	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: headless, namespace: "${NS}"}, spec: {clusterIP: None, selector: {app: server}, ports: [{name: tcp, port: 8010}]}}`)
-	intents += inboundDoc("headless", "server", "port: 8010, targetPort: 8010, protocol: TCP, headless: true") + clientDoc("headless", "frontend")
-	expect("GET http://headless${DOMAIN}:8010", mesh.NoAnswer)
-	const instance = "GET http://first.headless.${NS}.svc.cluster.local:8010"
+	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: headless, namespace: "${NS}"}, spec: {clusterIP: None, selector: {app: server}, ports: [{name: tcp, port: 8020}]}}`)
+	intents += inboundDoc("headless", "server", "port: 8020, targetPort: 8020, protocol: TCP, headless: true") + clientDoc("headless", "frontend")
+	expect("GET http://headless${DOMAIN}:8020", mesh.NoAnswer)
+	const instance = "GET http://first.headless.${NS}.svc.cluster.local:8020"
 	cases = append(cases, callCase{near, instance, 200}, callCase{far, instance, mesh.NoAnswer})
 
-	addServiceOf(t, a, "named", "server", servicePort("http", 80, 8011))
-	intents += inboundDoc("named", "server", `port: 80, targetPort: 8011, protocol: HTTP, globalName: "api.${NS}.example"`) + clientDoc("named", "frontend")
+	addServiceOf(t, a, "named", "server", servicePort("http", 80, 8021))
+	intents += inboundDoc("named", "server", `port: 80, targetPort: 8021, protocol: HTTP, globalName: "api.${NS}.example"`) + clientDoc("named", "frontend")
 	expect("GET http://api.${NS}.example", 403)
 	cases = append(cases, callCase{far, "GET http://named.${NS}.mesh.internal", mesh.NoAnswer})
 
 	// Two intents describe one service, and each has its own port and client.
-	addServiceOf(t, a, "shared", "server", servicePort("http", 80, 8012), servicePort("tcp", 7000, 8013))
-	intents += inboundDoc("shared", "server", "port: 80, targetPort: 8012, protocol: HTTP") + clientDoc("shared", "frontend") +
-		intentDoc(inboundPath("shared-tcp"), "app: server, appLabel: app=server, serviceName: shared, port: 7000, targetPort: 8013, protocol: TCP") +
+	addServiceOf(t, a, "shared", "server", servicePort("http", 80, 8022), servicePort("tcp", 7000, 8023))
+	intents += inboundDoc("shared", "server", "port: 80, targetPort: 8022, protocol: HTTP") + clientDoc("shared", "frontend") +
+		intentDoc(inboundPath("shared-tcp"), "app: server, appLabel: app=server, serviceName: shared, port: 7000, targetPort: 8023, protocol: TCP") +
 		intentDoc(inboundPath("shared-tcp")+"/clients/other", "app: frontend, appLabel: app=stranger, serviceAccount: stranger, namespaces: [], cidrs: []")
 	expect("GET http://shared${DOMAIN}", 403)
 	cases = append(cases, callCase{stranger, "GET http://shared${DOMAIN}:7000", 200}, callCase{far, "GET http://shared${DOMAIN}:7000", mesh.NoAnswer})
@@ -187,36 +190,48 @@ func TestTLSModes(t *testing.T) {
 	}
 }
 
-// TestWithoutMesh applies the bundles for a service with serviceMesh none. The clusters' network does
-// not enforce the NetworkPolicy.
-func TestWithoutMesh(t *testing.T) {
+// TestSimpleTLS has sidecars originate TLS to apps that terminate it, with and without a sidecar of their
+// own. Sidecars verify the app's certificate with the CAs of their system.
+func TestSimpleTLS(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
-	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
-	a.Pod(t, mesh.PodConfig{App: "legacy", NoSidecar: true})
-	near, far := a.Pod(t, mesh.PodConfig{App: "frontend", NoSidecar: true}), b.Pod(t, mesh.PodConfig{App: "frontend", NoSidecar: true})
-	m.Apply(t, groupDoc("", "legacy a", "frontend a b")+
-		inboundDoc("legacy", "legacy", "port: 7070, targetPort: 8080, protocol: HTTP, serviceMesh: none")+clientDoc("legacy", "frontend"))
-	// The write's warning tells the user to forward this port from the address of the ingress gateway.
-	a.Apply(t, `{apiVersion: v1, kind: Service, metadata: {name: forward, namespace: "${NS}"},
-  spec: {selector: {app: legacy}, externalIPs: [`+a.IngressIP+`], ports: [{port: 7070, targetPort: 8080}]}}`)
-	const call = "GET http://legacy.${NS}.svc.cluster.local:7070"
-	expectCases(t, []callCase{{near, call, mesh.NoAnswer}, {far, call, mesh.NoAnswer}})
-
-	for _, c := range []*mesh.Cluster{a, b} {
-		var objects []json.RawMessage
-		mesh.Await(t, "the bundle to have the Service", func() error {
-			var bundle struct{ Items []json.RawMessage }
-			m.Hub.Get(t, "/v2/cluster-providers/edge/clusters/"+c.Name+"/bundle?kinds=Service,EndpointSlice,NetworkPolicy", &bundle)
-			objects = slices.DeleteFunc(bundle.Items, func(o json.RawMessage) bool { return !strings.Contains(string(o), mesh.Expand(t, prodPath)) })
-			if len(objects) != 2 {
-				return fmt.Errorf("it has %s", objects)
-			}
-			return nil
-		})
-		for _, o := range objects {
-			c.Apply(t, string(o))
-		}
+	a := m.Cluster(t, "a")
+	bare, proxied := a.Pod(t, mesh.PodConfig{App: "bare", NoSidecar: true}), a.Pod(t, mesh.PodConfig{App: "proxied"})
+	ours := "DNS:*" + bothNames[0] + ",DNS:*" + bothNames[1]
+	for name, hosts := range map[string]string{"trusted": ours, "unknown": ours, "foreign": "DNS:other.example"} {
+		bare.Run(t, mesh.Expand(t, fmt.Sprintf(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=%s -keyout %[1]s.key -out %[1]s.crt \
+			-addext 'subjectAltName=%s'`, name, hosts)))
 	}
-	expectCases(t, []callCase{{near, call, 200}, {far, call, 200}})
+	m.Trust(t, filepath.Join(bare.Dir, "trusted.crt"))
+	m.Trust(t, filepath.Join(bare.Dir, "foreign.crt"))
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+	intents := groupDoc("", "bare a", "proxied a", "web a")
+	var cases []callCase
+	for i, s := range []struct {
+		name, protocol, certificate string
+		pod                         *mesh.Pod
+		want                        int
+	}{
+		{"pages", "HTTP", "trusted", bare, 200},
+		{"stock", "TCP", "trusted", bare, 200},
+		{"impostor", "HTTP", "unknown", bare, 503},
+		{"stranger", "TCP", "foreign", bare, mesh.NoAnswer},
+		{"ledger", "TCP", "trusted", proxied, 200},
+		{"shielded", "HTTP", "trusted", proxied, 503},
+	} {
+		pair, err := tls.LoadX509KeyPair(filepath.Join(bare.Dir, s.certificate+".crt"), filepath.Join(bare.Dir, s.certificate+".key"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.pod.Serve(t, tls.NewListener(s.pod.Listen(t, 8440+i), &tls.Config{Certificates: []tls.Certificate{pair}}))
+		addServiceOf(t, a, s.name, s.pod.App, servicePort(strings.ToLower(s.protocol), 8000+i, 8440+i))
+		intents += inboundDoc(s.name, s.pod.App, fmt.Sprintf("port: %d, targetPort: %d, protocol: %s, authorization: open, management: {tlsType: SIMPLE, sidecarProxy: %q}",
+			8000+i, 8440+i, s.protocol, map[*mesh.Pod]string{bare: "no", proxied: "yes"}[s.pod])) + clientDoc(s.name, "web")
+		cases = append(cases, callCase{web, fmt.Sprintf("GET http://%s${DOMAIN}:%d", s.name, 8000+i), s.want})
+	}
+	const warning = "sidecars refuse TLS for the app on HTTP ports"
+	if out := m.Apply(t, intents); strings.Count(out, warning) != 1 || !strings.Contains(out, "shielded on edge/a: "+warning) {
+		t.Errorf("the write must warn of the service shielded alone:\n%s", out)
+	}
+	expectCases(t, byBothNames(cases))
 }

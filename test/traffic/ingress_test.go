@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,7 +17,6 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/test/mesh"
-	"github.com/meshwright/meshwright/test/meshwright"
 )
 
 // ingressSite is a pod whose ports are services of their own, and the ingress gateway before it.
@@ -50,18 +48,32 @@ func (s *ingressSite) expose(t *testing.T, service, protocol string, port int, h
 func (s *ingressSite) applyWithSecrets(t *testing.T, intents string) {
 	t.Helper()
 	s.mesh.Apply(t, intents)
-	bundle, err := exec.Command(meshwright.Binary(t), "bundle", "edge/a", "--kinds", "Secret", "-o", "yaml", "--server", s.mesh.Hub.URL()).Output()
-	if err != nil {
-		t.Fatalf("meshwright bundle: %v", err)
+	installBundle(t, s.mesh, s.cluster, "Secret")
+}
+
+// installBundle applies the test's objects of some kinds, separated by commas, from a cluster's bundle.
+func installBundle(t *testing.T, m *mesh.Mesh, c *mesh.Cluster, kinds string) {
+	t.Helper()
+	var bundle struct{ Items []json.RawMessage }
+	m.Hub.Get(t, "/v2/cluster-providers/edge/clusters/"+c.Name+"/bundle?consistency=linearizable&kinds="+kinds, &bundle)
+	for _, o := range bundle.Items {
+		if strings.Contains(string(o), mesh.Expand(t, prodPath)) && !strings.Contains(string(o), `"apiVersion":"networking.istio.io`) {
+			c.Apply(t, string(o))
+		}
 	}
-	s.cluster.Apply(t, string(bundle))
 }
 
 // certificateFields returns the fields of externalCerts with a new certificate for some hosts.
 func (s *ingressSite) certificateFields(t *testing.T, hosts string) string {
 	t.Helper()
 	certificate, key := s.ca.ServerFiles(strings.Fields(mesh.Expand(t, hosts))...)
-	return fmt.Sprintf("serviceCertificate: %s, servicePrivateKey: %s", fileAsBase64(t, certificate), fileAsBase64(t, key))
+	secret := fileAsBase64(t, key)
+	t.Cleanup(func() {
+		if strings.Contains(s.mesh.Hub.Logs(), secret) {
+			t.Error("the hub has logged a private key")
+		}
+	})
+	return fmt.Sprintf("serviceCertificate: %s, servicePrivateKey: %s", fileAsBase64(t, certificate), secret)
 }
 
 func fileAsBase64(t *testing.T, file string) string {
@@ -168,6 +180,17 @@ func outsideClientDoc(service, name, cidr string) string {
 	return intentDoc(inboundPath(service)+"/clients/"+name, fmt.Sprintf("app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [%s]", name, cidr))
 }
 
+// jwtField returns the field jwt of an inbound that accepts the tokens of an issuer.
+func jwtField(t *testing.T, issuer *accesstest.Issuer) string {
+	t.Helper()
+	key := issuer.Key()
+	keys, err := json.Marshal(map[string]any{"keys": []any{key.Public()}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)
+}
+
 // TestIngressClients limits the callers outside the mesh by their addresses and by tokens.
 func TestIngressClients(t *testing.T) {
 	t.Parallel()
@@ -175,11 +198,6 @@ func TestIngressClients(t *testing.T) {
 	s, issuer := newIngressSite(t, 8001), accesstest.NewIssuer(t)
 	office, officeIP := s.caller(t)
 	stranger, _ := s.caller(t)
-	key := issuer.Key()
-	keys, err := json.Marshal(map[string]any{"keys": []any{key.Public()}})
-	if err != nil {
-		t.Fatal(err)
-	}
 	token, inside := "Authorization: Bearer "+issuer.Token("ann"), mesh.Expand(t, "http://api.${NS}.svc.cluster.local:8001/")
 	jwt := fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)
 
@@ -223,4 +241,52 @@ func TestIngressTCP(t *testing.T) {
 	s.mesh.Hub.Delete(t, mesh.Expand(t, inboundPath("db")+"/clients/office"))
 	expectAtIngress(t, office, mesh.NoAnswer, 0, url)
 	expectAtIngress(t, stranger, mesh.NoAnswer, 0, url)
+}
+
+// TestIngressRoutes has a routing rule and a Secret that is in the cluster already, for HTTP, and a TCP
+// service whose TLS the gateway terminates.
+func TestIngressRoutes(t *testing.T) {
+	t.Parallel()
+	s := newIngressSite(t, 8001, 8002)
+	checkIngressRoutes(t, s, "Secret")
+
+	s.applyWithSecrets(t, s.expose(t, "cache", "TCP", 8002, "cache",
+		fmt.Sprintf("external: {externalCerts: {%s, caCertificate: %s}}", s.certificateFields(t, "cache.${NS}.example"), fileAsBase64(t, s.ca.CAFile))))
+	partner, _ := s.caller(t, s.ca.ClientCertificate(&x509.Certificate{Subject: pkix.Name{CommonName: "partner"}}))
+	stranger, _ := s.caller(t)
+	expectAtIngress(t, partner, http.StatusOK, 8002, "https://cache.${NS}.example/")
+	expectAtIngress(t, stranger, mesh.NoAnswer, 0, "https://cache.${NS}.example/")
+}
+
+// TestIngressGatewayAPI expects the same of the Kubernetes Gateway API, whose objects only the bundle has.
+func TestIngressGatewayAPI(t *testing.T) {
+	t.Parallel()
+	s := newIngressSite(t, 8001)
+	s.cluster.InstallGatewayAPI(t)
+	s.mesh.Apply(t, groupDoc("gatewayApi: true", "site a"))
+	checkIngressRoutes(t, s, "Gateway,HTTPRoute,ReferenceGrant")
+	if routes := s.cluster.Kubectl(t, "get httproutes --all-namespaces"); !strings.Contains(routes, mesh.Expand(t, "www.${NS}.example")) {
+		t.Errorf("the host has no HTTPRoute:\n%s", routes)
+	}
+}
+
+// checkIngressRoutes exposes a service, installs some kinds of the bundle, and calls the service.
+func checkIngressRoutes(t *testing.T, s *ingressSite, kinds string) {
+	t.Helper()
+	certificate, key := s.ca.ServerFiles(mesh.Expand(t, "www.${NS}.example"))
+	s.cluster.Apply(t, fmt.Sprintf(`{apiVersion: v1, kind: Secret, type: kubernetes.io/tls, metadata: {name: "${NS}", namespace: istio-system}, data: {tls.crt: %s, tls.key: %s}}`,
+		fileAsBase64(t, certificate), fileAsBase64(t, key)))
+	s.mesh.Apply(t, s.expose(t, "pages", "HTTP", 8001, "www", `external: {httpsRedirect: true, externalCerts: {credentialName: "${NS}"}}`)+
+		routingRuleDoc("pages", "beta", "match: [{headers: {x-beta: {exact: '1'}}}], headers: {request: {set: {x-rule: beta}}}")+
+		outsideClientDoc("pages", "public", "0.0.0.0/0")+accessPointDoc("pages", "public", "no-admin", "action: DENY, url: [/admin], access: ['*']"))
+	installBundle(t, s.mesh, s.cluster, kinds)
+	client, _ := s.caller(t)
+	const url = "https://www.${NS}.example/"
+	for header, want := range map[string]string{"x-beta: 1": "beta", "x-beta: 0": ""} {
+		if got := expectAtIngress(t, client, http.StatusOK, 8001, url, header).Echo.Header.Get("X-Rule"); got != want {
+			t.Errorf("a call with %s has passed the rule %q, want %q", header, got, want)
+		}
+	}
+	expectAtIngress(t, client, http.StatusForbidden, 0, url+"admin")
+	expectAtIngress(t, client, http.StatusMovedPermanently, 0, "http://www.${NS}.example/")
 }

@@ -1,0 +1,85 @@
+package traffic
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestLoadBalancing has two pods, with a service for each way to choose between them.
+func TestLoadBalancing(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	ports := []int{8000, 8001, 8002, 8003, 8004, 8005, 8006, 8007}
+	one, two := a.Pod(t, mesh.PodConfig{App: "cart", Ports: ports}), a.Pod(t, mesh.PodConfig{App: "cart", Ports: ports})
+	web := a.Pod(t, mesh.PodConfig{App: "web"})
+	intents := groupDoc("", "cart a", "web a")
+	for i, s := range [][2]string{
+		{"turns", "type: ROUND_ROBIN"},
+		{"least", "type: LEAST_REQUEST"},
+		{"random", "type: RANDOM"},
+		{"warm", "type: ROUND_ROBIN, warmupSeconds: 20"},
+		{"cookie", "consistentHash: {httpCookie: {name: pod, path: /cart, ttl: 60s}}"},
+		{"query", "consistentHash: {httpQueryParameter: user}"},
+		{"source", "consistentHash: {useSourceIp: true}"},
+		{"ring", "consistentHash: {httpQueryParameter: user, minimumRingSize: 1}"},
+	} {
+		addServiceOf(t, a, s[0], "cart", servicePort("http", 80, ports[i]))
+		intents += inboundDoc(s[0], "cart", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {loadBalancing: {%s}}", ports[i], s[1])) + clientDoc(s[0], "web")
+	}
+	m.Apply(t, intents)
+
+	// count repeats a call, and returns the number of answers from each pod.
+	count := func(times int, call string) (fromOne, fromTwo int) {
+		got := map[string]int{}
+		for range times {
+			got[makeCall(t, web, call).Echo.Server]++
+		}
+		return got[one.Name], got[two.Name]
+	}
+	staysWithOnePod := func(call string) error {
+		if x, y := count(12, call); max(x, y) != 12 {
+			return fmt.Errorf("of 12 times %q, the pods answer %d and %d", call, x, y)
+		}
+		return nil
+	}
+	for _, domain := range bothNames {
+		// Without its cookie or parameter, a call goes to any pod.
+		for _, service := range []string{"turns", "least", "random", "cookie", "query", "ring"} {
+			awaitServers(t, callsFrom(t, web.Host, "http://"+service+domain), one, two)
+		}
+		awaitRarely(t, "the pods to take turns", func() error {
+			if x, y := count(40, "GET http://turns"+domain); x != 20 || y != 20 {
+				return fmt.Errorf("they answer %d and %d calls", x, y)
+			}
+			return nil
+		})
+		for _, call := range []string{"query" + domain + "?user=ann", "ring" + domain + "?user=ann", "source" + domain} {
+			mesh.Await(t, "calls to keep to one pod", func() error { return staysWithOnePod("GET http://" + call) })
+		}
+		mesh.Await(t, "the proxy's cookie to keep calls to one pod", func() error {
+			header := makeCall(t, web, "GET http://cookie"+domain+"/cart").Header.Get("Set-Cookie")
+			if cookie, err := http.ParseSetCookie(header); err != nil || cookie.Name != "pod" || cookie.Path != "/cart" || cookie.MaxAge != 60 {
+				return fmt.Errorf("the cookie is %q", header)
+			}
+			value, _, _ := strings.Cut(header, ";")
+			return staysWithOnePod("GET http://cookie" + domain + "/cart\nCookie: " + value)
+		})
+	}
+
+	const warm = "http://warm.${NS}.mesh.internal"
+	awaitRarely(t, "a pod that has just become ready to get few calls", func() error {
+		two.SetReady(t, false)
+		awaitServers(t, callsFrom(t, web.Host, warm), one)
+		two.SetReady(t, true)
+		awaitServers(t, callsFrom(t, web.Host, "http://turns.${NS}.mesh.internal"), one, two)
+		if old, young := count(60, "GET "+warm); young == 0 || old < 2*young {
+			return fmt.Errorf("it gets %d, and the older pod %d", young, old)
+		}
+		return nil
+	})
+}
