@@ -3,6 +3,7 @@ package importer
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -35,7 +36,9 @@ func (c *Cluster) Propose(plan Plan) []Proposal {
 	known := map[string][]*candidate{}
 	for _, item := range plan {
 		t, _ := typeOf(item.Object)
-		if item.Decision != Take || !item.IsXDS {
+		// A dry run has the spec of a policy that an intent would enforce. Like istiod, this ignores other values.
+		isDryRun, _ := strconv.ParseBool(item.Object.GetAnnotations()[resource.DryRunAnnotation])
+		if item.Decision != Take || !item.IsXDS || isDryRun {
 			continue
 		}
 		if spec := decodeSpec(t, item.Object.GetNamespace(), c.Spec.ClusterDomain, specOf(item.Object)); spec != nil {

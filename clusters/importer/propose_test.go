@@ -66,6 +66,7 @@ func TestPropose(t *testing.T) {
 	}{
 		"all":                         {"", "", []string{"outbound-intents/api.example.com-80", "inbound-intents/reviews", "clients/web", "access-points/access-1", "6 objects"}},
 		"another rule of the policy":  {"paths: [/reviews/*]", "notPaths: [/admin]", []string{"outbound-intents/api.example.com-80", "1 objects"}},
+		"a dry run of the policy":     {"name: reviews-readers,", `name: reviews-readers, annotations: {istio.io/dry-run: "true"},`, []string{"outbound-intents/api.example.com-80", "1 objects"}},
 		"another mode":                {"mode: STRICT", "mode: PERMISSIVE", []string{"outbound-intents/api.example.com-80", "1 objects"}},
 		"a missing rule":              {"host: reviews,", "host: ratings,", []string{"outbound-intents/api.example.com-80", "1 objects"}},
 		"an entry for all namespaces": {"resolution: DNS, exportTo: [.]", "resolution: DNS", []string{"inbound-intents/reviews", "clients/web", "access-points/access-1", "5 objects"}},
