@@ -1,0 +1,81 @@
+package traffic
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/test/mesh"
+)
+
+// TestAudit adopts a running service. No call fails during the audit, and the sidecar logs exactly those
+// that fail afterwards.
+func TestAudit(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a := m.Cluster(t, "a")
+	a.Service(t, "stock", servicePort("http", 8080, 8080), servicePort("tcp", 9090, 9090))
+	stock := a.Pod(t, mesh.PodConfig{App: "stock", Ports: []int{8080, 9090, 9091}})
+	web, batch := a.Pod(t, mesh.PodConfig{App: "web"}), a.Pod(t, mesh.PodConfig{App: "batch"})
+	plain := a.Pod(t, mesh.PodConfig{App: "plain", NoSidecar: true})
+	inbound := func(authorization string) string {
+		return inboundDoc("stock", "stock", "port: 8080, targetPort: 8080, protocol: HTTP, ports: [{port: 9090, targetPort: 9090, protocol: TCP}], openPorts: [9091], authorization: "+authorization)
+	}
+	const host = " http://stock.${NS}.svc.cluster.local"
+	identity := func(app string) string { return mesh.Expand(t, "spiffe://cluster.local/ns/${NS}/sa/"+app) }
+	var audited, enforced []callCase
+	var want []string
+	for _, c := range []struct {
+		callCase        // with the status after the audit
+		logged   string // the identity, port and request
+	}{
+		{callCase{web, "GET" + host + ":8080/items/1", 200}, ""},
+		{callCase{web, "GET" + host + ":9090", 200}, ""},
+		{callCase{plain, "GET http://" + stock.IP + ":9091", 200}, ""},
+		{callCase{web, "PUT" + host + ":8080/items/1", 403}, identity("web") + " 8080: PUT /items/1"},
+		{callCase{web, "GET" + host + ":8080/items/secret", 403}, identity("web") + " 8080: GET /items/secret"},
+		{callCase{batch, "GET" + host + ":8080/items/1", 403}, identity("batch") + " 8080: GET /items/1"},
+		{callCase{batch, "GET" + host + ":9090", mesh.NoAnswer}, identity("batch") + " 9090"},
+		{callCase{plain, "GET" + host + ":8080/items/1", mesh.NoAnswer}, "- 8080: GET /items/1"},
+	} {
+		audited, enforced = append(audited, callCase{c.from, c.call, http.StatusOK}), append(enforced, c.callCase)
+		if c.logged != "" {
+			want = append(want, c.logged)
+		}
+	}
+	slices.Sort(want)
+	expectCases(t, audited)
+
+	m.Apply(t, groupDoc("", "stock a", "web a")+inbound("audit")+clientDoc("stock", "web")+
+		accessPointDoc("stock", "web", "read", `action: ALLOW, url: ["/items/*"], access: [GET]`)+
+		accessPointDoc("stock", "web", "feed", `action: ALLOW, url: [], access: ["*"], ports: [9090]`)+
+		accessPointDoc("stock", "web", "secret", `action: DENY, url: [/items/secret], access: ["*"]`))
+	awaitRarely(t, "the sidecar to log the calls that it would refuse", func() error {
+		for _, c := range audited {
+			if got := makeCall(t, c.from, c.call); got.Status != c.want {
+				return fmt.Errorf("during the audit, %s: %s got %v", c.from.Name, c.call, got)
+			}
+		}
+		if got := slices.Compact(slices.Sorted(slices.Values(auditLines(stock)))); !slices.Equal(got, want) {
+			return fmt.Errorf("it logs %q, want %q", got, want)
+		}
+		return nil
+	})
+
+	m.Apply(t, inbound("clients"))
+	expectCases(t, enforced)
+}
+
+// auditLines returns the lines of a pod's audit log, each without the words between identity and port.
+func auditLines(pod *mesh.Pod) (out []string) {
+	for line := range strings.Lines(pod.Logs()) {
+		if _, rest, ok := strings.Cut(strings.TrimSpace(line), "] meshwright audit: would refuse "); ok {
+			identity, _, _ := strings.Cut(rest, " from ")
+			_, call, _ := strings.Cut(rest, " at port ")
+			out = append(out, identity+" "+call)
+		}
+	}
+	return out
+}
