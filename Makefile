@@ -281,7 +281,7 @@ bench-restart: ## Measure the time and memory of a start with a million intents.
 	go test -run '^$$' -bench Restart -benchtime 3x -timeout 60m ./cmd/meshwright/node ./snapshot
 
 .PHONY: bench-peers
-bench-peers: build build-istiod ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
+bench-peers: build build-istiod $(if $(filter B10,$(PART)),bench-data-center) ## Measure Meshwright beside other servers. PART=B1 runs one part, and BENCHFLAGS=-profile takes profiles.
 	$(TEST_BENCH) -run '^Test$(if $(PART),$(PART)$$,B)' -name peers
 
 .PHONY: bench-capacity

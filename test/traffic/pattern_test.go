@@ -11,7 +11,7 @@ import (
 )
 
 // A chain is a data center with a catalog, and three shops whose tills call it. Each has its own trust
-// domain. Only the data center and shop-0 run.
+// domain. Only the data center and shop-z run, which is the last in a list of principals.
 type chain struct {
 	*mesh.Mesh
 	center, shop  *mesh.Cluster
@@ -25,7 +25,7 @@ func startChain(t *testing.T, placements, intents string) *chain {
 	t.Helper()
 	c := &chain{Mesh: mesh.New(t)}
 	c.center = c.AddCluster(t, mesh.ClusterConfig{Name: "dc", TrustDomain: "dc.example"})
-	c.shop = c.AddCluster(t, mesh.ClusterConfig{Name: "shop-0", TrustDomain: "shop-0.shops.example"})
+	c.shop = c.AddCluster(t, mesh.ClusterConfig{Name: "shop-z", TrustDomain: "shop-z.shops.example"})
 	c.center.Service(t, "catalog")
 	c.catalog, c.till = c.center.Pod(t, mesh.PodConfig{App: "catalog"}), c.shop.Pod(t, mesh.PodConfig{App: "till"})
 	group := intentDoc(prodPath, `namespace: "${NS}", serviceAccounts: {catalog: catalog, printer: printer}, placements: [`+placements+`
@@ -36,9 +36,9 @@ func startChain(t *testing.T, placements, intents string) *chain {
 	return c
 }
 
-// runningShopDoc returns the record of shop-0 with a value of the label tier.
+// runningShopDoc returns the record of shop-z with a value of the label tier.
 func (c *chain) runningShopDoc(tier string) string {
-	return "\n---\n" + strings.Replace(c.shop.Record(), "name: shop-0 }", "name: shop-0, labels: {tier: "+tier+"} }", 1)
+	return "\n---\n" + strings.Replace(c.shop.Record(), "name: shop-z }", "name: shop-z, labels: {tier: "+tier+"} }", 1)
 }
 
 func chainShopDoc(n int) string {
@@ -70,14 +70,14 @@ func (c *chain) awaitPush(t *testing.T, port int) {
 func TestPattern(t *testing.T) {
 	t.Parallel()
 	// The printer is a client of the catalog, so the till's namespace keeps its route when the shop is excluded.
-	c := startChain(t, "{app: printer, clusters: [{clusterProvider: edge, cluster: shop-0}]},", clientDoc("catalog", "printer")+
+	c := startChain(t, "{app: printer, clusters: [{clusterProvider: edge, cluster: shop-z}]},", clientDoc("catalog", "printer")+
 		inboundDoc("printer", "printer", "port: 8080, targetPort: 8080, protocol: HTTP, scope: cluster")+clientDoc("printer", "till"))
 	c.shop.Service(t, "printer")
 	printer := c.shop.Pod(t, mesh.PodConfig{App: "printer"})
 	const getCatalog, getPrinter = "GET " + chainCatalogURL, "GET http://printer.${NS}.mesh.internal:8080/"
 	expectCases(t, []callCase{{c.till, getPrinter, 200}, {printer, getPrinter, 403}, {printer, getCatalog, 200}})
 	dump := c.till.Admin(t, "config_dump?resource=dynamic_active_clusters&name_regex=.*printer.*mesh.internal")
-	if want := mesh.Expand(t, "spiffe://shop-0.shops.example/ns/${NS}/sa/printer"); !strings.Contains(dump, want) {
+	if want := mesh.Expand(t, "spiffe://shop-z.shops.example/ns/${NS}/sa/printer"); !strings.Contains(dump, want) {
 		t.Errorf("the till does not check that the printer is %s:\n%s", want, dump)
 	}
 

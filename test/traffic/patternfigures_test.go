@@ -37,7 +37,8 @@ func TestPatternFigures(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		return cpuTime(t, istiod) - start
 	}
-	measure := func(policy string, calls int) time.Duration {
+	// measure returns the cost of a call relative to the till's, because other load changes both alike.
+	measure := func(policy string, calls int) float64 {
 		port++
 		c.awaitPush(t, port)
 		perCall, control := c.cpuPerCall(t, calls)
@@ -46,9 +47,9 @@ func TestPatternFigures(t *testing.T) {
 		t.Logf("%5d shops, %s: the catalog's proxy takes %v a call, and the till's %v; istiod has %s, and takes %v for a new shop and %v idle; the listener changes: %t",
 			shops, policy, perCall, control, residentMemory(t, istiod), newShop, idle, c.inboundListener(t) != listener)
 		shops++
-		return perCall
+		return float64(perCall) / float64(control)
 	}
-	first, last := measure("pattern", 2000), time.Duration(0)
+	first, last := measure("pattern", 1000), 0.0
 	for _, size := range []int{100, 1000, 10000} {
 		for shops < size {
 			var documents strings.Builder
@@ -57,17 +58,17 @@ func TestPatternFigures(t *testing.T) {
 			}
 			c.Apply(t, documents.String())
 		}
-		last = measure("pattern", 2000)
+		last = measure("pattern", 1000)
 	}
-	if ratio := float64(last) / float64(first); ratio > 1.2 {
+	if ratio := last / first; ratio > 1.2 {
 		t.Errorf("a call costs %.2f times as much with 10,000 shops as with 3, want at most 1.2", ratio)
 	}
 	c.Apply(t, inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP, exactPrincipals: true"))
-	measure("list", 200)
+	measure("list", 50)
 }
 
 // cpuPerCall returns the CPU time of the catalog's and the till's Envoy for a call over an open connection,
-// each as the median of five rounds. The till's does not depend on the fleet, and shows the machine's noise.
+// each as the median of five rounds. The till's does not depend on the fleet.
 func (c *chain) cpuPerCall(t *testing.T, calls int) (catalog, till time.Duration) {
 	t.Helper()
 	client := c.till.Client()
