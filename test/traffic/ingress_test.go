@@ -199,7 +199,7 @@ func TestIngressClients(t *testing.T) {
 	office, officeIP := s.caller(t)
 	stranger, _ := s.caller(t)
 	token, inside := "Authorization: Bearer "+issuer.Token("ann"), mesh.Expand(t, "http://api.${NS}.svc.cluster.local:8001/")
-	jwt := fmt.Sprintf("jwt: [{issuer: %q, jwks: %q}]", issuer.URL, keys)
+	jwt := jwtField(t, issuer)
 
 	s.mesh.Apply(t, s.expose(t, "api", "HTTP", 8001, "api", "authorization: access-points, "+jwt))
 	expectAtIngress(t, stranger, http.StatusForbidden, 0, url)
