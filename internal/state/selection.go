@@ -1,8 +1,8 @@
 package state
 
 import (
-	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -36,11 +36,15 @@ func newSelectionKey(choice intent.ClusterChoice) selectionKey {
 	if key.length > 0 {
 		key.first = &choice.Clusters[0]
 	}
-	if choice.Selector != nil {
-		for _, name := range slices.Sorted(maps.Keys(choice.Selector.MatchLabels)) {
-			key.labels += name + "\x00" + choice.Selector.MatchLabels[name] + "\x00"
-		}
+	if choice.Selector == nil {
+		return key
 	}
+	terms := make([]string, 0, 4)
+	for name, value := range choice.Selector.MatchLabels {
+		terms = append(terms, name+"\x00"+value)
+	}
+	slices.Sort(terms)
+	key.labels = strings.Join(terms, "\x00")
 	return key
 }
 

@@ -48,13 +48,21 @@ func ChangedClusters(old, next *state.Set, changes []state.Change) (units []inte
 		}
 		if !isEverywhere {
 			if peers, areKnown := p.peersOf(unit); areKnown {
-				all := plan.UnitClusters(set, unit)
-				return slices.DeleteFunc(slices.Clone(state.UniteClusters(p.touched, peers)), func(cluster intent.Path) bool {
-					_, isConcerned := slices.BinarySearch(all, cluster)
-					return !isConcerned
-				})
+				return concerned(set, unit, state.UniteClusters(p.touched, peers))
 			}
 		}
 		return plan.UnitClusters(set, unit)
 	}
+}
+
+// concerned returns those of some clusters that are among the [plan.UnitClusters].
+func concerned(set *state.Set, unit *intent.Object, clusters []intent.Path) []intent.Path {
+	if len(clusters) <= fewClusters {
+		return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { return !plan.Concerns(set, unit, set.Get(cluster)) })
+	}
+	all := plan.UnitClusters(set, unit)
+	return slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool {
+		_, isConcerned := slices.BinarySearch(all, cluster)
+		return !isConcerned
+	})
 }

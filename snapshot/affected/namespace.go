@@ -36,7 +36,7 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.Set, group intent.Pat
 	}
 }
 
-// fewClusters is the number of clusters up to which it is cheaper to look at each than at all groups of a namespace.
+// fewClusters is the number of clusters up to which it is cheaper to look at each than to compare whole lists.
 const fewClusters = 16
 
 // sharesNamespace reports whether another group has a namespace, too.

@@ -84,7 +84,7 @@ func ClusterVariants(set *state.Set) VariantFunc {
 
 func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
 	namespace := group.Spec.(*intent.GroupSpec).Namespace
-	if len(GroupClusters(set, group)) < 2 {
+	if !slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return !p.Choice().IsSingle() }) {
 		return ownVariant
 	}
 	if set.HasSidecarScope(namespace) || set.MayUseAmbient() { // Sidecars and waypoints follow from other units
@@ -125,6 +125,9 @@ func scopeValues(set *state.Set, cluster *intent.Object) string {
 }
 
 func outboundVariants(set *state.Set, outbound *intent.Object) VariantFunc {
+	if len(set.OutboundClusters(outbound)) < 2 {
+		return ownVariant
+	}
 	var placements placementList
 	hasGateway := false
 	for other := range set.OutboundsWithSameHost(outbound) {
@@ -152,7 +155,10 @@ type relatedService struct {
 }
 
 func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
-	clusters := len(UnitClusters(set, inbound))
+	clusters := len(set.ServerClusters(inbound)) // of the largest placement
+	for client := range set.List(intent.KindClient, inbound.Path) {
+		clusters = max(clusters, len(set.ClientClusters(client)))
+	}
 	if clusters < 2 {
 		return ownVariant
 	}
