@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -136,11 +135,8 @@ func (c *chainHub) measureReads() {
 		{"an intent's status", string(fleettest.ChainInbound("local-0")) + "/status"},
 	} {
 		for range 3 {
-			started := time.Now()
-			c.send("GET", c.node.URL()+page.path, "")
-			c.add(page.name+", ms", ms(time.Since(started)))
+			c.measure(page.name+": CPU, ms", 1000, func() { c.send("GET", c.node.URL()+page.path, "") })
 		}
-		c.atMost(page.name+", ms", 1000)
 	}
 	c.add(memoryMetric, c.memory(c.pid))
 	c.atMost(memoryMetric, 1000)

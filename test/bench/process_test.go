@@ -5,6 +5,8 @@ package bench
 import (
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,9 +37,20 @@ func (r row) numberAfter(label, text string) (number float64) {
 
 // settle waits until a process is idle.
 func (r row) settle(pid int) {
-	for before, deadline := -100.0, time.Now().Add(3*time.Minute); r.cpu(pid)-before > 30 && time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
+	for before, deadline := -100.0, time.Now().Add(3*time.Minute); (r.cpu(pid)-before > 30 || r.isRunnable(pid)) && time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
 		before = r.cpu(pid)
 	}
+}
+
+// isRunnable reports whether a thread of a process runs or waits for a core. On a busy machine, a process
+// that uses little CPU may still have work.
+func (r row) isRunnable(pid int) bool {
+	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
+	r.check(err)
+	return slices.ContainsFunc(files, func(file string) bool {
+		stat, err := os.ReadFile(file) // the thread may have ended
+		return err == nil && strings.Contains(string(stat), ") R ")
+	})
 }
 
 // pin gives a server one half of the cores, and the edges the other, until the test ends.
