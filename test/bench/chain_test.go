@@ -53,7 +53,11 @@ type chainHub struct {
 }
 
 func (c *chainHub) body(op intent.Op) string {
-	body, err := json.Marshal(map[string]any{"metadata": map[string]any{"name": op.Path.Name(), "labels": op.Object.Metadata.Labels}, "spec": op.Object.Spec})
+	metadata := map[string]any{"name": op.Path.Name()}
+	if labels := op.Object.Metadata.Labels; labels != nil {
+		metadata["labels"] = labels
+	}
+	body, err := json.Marshal(map[string]any{"metadata": metadata, "spec": op.Object.Spec})
 	c.check(err)
 	return string(body)
 }

@@ -33,6 +33,7 @@ require (
 	golang.org/x/image v0.30.0 // indirect
 	golang.org/x/oauth2 v0.36.0 // indirect
 	google.golang.org/api v0.278.0 // indirect
+	pgregory.net/rapid v1.3.0 // indirect
 )
 
 require (
