@@ -14,14 +14,10 @@ func (r *request) previewChanges(old, next *state.Set, changes []state.Change, c
 	if err != nil {
 		return nil, err
 	}
-	out.Objects, out.Traffic = []response.ObjectChange{}, []response.CallChange{}
-	if calls, err := traffic.Compare(old, next, changes, canSee); err == nil {
-		out.Traffic = calls
-	} else {
+	out.Objects = []response.ObjectChange{}
+	if err := traffic.AddEffects(out, old, next, changes, canSee); err != nil {
 		out.Warnings = append(out.Warnings, "the preview lacks the effects on calls: "+err.Error())
 	}
-	out.Drains = traffic.Drains(old, next, changes, canSee)
-	out.Notes = traffic.Notes(old, next, changes, canSee)
 	for _, c := range changes {
 		o := response.ObjectChange{Path: c.Path, Effect: c.Effect(), Before: objectBody(c.Old), After: objectBody(c.New)}
 		if r.canExport(c.Path) {

@@ -114,7 +114,7 @@ func (p *callPlan) check(t *testing.T, client *intent.Object) {
 			continue
 		}
 		for _, way := range p.graph.Calls[i].Ways {
-			for _, cluster := range way.Clusters {
+			for _, cluster := range response.ExpandClusters(way.Clusters, p.graph.ClusterGroups) {
 				p.checkAccess(t, client, inbound, port, &way, intent.ParseClusterName(cluster))
 				p.checkOrder(t, client, &p.graph.Calls[i], &way, intent.ParseClusterName(cluster))
 			}
@@ -153,7 +153,9 @@ func (p *callPlan) checkAccess(t *testing.T, client, inbound *intent.Object, por
 	for server, tls := range serversOf(way, caller.ClusterName()) {
 		node := proxy.Node{Namespace: p.set.Namespace(inbound.Path), Labels: labels(inbound.Spec.(*intent.InboundSpec).AppLabel)}
 		config := p.read(t, intent.ParseClusterName(server), node)
-		i := slices.IndexFunc(way.Access, func(a response.Access) bool { return len(a.Clusters) == 0 || slices.Contains(a.Clusters, server) })
+		i := slices.IndexFunc(way.Access, func(a response.Access) bool {
+			return len(a.Clusters) == 0 || slices.Contains(a.Clusters, server) || server == caller.ClusterName() && slices.Contains(a.Clusters, response.OwnCluster)
+		})
 		for _, call := range calls {
 			if call.Port = cmp.Or(port.TargetPort, port.Port); tls == intent.TLSMutual {
 				call.From = identity

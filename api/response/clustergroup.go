@@ -1,5 +1,7 @@
 package response
 
+import "slices"
+
 // A ClusterGroup stands for clusters of which an answer says the same. The answer has the
 // group's name in the place of a cluster's, and lists the members once.
 type ClusterGroup struct {
@@ -9,3 +11,15 @@ type ClusterGroup struct {
 
 // MaxNamedClusters is the number of equal clusters that an answer still names one by one.
 const MaxNamedClusters = 3
+
+// ExpandClusters returns a list of clusters from an answer, with the members in the place of each of its groups.
+func ExpandClusters(names []string, groups []ClusterGroup) (clusters []string) {
+	for _, name := range names {
+		if i := slices.IndexFunc(groups, func(g ClusterGroup) bool { return g.Name == name }); i >= 0 {
+			clusters = append(clusters, groups[i].Clusters...)
+		} else {
+			clusters = append(clusters, name)
+		}
+	}
+	return clusters
+}

@@ -7,6 +7,8 @@ type Outage struct {
 	Cluster  string        `json:"cluster"`
 	Services []ServiceLoss `json:"services"` // that run on the cluster
 	Calls    []CallLoss    `json:"calls"`    // from other clusters, which the cluster answers now
+
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // whose names stand in the lists of clusters
 }
 
 // ServiceLoss is a service that loses its instances on a cluster.
@@ -24,7 +26,7 @@ type CallLoss struct {
 	Port     int         `json:"port"`
 	Clusters []string    `json:"clusters"` // of the callers
 	Effect   Loss        `json:"effect"`
-	To       []string    `json:"to"`   // the clusters that answer the calls then
+	To       []string    `json:"to"`   // the clusters that answer the calls then; see [OwnCluster]
 	Text     string      `json:"text"` // the loss in one sentence
 }
 

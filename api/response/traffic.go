@@ -2,10 +2,13 @@ package response
 
 import "github.com/meshwright/meshwright/api/intent"
 
-// Traffic is the call graph: callers, services, and the calls between them.
+// Traffic is the call graph: callers, services, and the calls between them. Each list of clusters in it
+// may have the name of one of ClusterGroups.
 type Traffic struct {
 	Nodes []TrafficNode `json:"nodes"`
 	Calls []Call        `json:"calls"`
+
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 
 	// Columns is a layout for a drawing: the ids of the nodes from left to right, and from top to
 	// bottom. It is empty if the graph is too large to draw.
@@ -38,7 +41,7 @@ type Call struct {
 	From     string          `json:"from"`               // the id of a node
 	Identity string          `json:"identity,omitempty"` // of the callers: namespace/account, or namespace/* for any account
 	To       string          `json:"to"`
-	Host     string          `json:"host"` // the name that callers use
+	Host     string          `json:"host"` // the name that callers use; it begins with [AnyInstance] for per-cluster names
 	Port     int             `json:"port"`
 	Protocol intent.Protocol `json:"protocol"`
 	Intent   intent.Path     `json:"intent"` // the inbound or outbound intent of the service
@@ -69,7 +72,7 @@ type Unevaluated struct {
 
 // Access is the permissions of a caller at a service. Deny takes precedence over Allow.
 type Access struct {
-	Clusters []string     `json:"clusters,omitempty"` // of the service; none: all of them
+	Clusters []string     `json:"clusters,omitempty"` // of the service, see [OwnCluster]; none: all of them
 	Allow    []Permission `json:"allow"`
 	Deny     []Permission `json:"deny,omitempty"`
 	Audit    *Audit       `json:"audit,omitempty"` // nil unless dry-run policies would refuse some calls
@@ -94,6 +97,7 @@ type Route struct {
 	Rule     intent.Path `json:"rule,omitempty"` // the routing rule that decides
 	When     []string    `json:"when,omitempty"` // a call has to match one of them
 	Redirect bool        `json:"redirect,omitempty"`
+	ByName   bool        `json:"byName,omitempty"` // the caller chooses one of the clusters, by a per-cluster name
 	Shares   []Share     `json:"shares,omitempty"`
 }
 
@@ -102,13 +106,16 @@ type Share struct {
 	Weight   int               `json:"weight"`            // of 100
 	Version  map[string]string `json:"version,omitempty"` // labels of the instances
 	Clusters [][]string        `json:"clusters"`          // by failover priority; see [OwnCluster]
-	More     int               `json:"more,omitempty"`    // how many clusters are left out at the end
 	TLS      string            `json:"tls"`               // MUTUAL, SIMPLE or NONE
 	Refused  bool              `json:"refused,omitempty"` // the service refuses these calls, because they have no identity
 }
 
-// OwnCluster stands for the cluster of the caller in a [Share], so that callers on several clusters
-// have the same one.
+// AnyInstance stands for the part of a per-cluster name that chooses the cluster.
+const AnyInstance = "{cluster}.{provider}."
+
+// OwnCluster stands for the cluster of the caller in a list of serving clusters, so that callers on several
+// clusters have the same list. A [ClusterGroup] in such a list stands for its members apart from the caller's
+// cluster. In a [Share], a cluster counts only at the first priority that has it.
 const OwnCluster = "own"
 
 // CallChange is the effect of a write on the calls of one caller to one port. Callers on several

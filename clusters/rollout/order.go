@@ -10,14 +10,13 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
-	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // An order gives each cluster a wave, and a step in it, that satisfy the dependencies.
 type order struct {
 	components   []*component // each comes before those that must follow it
 	byCluster    map[intent.Path]*component
-	dependencies []traffic.Dependency
+	dependencies []dependency
 }
 
 // A component is a strongly connected component of the dependencies: one cluster, or several that
@@ -32,7 +31,7 @@ type component struct {
 }
 
 // inOrder returns the two clusters in the order in which they must get the change.
-func inOrder(d traffic.Dependency) (first, second intent.Path) {
+func inOrder(d dependency) (first, second intent.Path) {
 	if d.IsAdded {
 		return d.Server, d.Client
 	}
@@ -41,7 +40,7 @@ func inOrder(d traffic.Dependency) (first, second intent.Path) {
 
 // newOrder orders clusters, which are in path order, as close to the chosen waves as it can. It
 // fails if clusters of different waves depend on each other in a circle.
-func newOrder(clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
+func newOrder(clusters []intent.Path, chosen map[intent.Path]int, dependencies []dependency) (*order, error) {
 	o := &order{byCluster: map[intent.Path]*component{}, dependencies: dependencies}
 	o.findComponents(clusters, chosen)
 	for _, d := range dependencies {

@@ -20,22 +20,47 @@ import (
 // impact is the effect of a change on the order of clusters.
 type impact struct {
 	units        []intent.Path
-	clusters     []intent.Path        // whose objects change, in path order
-	dependencies []traffic.Dependency // between these
+	clusters     []intent.Path // whose objects change, in path order
+	dependencies []dependency  // between these
 }
 
 func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
 	var out impact
-	var err error
 	out.units, _ = affected.Units(old, next, changes)
 	out.clusters = snapshot.ChangedClusters(old, next, changes)
-	if out.dependencies, err = traffic.Dependencies(old, next, out.units); err != nil {
+	all, err := traffic.Dependencies(old, next, out.units)
+	if err != nil || !out.addPairs(all) {
 		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
 	}
-	out.dependencies = slices.DeleteFunc(out.dependencies, func(d traffic.Dependency) bool {
-		return !hasPath(out.clusters, d.Client) || !hasPath(out.clusters, d.Server)
-	})
 	return &out, nil
+}
+
+// A dependency is one between two clusters.
+type dependency struct {
+	*traffic.Dependency
+	Client, Server intent.Path
+}
+
+// addPairs adds the dependencies between the clusters that change. It is false if they are too many.
+func (i *impact) addPairs(all []traffic.Dependency) bool {
+	const maxPairs = 1_000_000
+	changing := func(clusters []intent.Path) []intent.Path {
+		return slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return !hasPath(i.clusters, p) })
+	}
+	for n, d := range all {
+		clients, servers := changing(d.Clients), changing(d.Servers)
+		if len(i.dependencies)+len(clients)*len(servers) > maxPairs {
+			return false
+		}
+		for _, client := range clients {
+			for _, server := range servers {
+				if client != server {
+					i.dependencies = append(i.dependencies, dependency{&all[n], client, server})
+				}
+			}
+		}
+	}
+	return true
 }
 
 func hasPath(sorted []intent.Path, p intent.Path) bool {
@@ -72,8 +97,8 @@ func Plan(old, next *state.Set, changes []state.Change, s *waves.Strategy) (step
 	return steps, append(warnings, o.warnings()...), nil
 }
 
-func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
-	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
+func withoutFailover(all []dependency) []dependency {
+	return slices.DeleteFunc(slices.Clone(all), func(d dependency) bool { return d.IsFailover })
 }
 
 // stagedChange returns the Set with the change of an active rollout, and the differences.

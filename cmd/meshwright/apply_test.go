@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
@@ -48,6 +50,37 @@ func TestPreview(t *testing.T) {
         - timeout: 1s
   - DestinationRule ns/c
 `, "warning: mind the gap\n"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// TestPreviewOfManyCalls checks that declared clients share a line if they change alike, and that no other change does.
+func TestPreviewOfManyCalls(t *testing.T) {
+	var p response.Preview
+	add := func(kind response.NodeKind, name, now string) {
+		p.Traffic = append(p.Traffic, response.CallChange{
+			From: response.TrafficNode{Kind: kind, Name: name, Group: group}, Host: "stock", Port: 80, Clusters: []string{"edge/c1"},
+			Effect: response.BecomesPossible, Now: []string{now}, Text: name + " can now call stock:80: " + now,
+		})
+	}
+	for i := range 20 {
+		add(response.NodeApp, fmt.Sprint("till", i), "GET is allowed")
+	}
+	add(response.NodeAnyApp, "any app", "GET is allowed")
+	add(response.NodeApp, "office", "all calls are allowed")
+	body, err := json.Marshal(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := meshwright("anchor: "+group+"\n", nil, "apply", "--dry-run", "-f", "-", "--server", startServer(t, 200, "application/json", string(body)))
+	want := result{cli.ExitOK, fmt.Sprintf(`calls
+  + 20 calls from edge/c1 become possible: GET is allowed
+      such as %s/till0 to stock:80, %[1]s/till1 to stock:80, %[1]s/till2 to stock:80; -o yaml lists all
+  + any app can now call stock:80: GET is allowed
+  + office can now call stock:80: all calls are allowed
+No cluster's configuration would change.
+`, filepath.Base(group)), ""}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}

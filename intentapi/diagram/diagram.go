@@ -41,7 +41,7 @@ func newDiagram(g *response.Traffic) *diagram {
 	places := map[string]int{}
 	for _, n := range g.Nodes {
 		places[n.ID] = len(d.boxes)
-		d.boxes = append(d.boxes, newBox(&n))
+		d.boxes = append(d.boxes, newBox(&n, g.ClusterGroups))
 	}
 	arrows := map[[2]int]int{}
 	for _, c := range g.Calls {
@@ -61,17 +61,17 @@ func newDiagram(g *response.Traffic) *diagram {
 	return d
 }
 
-func newBox(n *response.TrafficNode) box {
+func newBox(n *response.TrafficNode, groups []response.ClusterGroup) box {
 	b := box{title: n.Name, kind: n.Kind}
 	switch n.Kind {
 	case response.NodeApp:
 		b.subtitle = n.Group.Name()
-		switch len(n.Clusters) {
+		switch count := len(response.ExpandClusters(n.Clusters, groups)); count {
 		case 0:
 		case 1, 2:
 			b.subtitle += " on " + strings.Join(n.Clusters, ", ")
 		default:
-			b.subtitle += fmt.Sprintf(" on %d clusters", len(n.Clusters))
+			b.subtitle += fmt.Sprintf(" on %d clusters", count)
 		}
 	case response.NodeAnyApp:
 		b.subtitle = "not declared as a client"
@@ -87,7 +87,8 @@ func newBox(n *response.TrafficNode) box {
 
 // add adds the permissions of a call, once for all clusters on which it is the same.
 func (a *arrow) add(c *response.Call, from, to box) {
-	service, _, _ := strings.Cut(c.Host, ".")
+	host, isByName := strings.CutPrefix(c.Host, response.AnyInstance)
+	service, _, _ := strings.Cut(host, ".")
 	if from.kind == response.NodeOutside { // they use another host
 		service = c.Host
 	}
@@ -97,6 +98,9 @@ func (a *arrow) add(c *response.Call, from, to box) {
 	}
 	if _, account, _ := strings.Cut(c.Identity, "/"); account != "" && account != "*" && account != from.title {
 		service += " as " + account
+	}
+	if isByName {
+		service += " by cluster"
 	}
 	lines := []string{service}
 	isPossible, isEvaluated := false, true

@@ -2202,6 +2202,7 @@ components:
       additionalProperties: false
       properties:
         nodes: { type: array, items: { $ref: '#/components/schemas/TrafficNode' } }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         columns:
           type: array
           description: 'A layout for a drawing: the ids of the nodes from left to right, and from top to bottom. A graph with more than 200 nodes has none.'
@@ -2216,7 +2217,7 @@ components:
               from: { type: string, description: 'The id of the calling node.' }
               identity: { type: string, description: 'The identity of the callers: namespace/account, or namespace/* for any service account.' }
               to: { type: string, description: 'The id of the called node.' }
-              host: { type: string, description: 'The name by which the service is called.' }
+              host: { type: string, description: 'The name by which the service is called. For per-cluster names it begins with {cluster}.{provider}.' }
               port: { type: integer }
               protocol: { type: string }
               intent: { type: string, description: 'The path of the intent that describes the service.' }
@@ -2236,13 +2237,13 @@ components:
           description: 'An app of a group; all apps that are not declared as clients; workloads without a sidecar; callers outside the mesh; or a service outside the mesh.'
         name: { type: string }
         group: { type: string, description: 'The path of the app''s group.' }
-        clusters: { $ref: '#/components/schemas/Strings', description: 'Where the app calls or is called.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters where the app calls or is called, or the name of one of the clusterGroups.' }
     TrafficWay:
       type: object
       required: [clusters, possible, summary]
       additionalProperties: false
       properties:
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers, or the name of one of the clusterGroups.' }
         possible: { type: boolean, description: 'Whether any call succeeds.' }
         summary: { $ref: '#/components/schemas/Strings', description: 'The rest in words, such as "GET /items is allowed".' }
         problems: { $ref: '#/components/schemas/Strings', description: 'Why calls are not possible.' }
@@ -2254,7 +2255,7 @@ components:
             required: [allow]
             additionalProperties: false
             properties:
-              clusters: { $ref: '#/components/schemas/Strings' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the service, named as in a share.' }
               allow: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
               deny: { type: array, items: { $ref: '#/components/schemas/TrafficPermission' } }
               audit:
@@ -2275,6 +2276,7 @@ components:
               rule: { type: string, description: 'The path of the routing rule, if one decides.' }
               when: { $ref: '#/components/schemas/Strings', description: 'A call has to match one of these.' }
               redirect: { type: boolean }
+              byName: { type: boolean, description: 'The caller chooses one of the clusters, by a per-cluster name.' }
               shares:
                 type: array
                 items:
@@ -2286,9 +2288,8 @@ components:
                     version: { $ref: '#/components/schemas/StringMap' }
                     clusters:
                       type: array
-                      description: 'The clusters in the order in which they are used: the next element counts only when all instances of those before it fail. The caller''s own cluster is called own.'
+                      description: 'The clusters in the order in which they are used: the next element counts only when all instances of those before it fail. The caller''s own cluster is called own. The name of one of the clusterGroups stands for its members, apart from the caller''s cluster and those of earlier elements.'
                       items: { $ref: '#/components/schemas/Strings' }
-                    more: { type: integer, description: 'How many clusters are left out at the end.' }
                     tls: { type: string, enum: [MUTUAL, SIMPLE, NONE], description: 'The TLS that the mesh opens.' }
                     refused: { type: boolean, description: 'The service refuses these calls, although it accepts others: without mutual TLS they have no identity.' }
         gateways: { type: array, description: 'The gateways that calls may pass.', items: { type: string, enum: [eastwest, ingress, egress] } }
@@ -2331,7 +2332,7 @@ components:
         to: { $ref: '#/components/schemas/TrafficNode' }
         host: { type: string }
         port: { type: integer }
-        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers.' }
+        clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers, or the name of one of the clusterGroups.' }
         identity: { type: string, description: 'The identity of the callers: namespace/account, or namespace/* for any service account.' }
         effect:
           type: string
@@ -2347,6 +2348,7 @@ components:
       required: [cluster, services, calls]
       additionalProperties: false
       properties:
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         cluster: { type: string }
         services:
           type: array
@@ -2358,7 +2360,7 @@ components:
             properties:
               intent: { type: string }
               host: { type: string }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'Where the service still runs. Without any, it is lost.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters where the service still runs, or the name of one of the clusterGroups. Without any, it is lost.' }
               text: { type: string, description: 'The loss in one sentence.' }
         calls:
           type: array
@@ -2371,12 +2373,12 @@ components:
               from: { $ref: '#/components/schemas/TrafficNode' }
               host: { type: string }
               port: { type: integer }
-              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers.' }
+              clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the callers, or the name of one of the clusterGroups.' }
               effect:
                 type: string
                 enum: [fail, someFail, failOver, stay]
                 description: 'All fail; some fail; clusters answer them that did not before; or those answer them that already answer a part.'
-              to: { $ref: '#/components/schemas/Strings', description: 'The clusters that answer the calls then.' }
+              to: { $ref: '#/components/schemas/Strings', description: 'The clusters that answer the calls then, named as in a share of the graph.' }
               text: { type: string, description: 'The loss in one sentence.' }
     Manifest:
       type: object

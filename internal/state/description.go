@@ -17,6 +17,7 @@ import (
 //	edge/a, edge/b
 //	300 clusters with tier=shop
 //	298 clusters with tier=shop (not edge/shop-1, edge/shop-2)
+//	75 clusters with tier=shop in region north
 //	40 of the 300 clusters with tier=shop (edge/shop-1 and others)
 //
 // Lists without a common cluster have different phrases.
@@ -36,6 +37,9 @@ func (s *Set) DescribeClusters(clusters []intent.Path) string {
 			return isMember
 		})
 		return fmt.Sprintf("%d clusters with %s (not %s)", len(clusters), selector, clusterNames(missing))
+	}
+	if regions := s.regionsOf(clusters, matching); regions != "" {
+		return fmt.Sprintf("%d clusters with %s in %s", len(clusters), selector, regions)
 	}
 	return fmt.Sprintf("%d of the %d clusters with %s (%s and others)", len(clusters), len(matching), selector, clusters[0].ClusterName())
 }
@@ -60,6 +64,29 @@ func (s *Set) NameClusters(groups *[]response.ClusterGroup, clusters []intent.Pa
 	}
 	*groups = append(*groups, response.ClusterGroup{Name: name, Clusters: names})
 	return []string{name}
+}
+
+// regionsOf names the few regions in which some clusters are all of those in a larger list, or returns "".
+func (s *Set) regionsOf(clusters, among []intent.Path) string {
+	var regions []string
+	for _, o := range s.RecordsOf(clusters) {
+		if region := o.Spec.(*intent.ClusterSpec).Region; !slices.Contains(regions, region) {
+			if regions = append(regions, region); region == "" || len(regions) > response.MaxNamedClusters {
+				return ""
+			}
+		}
+	}
+	count := 0
+	for _, o := range s.RecordsOf(among) {
+		if slices.Contains(regions, o.Spec.(*intent.ClusterSpec).Region) {
+			count++
+		}
+	}
+	if count != len(clusters) {
+		return ""
+	}
+	slices.Sort(regions)
+	return "region " + strings.Join(regions, " or ")
 }
 
 // commonLabels returns the labels that all the clusters have. A cluster that the Set lacks has none.

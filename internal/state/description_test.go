@@ -14,7 +14,7 @@ func TestDescribeClusters(t *testing.T) {
 	m := fleettest.NewMemoryStore()
 	m.MustApply(t, fleettest.PutOp(t, path('9'), &intent.ClusterSpec{}, "tier", "dc", "area", "north"))
 	for i, digit := range "012345678" {
-		m.MustApply(t, fleettest.PutOp(t, path(digit), &intent.ClusterSpec{}, "tier", "shop", "area", []string{"north", "south"}[i/5]))
+		m.MustApply(t, fleettest.PutOp(t, path(digit), &intent.ClusterSpec{Region: []string{"west", "mid", "east"}[i%4%3]}, "tier", "shop", "area", []string{"north", "south"}[i/5]))
 	}
 	for digits, want := range map[string]string{
 		"019":       "edge/c0, edge/c1, edge/c9",
@@ -23,6 +23,8 @@ func TestDescribeClusters(t *testing.T) {
 		"01234":     "5 clusters with area=north,tier=shop",
 		"0234578":   "7 clusters with tier=shop (not edge/c1, edge/c6)",
 		"0156":      "4 of the 9 clusters with tier=shop (edge/c0 and others)",
+		"1256":      "4 clusters with tier=shop in region east or mid",
+		"03478":     "5 clusters with tier=shop in region west",
 		"0159":      "4 clusters (edge/c0 and others)",
 		"012x":      "4 clusters (edge/c0 and others)",
 	} {

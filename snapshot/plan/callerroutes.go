@@ -72,9 +72,10 @@ func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
 		r.Host = r.OwnHost
 	}
 	SortProblems(out.problems)
+	isListed := map[string]bool{} // several clients may have the same
 	for _, problem := range out.problems {
-		if !slices.Contains(r.Problems, problem.Message) { // several clients may have the same
-			r.Problems = append(r.Problems, problem.Message)
+		if !isListed[problem.Message] {
+			r.Problems, isListed[problem.Message] = append(r.Problems, problem.Message), true
 		}
 	}
 	return r

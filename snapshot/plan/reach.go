@@ -28,8 +28,8 @@ func (p *service) runsOn(cluster intent.Path) bool {
 func reportEmptyScope(p *service, out *report) {
 	scope := p.reach.Scope()
 	reason, remedy := "the service does not run on this cluster", fmt.Sprintf("place app %s here", p.spec.App)
-	if value, ok := scope.ValueOf(p.cluster); ok {
-		reason = fmt.Sprintf("the service runs on no cluster with the value %q", value)
+	if _, ok := scope.ValueOf(p.cluster); ok {
+		reason = "the service runs on no cluster that has the same value as this one"
 		remedy = fmt.Sprintf("place app %s on one", p.spec.App)
 	} else if scope.IsShared() {
 		reason, remedy = reason+", which has no value for it", "give the cluster one"

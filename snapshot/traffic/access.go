@@ -247,12 +247,28 @@ func includes(p *response.Permission, other *response.Permission) bool {
 	return isWithin(p.Methods, other.Methods) && isWithin(p.Paths, other.Paths) && isWithin(p.Users, other.Users)
 }
 
-// addVerdicts adds the verdicts of the service on each cluster, finds out whether any call is possible,
+// An answer is the verdict of the service on like clusters.
+type answer struct {
+	verdict
+	clusters []string // some more than once
+}
+
+// add adds the verdict on one share of a way's calls. It counts if it is the first, or if it allows calls.
+func (a *answer) add(w *response.Way, v verdict) {
+	if allowsAny(&a.Access) && allowsAny(&v.Access) && !isSameAccess(a.Access, v.Access) {
+		addUnevaluated(w, response.Unevaluated{Text: "some routes use mutual TLS and others don't, and the service allows them different calls"})
+	}
+	if len(a.clusters) == 0 || allowsAny(&v.Access) {
+		a.verdict = v
+	}
+}
+
+// addAnswers adds the verdicts of the service on each cluster, finds out whether any call is possible,
 // and says why not.
-func addVerdicts(w *response.Way, verdicts map[intent.Path]verdict) {
+func addAnswers(w *response.Way, answers map[intent.Path]*answer) {
 	var problems []string
-	for _, cluster := range sortedKeys(verdicts) {
-		v := verdicts[cluster]
+	for _, cluster := range sortedKeys(answers) {
+		v := answers[cluster].verdict
 		w.Possible = w.Possible || allowsAny(&v.Access)
 		w.DecidedBy = sorted.Unique(slices.Concat(w.DecidedBy, v.decidedBy))
 		addUnevaluated(w, v.notEvaluated...)
@@ -266,10 +282,13 @@ func addVerdicts(w *response.Way, verdicts map[intent.Path]verdict) {
 		if i < 0 {
 			i, w.Access = len(w.Access), append(w.Access, v.Access)
 		}
-		w.Access[i].Clusters = append(w.Access[i].Clusters, cluster.ClusterName())
+		w.Access[i].Clusters = append(w.Access[i].Clusters, answers[cluster].clusters...)
 	}
 	if len(w.Access) == 1 {
 		w.Access[0].Clusters = nil
+	}
+	for i := range w.Access {
+		w.Access[i].Clusters = sorted.Unique(w.Access[i].Clusters)
 	}
 	if !w.Possible {
 		w.Problems = sorted.Unique(problems)

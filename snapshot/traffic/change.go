@@ -3,28 +3,20 @@ package traffic
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/affected"
-	"github.com/meshwright/meshwright/snapshot/internal/sorted"
-	"github.com/meshwright/meshwright/snapshot/plan"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Compare returns how calls change between two Sets: those that become possible or impossible, or that are
-// routed or secured differently. Its work depends on the affected units.
-func Compare(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
-	units := changedUnits(old, next, changes)
-	before, after := newSurvey(old, canSee), newSurvey(next, canSee)
+// callChanges returns how calls change. The error is [ErrTooLarge].
+func (c *comparison) callChanges() ([]response.CallChange, error) {
+	before, after, out := c.before, c.after, []response.CallChange{}
 	for _, s := range []*survey{before, after} {
-		if err := s.addUnits(units); err != nil {
-			return nil, err
+		if err := s.addUnits(c.units); err != nil {
+			return out, err
 		}
 	}
 	all := maps.Clone(before.calls)
@@ -33,65 +25,17 @@ func Compare(old, next *state.Set, changes []state.Change, canSee func(cluster i
 	for key := range all {
 		identities[key.withoutIdentity()]++
 	}
-	out := []response.CallChange{}
 	for _, key := range slices.SortedFunc(maps.Keys(all), callKey.compare) {
-		for _, c := range compareCall(key, before, after) {
-			if c.Text = describeChange(&c, callerTitle(&c.From, c.Identity, identities[key.withoutIdentity()] > 1)); len(c.NotEvaluated) > 0 {
-				c.Effect = response.NotEvaluated
+		for _, change := range compareCall(key, before, after, c.groups) {
+			change.Clusters = c.groups.ofKinds(change.Clusters)
+			change.Text = describeChange(&change, callerTitle(&change.From, change.Identity, identities[key.withoutIdentity()] > 1))
+			if len(change.NotEvaluated) > 0 {
+				change.Effect = response.NotEvaluated
 			}
-			out = append(out, c)
+			out = append(out, change)
 		}
 	}
 	return out, nil
-}
-
-// changedUnits lists the units whose calls may differ between two Sets, in path order.
-func changedUnits(old, next *state.Set, changes []state.Change) []intent.Path {
-	units, _ := affected.Units(old, next, changes)
-	for _, path := range units {
-		was, is := old.Get(path), next.Get(path)
-		switch path.Kind() {
-		case intent.KindGeneratorResult:
-			units = append(units, plan.ClusterUnits(next, path.ResultCluster())...)
-		case intent.KindIstioResource:
-			if was != is || was != nil && (old.ResourceNamespace(was) != next.ResourceNamespace(is) || !slices.Equal(plan.UnitClusters(old, was), plan.UnitClusters(next, is))) {
-				units = append(append(units, unitsConcernedBy(old, was)...), unitsConcernedBy(next, is)...)
-			}
-		}
-	}
-	return sorted.Unique(units)
-}
-
-// unitsConcernedBy lists the units whose calls an Istio resource, which may be nil, can change.
-func unitsConcernedBy(set *state.Set, o *intent.Object) (out []intent.Path) {
-	if o == nil {
-		return nil
-	}
-	raw, namespace := &o.Spec.(*intent.IstioResourceSpec).Resource, set.ResourceNamespace(o)
-	t, isKnown := resource.TypeByGroupKind(raw.Group(), raw.Kind)
-	isForHosts := isKnown && slices.Contains([]resource.TypeID{resource.ServiceEntry, resource.DestinationRule, resource.VirtualService}, t.ID)
-	if related, areKnown := set.RelatedByHost(o, math.MaxInt); areKnown {
-		return related
-	}
-	if !isForHosts && (!isKnown || !slices.Contains(slices.Concat(policyTypes, proxyTypes, gatewayRouteTypes), t.ID)) {
-		return nil
-	}
-	for _, cluster := range plan.UnitClusters(set, o) {
-		record := clusterSpec(set, cluster)
-		if isForHosts || namespace == plan.RootNamespace(record) || slices.ContainsFunc(record.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace }) {
-			out = append(out, plan.ClusterUnits(set, cluster)...)
-			continue
-		}
-		for _, group := range set.GroupsInNamespace(namespace, cluster) {
-			for _, unit := range plan.UnitsAt(set, group.Path) {
-				out = append(out, unit.Path)
-			}
-		}
-		for _, client := range set.ClientsInNamespace(namespace, cluster) {
-			out = append(out, client.Path.Inbound())
-		}
-	}
-	return out
 }
 
 func (k callKey) compare(other callKey) int {
@@ -103,8 +47,9 @@ func (k callKey) withoutIdentity() callKey {
 	return k
 }
 
-// compareCall compares the ways of one call from all clusters. The changes have no text yet.
-func compareCall(key callKey, before, after *survey) []response.CallChange {
+// compareCall compares the ways of one call from all clusters. The changes have no text yet, and only
+// the representatives of their clusters.
+func compareCall(key callKey, before, after *survey, groups *clusterGroups) []response.CallChange {
 	var out []response.CallChange
 	byText := map[string]int{} // the place of each change in out
 	from := nodeOf(key.from, after, before)
@@ -122,9 +67,10 @@ func compareCall(key callKey, before, after *survey) []response.CallChange {
 		if isUndeclared(&from) && len(is.DecidedBy) == 0 && slices.Equal(is.Problems, []string{allowsNothing}) {
 			is.Problems = []string{onlyClients}
 		}
-		change, differs := compareWays(was, is, cluster)
+		v := viewpoint{groups, cluster}
+		change, differs := compareWays(was, is, v)
 		if !isListed && is.Possible && from.Kind == response.NodeApp {
-			change.Effect, change.Now, change.Before, differs = response.StaysPossible, summarize(&is, cluster), []string{}, true
+			change.Effect, change.Now, change.Before, differs = response.StaysPossible, summarize(&is, v), []string{}, true
 		}
 		change.NotEvaluated = is.NotEvaluated
 		isChanged := func(u response.Unevaluated) bool {
@@ -162,7 +108,7 @@ func unlistedWay(key callKey, cluster string, before, after *survey) response.Wa
 		return response.Way{NotEvaluated: []response.Unevaluated{{Text: gone}}}
 	case service == nil:
 		return refusal(gone)
-	case from.Kind == response.NodeApp && (record == nil && len(after.waysOf(key)) > 0 || record != nil && !after.set.IsAppOnCluster(from.Group, from.Name, record)):
+	case from.Kind == response.NodeApp && (record == nil && (cluster != "" || len(after.waysOf(key)) > 0) || record != nil && !after.set.IsAppOnCluster(from.Group, from.Name, record)):
 		return refusal("the app does not run there any more")
 	}
 	spec, isInbound := service.Spec.(*intent.InboundSpec)
@@ -170,10 +116,19 @@ func unlistedWay(key callKey, cluster string, before, after *survey) response.Wa
 		return refusal("no intent declares it as a client any more")
 	}
 	i := slices.IndexFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.Port == key.port })
-	if c := after.newServiceCalls(service); key.identity != "" && record != nil && i >= 0 && c.from(path).Host == key.host {
-		former := call.caller
+	if key.identity != "" && record != nil && i >= 0 {
+		c, former := after.newServiceCalls(service), call.caller
 		former.Client = ""
-		if way := c.wayOf(former, path, spec.AllPorts()[i]); mayBePossible(&way) {
+		host, way, hasNames := c.wayByName(former, path, spec.AllPorts()[i])
+		switch {
+		case c.from(path).Host == key.host:
+			way = c.wayOf(former, path, spec.AllPorts()[i])
+		case host != key.host:
+			way = response.Way{}
+		case !hasNames:
+			return refusal("it has no per-cluster names for the service any more")
+		}
+		if mayBePossible(&way) {
 			return way
 		}
 	}
@@ -208,7 +163,7 @@ func nodeOf(id string, surveys ...*survey) response.TrafficNode {
 }
 
 // compareWays compares how calls from a cluster were and are.
-func compareWays(was, is response.Way, cluster string) (c response.CallChange, differs bool) {
+func compareWays(was, is response.Way, v viewpoint) (c response.CallChange, differs bool) {
 	c = response.CallChange{Clusters: []string{}, Aspects: []response.Aspect{}, Now: []string{}, Before: []string{}, Effect: response.CallsDiffer}
 	isNowEvaluated := len(was.NotEvaluated) > 0 && len(is.NotEvaluated) == 0
 	switch {
@@ -218,16 +173,13 @@ func compareWays(was, is response.Way, cluster string) (c response.CallChange, d
 		c.Effect, c.Before = response.BecomesImpossible, slices.Concat(is.Problems, decisionWords(&is))
 		return c, true
 	case !was.Possible:
-		c.Effect, c.Now = response.BecomesPossible, summarize(&is, cluster)
+		c.Effect, c.Now = response.BecomesPossible, summarize(&is, v)
 		return c, true
 	}
-	old, now := listFacts(&was, cluster), listFacts(&is, cluster)
-	only := func(facts, others []fact) []string {
+	old, now := listFacts(&was, v), listFacts(&is, v)
+	only := func(facts, others []routeFact) []string {
 		texts := []string{}
-		for _, f := range facts {
-			if slices.Contains(others, f) {
-				continue
-			}
+		for _, f := range missingFacts(facts, others, v) {
 			texts = append(texts, f.text)
 			if !slices.Contains(c.Aspects, f.aspect) {
 				c.Aspects = append(c.Aspects, f.aspect)
@@ -244,7 +196,7 @@ func compareWays(was, is response.Way, cluster string) (c response.CallChange, d
 	case len(c.Now)+len(c.Before) > 0:
 		c.Now = append(c.Now, decisionWords(&is)...)
 	case slices.ContainsFunc(is.DecidedBy, func(policy string) bool { return !slices.Contains(was.DecidedBy, policy) }):
-		c.Effect, c.Now = response.StaysPossible, summarize(&is, cluster)
+		c.Effect, c.Now = response.StaysPossible, summarize(&is, v)
 	default:
 		return c, false
 	}
@@ -255,7 +207,7 @@ func compareWays(was, is response.Way, cluster string) (c response.CallChange, d
 func describeChange(c *response.CallChange, caller string) string {
 	service := c.Host + ":" + strconv.Itoa(c.Port)
 	if len(c.Clusters) > 0 && c.Clusters[0] != "" {
-		caller += " on " + listClusters(c.Clusters, "")
+		caller += " on " + listClusters(c.Clusters)
 	}
 	text := ""
 	if len(c.NotEvaluated) > 0 {

@@ -9,10 +9,13 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// A Dependency says that calls between two clusters fail unless these get a change in some order.
+// A Dependency says that calls between clusters fail unless these get a change in some order.
 type Dependency struct {
-	Client, Server intent.Path
-	Host           string // of one of the services that is the reason
+	// Each of Clients depends on each of Servers but itself. Both are one cluster, or like clusters in path
+	// order. Any two such lists are equal or have no cluster in common, and callers must not modify them.
+	Clients, Servers []intent.Path
+
+	Host string // of one of the services that is the reason
 
 	// IsAdded is true if the client starts to use something that the server gets with the change,
 	// so that the server comes first. Otherwise the change takes something from the server that the
@@ -25,18 +28,18 @@ type Dependency struct {
 // An entrance is something that a cluster must have for calls from other clusters: a filter chain
 // of its gateway, or a policy that lets a caller in.
 type entrance struct {
-	server            intent.Path
+	server            string // the representative of its kind
 	host, subset      string
 	port, gatewayPort int
 	caller            identity // zero for a filter chain
 }
 
-// entrances has the clusters that use each entrance, and whether they do so while nothing fails.
-type entrances map[entrance]map[intent.Path]bool
+// entrances has the representatives of the clusters that use each entrance, and whether they do so while nothing fails.
+type entrances map[entrance]map[string]bool
 
-func (all entrances) add(e entrance, client intent.Path, isFirstChoice bool) {
+func (all entrances) add(e entrance, client string, isFirstChoice bool) {
 	if all[e] == nil {
-		all[e] = map[intent.Path]bool{}
+		all[e] = map[string]bool{}
 	}
 	all[e][client] = all[e][client] || isFirstChoice
 }
@@ -44,31 +47,40 @@ func (all entrances) add(e entrance, client intent.Path, isFirstChoice bool) {
 // Dependencies returns in which order clusters must get the changes between two Sets, sorted by
 // client and server. units are those that the changes affect. The error is [ErrTooLarge].
 func Dependencies(old, next *state.Set, units []intent.Path) ([]Dependency, error) {
-	before, err := findEntrances(old, units)
+	return findDependencies(newFleet(nil, old, next), units)
+}
+
+func findDependencies(f *fleet, units []intent.Path) ([]Dependency, error) {
+	var clusters clusterLists
+	for _, set := range f.sets {
+		clusters.addUnits(set, units)
+	}
+	f.choose(units, clusters.union())
+	before, err := findEntrances(newSurvey(f.sets[0], f), units)
 	if err != nil {
 		return nil, err
 	}
-	after, err := findEntrances(next, units)
+	after, err := findEntrances(newSurvey(f.sets[1], f), units)
 	if err != nil {
 		return nil, err
 	}
-	out := append(after.missingIn(before, true), before.missingIn(after, false)...)
+	out := append(after.missingIn(before, f, true), before.missingIn(after, f, false)...)
 	slices.SortStableFunc(out, func(a, b Dependency) int {
-		return cmp.Or(cmp.Compare(a.Client, b.Client), cmp.Compare(a.Server, b.Server), cmp.Compare(a.Host, b.Host))
+		return cmp.Or(cmp.Compare(a.Clients[0], b.Clients[0]), cmp.Compare(a.Servers[0], b.Servers[0]), cmp.Compare(a.Host, b.Host))
 	})
 	return out, nil
 }
 
-// missingIn returns a dependency for each pair of clusters with an entrance that the others lack.
-func (all entrances) missingIn(others entrances, isAdded bool) []Dependency {
-	byPair := map[[2]intent.Path]Dependency{}
+// missingIn returns a dependency for each pair of kinds with an entrance that the others lack.
+func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Dependency {
+	byPair := map[[2]string]Dependency{}
 	for e, clients := range all {
 		if others[e] != nil {
 			continue
 		}
 		for client, isFirstChoice := range clients {
-			d := Dependency{Client: client, Server: e.server, Host: e.host, IsAdded: isAdded, IsFailover: !isFirstChoice}
-			pair := [2]intent.Path{client, e.server}
+			d := Dependency{Clients: f.members[client], Servers: f.members[e.server], Host: e.host, IsAdded: isAdded, IsFailover: !isFirstChoice}
+			pair := [2]string{client, e.server}
 			if known, ok := byPair[pair]; !ok || known.IsFailover && isFirstChoice || known.IsFailover == d.IsFailover && d.Host < known.Host {
 				byPair[pair] = d
 			}
@@ -78,17 +90,13 @@ func (all entrances) missingIn(others entrances, isAdded bool) []Dependency {
 }
 
 // findEntrances finds the entrances that the clients of some units use on other clusters.
-func findEntrances(set *state.Set, units []intent.Path) (entrances, error) {
-	s, out := newSurvey(set, nil), entrances{}
-	for _, path := range units {
-		inbound := set.Get(path)
-		if inbound == nil || inbound.Kind() != intent.KindInbound {
-			continue
-		}
+func findEntrances(s *survey, units []intent.Path) (entrances, error) {
+	out := entrances{}
+	for _, inbound := range inboundsOf(s.set, units) {
 		c := s.newServiceCalls(inbound)
-		for client := range set.List(intent.KindClient, path) {
+		for client := range s.set.List(intent.KindClient, inbound.Path) {
 			callers := c.callersOf(client)
-			for _, cluster := range set.ClientClusters(client) {
+			for _, cluster := range s.among(s.set.ClientClusters(client)) {
 				if s.work > maxWork {
 					return nil, ErrTooLarge
 				}
@@ -108,20 +116,28 @@ func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.P
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
 	id := from.identityOn(c.set, cluster)
-	for _, route := range r.OfCaller(from.Caller, port) {
+	_, byName := routesByName(r, from, cluster)
+	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {
 		for _, share := range route.Shares {
 			for priority, servers := range share.Clusters {
+				isAdded := map[string]bool{}
 				for _, server := range servers {
-					if server == cluster {
+					kind := c.representative[server.ClusterName()]
+					if server == cluster || isAdded[kind] {
 						continue
 					}
-					for _, at := range gatewayPorts[server] {
-						out.add(entrance{server: server, host: r.Host, port: port.Port, gatewayPort: at}, cluster, priority == 0)
+					isAdded[kind] = true
+					add := func(e entrance) {
+						e.server, e.host, e.port = kind, r.Host, port.Port
+						out.add(e, cluster.ClusterName(), priority == 0)
 					}
-					out.add(entrance{server: server, host: r.Host, port: port.Port}, cluster, priority == 0) // a gateway has it along with any subset
-					out.add(entrance{server: server, host: r.Host, port: port.Port, subset: share.Subset}, cluster, priority == 0)
-					if len(c.verdictAt(r, server, port, id, from.Client).Allow) > 0 {
-						out.add(entrance{server: server, host: r.Host, port: port.Port, caller: id}, cluster, priority == 0)
+					for _, at := range gatewayPorts[server] {
+						add(entrance{gatewayPort: at})
+					}
+					add(entrance{}) // a gateway has it along with any subset
+					add(entrance{subset: share.Subset})
+					if len(c.verdictAt(r, c.judgeOf(cluster, server), port, id, from.Client).Allow) > 0 {
+						add(entrance{caller: id})
 					}
 				}
 			}

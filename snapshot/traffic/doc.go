@@ -6,11 +6,15 @@
 // an Istio resource or an external generator. One whose effect the package can't judge is named in
 // [response.Way.NotEvaluated].
 //
+// Like clusters are surveyed once, and an answer has them as a [response.ClusterGroup].
+//
+//	likeness.go            says which clusters are alike; fleet.go chooses one of each kind
 //	survey.go              collects calls; servicecalls.go has those of one service
 //	rawobject.go           finds raw objects, and the pods that they select
 //	access.go              the verdict of a service's pods; evaluation.go has AuthorizationPolicy,
 //	                       audit.go its dry runs, and peerauthentication.go the TLS mode
 //	unevaluated.go         raw objects that route calls or extend proxies
-//	change.go, drain.go    the effect of a write on calls, and on open connections
-//	sentence.go            all this in words
+//	comparison.go          finds the units and clusters that a write concerns; change.go has its
+//	                       effect on calls, drain.go on open connections, and note.go the rest
+//	sentence.go            all this in words; clustergroup.go names the clusters
 package traffic

@@ -7,7 +7,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -17,12 +16,12 @@ import (
 // the mesh sets another drainDuration.
 const drainTime = "45 s"
 
-// Drains returns the services whose open connections end after the changes between two Sets. A sidecar
+// drains returns the services whose open connections end after the changes. A sidecar
 // has its policies, and its routes for TCP, in the filter chains of listeners. Envoy ends the connections
 // of a chain that changes, whoever the caller is.
-func Drains(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) (out []response.Drain) {
-	before, after := newSurvey(old, canSee), newSurvey(next, canSee)
-	for _, path := range changedUnits(old, next, changes) {
+func (c *comparison) drains() (out []response.Drain) {
+	before, after, old, next := c.before, c.after, c.before.set, c.after.set
+	for _, path := range c.units {
 		was, is := old.Get(path), next.Get(path)
 		if path.Kind() != intent.KindInbound || was == nil && is == nil {
 			continue
@@ -35,20 +34,20 @@ func Drains(old, next *state.Set, changes []state.Change, canSee func(cluster in
 			continue
 		}
 		var servers, drained []string
-		for _, cluster := range s.set.ServerClusters(inbound) {
+		for _, cluster := range s.among(s.set.ServerClusters(inbound)) {
 			isNewPlace := old.Get(cluster) == nil || was != nil && !old.IsAppOnCluster(path.Group(), was.Spec.(*intent.InboundSpec).App, old.Get(cluster))
 			if isNewPlace || next.Get(cluster) == nil || !s.canSee(cluster, path) ||
 				!s.set.DataPlane(path.Group(), inbound.Spec.(*intent.InboundSpec).App, s.set.Get(cluster)).HasSidecars() {
 				continue
 			}
 			servers = append(servers, cluster.ClusterName())
-			if p := s.podsOf(inbound, cluster); !slices.Equal(before.listenerConfig(p), after.listenerConfig(p)) {
+			if c.hasOtherListener(s.podsOf(inbound, cluster)) {
 				drained = append(drained, cluster.ClusterName())
 			}
 		}
 		add := func(clusters []string, format string) {
-			d := response.Drain{Intent: path, Host: s.set.Host(inbound), Clusters: clusters}
-			d.Text = fmt.Sprintf(format, d.Host, listClusters(clusters, ""), drainTime)
+			d := response.Drain{Intent: path, Host: s.set.Host(inbound), Clusters: c.groups.ofKinds(clusters)}
+			d.Text = fmt.Sprintf(format, d.Host, listClusters(d.Clusters), drainTime)
 			if len(clusters) > 0 && !slices.ContainsFunc(out, func(other response.Drain) bool { return other.Text == d.Text }) {
 				out = append(out, d)
 			}
@@ -59,6 +58,11 @@ func Drains(old, next *state.Set, changes []state.Change, canSee func(cluster in
 		}
 	}
 	return out
+}
+
+// hasOtherListener reports whether the changes replace the inbound listener of some pods, whose cluster is in both Sets.
+func (c *comparison) hasOtherListener(p pods) bool {
+	return !slices.Equal(c.before.listenerConfig(p), c.after.listenerConfig(p))
 }
 
 // listenerConfig returns the objects that are part of the inbound listener of some pods, in a form

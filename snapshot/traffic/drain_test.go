@@ -42,7 +42,7 @@ func TestDrains(t *testing.T) {
 	} {
 		old, next, changes := store.MustChange(t, step.op)
 		var got []string
-		for _, d := range Drains(old, next, changes, nil) {
+		for _, d := range effectsOf(t, old, next, changes).Drains {
 			got = append(got, d.Text)
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {

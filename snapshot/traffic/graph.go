@@ -1,7 +1,7 @@
 package traffic
 
 import (
-	"encoding/json"
+	"cmp"
 	"maps"
 	"slices"
 
@@ -10,9 +10,6 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
-
-// maxListed bounds the clusters in a Share. With thousands of clusters, each caller has a list of them.
-const maxListed = 20
 
 // callKey identifies a call.
 type callKey struct {
@@ -28,60 +25,57 @@ type callWays struct {
 	intent   intent.Path
 	protocol intent.Protocol
 	caller   caller                  // if the key has an identity
-	ways     map[string]response.Way // by the caller's cluster, "" if it runs on none
+	ways     map[string]response.Way // by the representative of the caller's cluster, "" if it runs on none
 }
 
 // graph returns everything that was surveyed, except for the ways that leave out drops.
 func (s *survey) graph(leaveOut func(key callKey, cluster string, way *response.Way) bool) *response.Traffic {
 	g := &response.Traffic{Nodes: []response.TrafficNode{}, Calls: []response.Call{}}
-	clusters := map[string]map[string]bool{} // by node
+	groups := newClusterGroups(s.fleet, nil)
+	kinds := map[string]map[string]bool{} // the representatives of each node's clusters
 	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
-		call, byWay := s.calls[key], map[string]*response.Way{}
-		for _, cluster := range slices.Sorted(maps.Keys(call.ways)) {
+		call, byText := s.calls[key], map[string]*response.Way{}
+		var ways []*response.Way
+		for _, cluster := range sortedKeys(call.ways) {
 			way := call.ways[cluster]
 			if from := s.nodes[key.from]; isUndeclared(&from) && !mayBePossible(&way) || leaveOut(key, cluster, &way) {
 				continue
 			}
 			for _, node := range []string{key.from, key.to} {
-				if clusters[node] == nil {
-					clusters[node] = map[string]bool{}
+				if kinds[node] == nil {
+					kinds[node] = map[string]bool{}
 				}
 			}
 			for _, server := range firstChoice(&way) {
-				clusters[key.to][server] = true
+				kinds[key.to][cmp.Or(s.representative[server], server)] = true
 			}
-			way.Summary = append(summarize(&way, cluster), unevaluatedWords(way.NotEvaluated)...)
-			shown := wayShownTo(way, cluster)
-			text, err := json.Marshal(shown)
-			if err != nil {
-				panic("encode a way: " + err.Error()) // it has only texts and numbers
-			}
-			if byWay[string(text)] == nil {
-				shown.Clusters = []string{}
-				byWay[string(text)] = shown
+			shown := viewpoint{groups, cluster}.show(way)
+			text := string(mustMarshal(shown))
+			if byText[text] == nil {
+				byText[text], ways = shown, append(ways, shown)
 			}
 			if cluster != "" {
-				byWay[string(text)].Clusters = append(byWay[string(text)].Clusters, cluster)
-				clusters[key.from][cluster] = true
+				byText[text].Clusters, kinds[key.from][cluster] = append(byText[text].Clusters, cluster), true
 			}
 		}
-		if len(byWay) == 0 {
+		if len(ways) == 0 {
 			continue
 		}
 		out := response.Call{From: key.from, Identity: key.identity, To: key.to, Host: key.host, Port: key.port, Protocol: call.protocol, Intent: call.intent}
-		for _, way := range byWay {
+		for _, way := range ways {
+			way.Clusters = groups.ofKinds(way.Clusters)
 			out.Ways = append(out.Ways, *way)
 		}
-		slices.SortFunc(out.Ways, func(a, b response.Way) int { return slices.Compare(a.Clusters, b.Clusters) })
 		g.Calls = append(g.Calls, out)
 	}
-	for _, id := range slices.Sorted(maps.Keys(clusters)) {
+	for _, id := range sortedKeys(kinds) {
 		node := s.nodes[id]
-		if node.Kind == response.NodeApp {
-			node.Clusters = slices.Sorted(maps.Keys(clusters[id]))
+		if node.Kind == response.NodeApp && len(kinds[id]) > 0 {
+			node.Clusters = groups.ofKinds(sortedKeys(kinds[id]))
 		}
 		g.Nodes = append(g.Nodes, node)
 	}
+	g.ClusterGroups = groups.usedIn(g)
 	return g
 }
 
@@ -98,35 +92,6 @@ func firstChoice(w *response.Way) []string {
 	return out
 }
 
-// wayShownTo returns a copy for callers on a cluster, with at most maxListed clusters in each share.
-func wayShownTo(w response.Way, caller string) *response.Way {
-	w.Routes = slices.Clone(w.Routes)
-	for i := range w.Routes {
-		w.Routes[i].Shares = slices.Clone(w.Routes[i].Shares)
-		for j := range w.Routes[i].Shares {
-			showShareTo(&w.Routes[i].Shares[j], caller)
-		}
-	}
-	return &w
-}
-
-func showShareTo(s *response.Share, caller string) {
-	room := maxListed
-	shown := [][]string{}
-	for _, together := range s.Clusters {
-		listed := slices.Clone(together[:min(room, len(together))])
-		room -= len(listed)
-		s.More += len(together) - len(listed)
-		if i := slices.Index(listed, caller); i >= 0 {
-			listed[i] = response.OwnCluster
-		}
-		if len(listed) > 0 {
-			shown = append(shown, listed)
-		}
-	}
-	s.Clusters = shown
-}
-
 // Query says which calls are requested.
 type Query struct {
 	// Path is a group or anything above it or below it: only calls from and to its apps, or "" for all.
@@ -139,13 +104,22 @@ type Query struct {
 
 // NewGraph returns who may call whom.
 func NewGraph(set *state.Set, q Query) (*response.Traffic, error) {
-	s := newSurvey(set, q.CanSee)
+	return newGraph(newFleet(q.CanSee, set), q)
+}
+
+func newGraph(f *fleet, q Query) (*response.Traffic, error) {
+	set := f.sets[0]
 	var units []intent.Path
+	var clusters clusterLists
 	if q.Cluster != "" {
-		units = plan.ClusterUnits(set, q.Cluster)
+		units, f.apart[q.Cluster] = plan.ClusterUnits(set, q.Cluster), true
+		clusters.addCallers(set, inboundsOf(set, units), q.Cluster)
 	} else {
 		units = unitsWithin(set, q.Path)
+		clusters.addUnits(set, units)
 	}
+	f.choose(units, clusters.union())
+	s := newSurvey(set, f)
 	if err := s.addUnits(units); err != nil {
 		return nil, err
 	}

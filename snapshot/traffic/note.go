@@ -4,24 +4,26 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
-// Notes returns the effects of the changes between two Sets that belong to no declared call, each as a
-// sentence: ports of the pods that open or close, and services whose identity callers can't check.
-func Notes(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) (out []string) {
-	before, after := newSurvey(old, canSee), newSurvey(next, canSee)
+// notes returns the effects of the changes that belong to no declared call, each as a sentence: ports of
+// the pods that open or close, and services whose identity callers can't check.
+func (c *comparison) notes() (out []string) {
+	before, after, old, next := c.before, c.after, c.before.set, c.after.set
 	clusters := map[note][]string{}
 	var order []note
-	for _, path := range changedUnits(old, next, changes) {
+	for _, path := range c.units {
 		inbound := next.Get(path)
 		if path.Kind() != intent.KindInbound || inbound == nil || !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
 			continue
 		}
-		servers := slices.DeleteFunc(slices.Clone(next.ServerClusters(inbound)), func(c intent.Path) bool { return !after.canSee(c, path) })
+		servers := slices.DeleteFunc(after.among(next.ServerClusters(inbound)), func(cluster intent.Path) bool { return !after.canSee(cluster, path) })
 		for _, cluster := range servers {
 			for _, n := range append(portNotes(before, after, inbound, cluster), patternNotes(before, after, inbound, cluster)...) {
 				if clusters[n] == nil {
@@ -32,30 +34,59 @@ func Notes(old, next *state.Set, changes []state.Change, canSee func(cluster int
 				}
 			}
 		}
-		if len(servers) > 0 && isUnverified(next, inbound) && !isUnverified(old, old.Get(path)) {
+		if (len(servers) > 0 || after.canSee("", path)) && isUnverified(next, inbound) && !isUnverified(old, old.Get(path)) {
 			out = append(out, fmt.Sprintf("callers on other clusters accept any workload of the mesh as %s: name the account of app %s in the group's serviceAccounts",
 				next.Host(inbound), inbound.Spec.(*intent.InboundSpec).App))
 		}
 	}
+	var merged []note // each with the clusters in its predicate, and without its label
+	labels := map[note][]string{}
 	for _, n := range order {
-		out = append(out, n.subject+" on "+listClusters(clusters[n], "")+" "+n.predicate)
+		label := n.appLabel
+		n.appLabel, n.predicate = "", "on "+listClusters(c.groups.ofKinds(sorted.Unique(clusters[n])))+" "+n.predicate
+		if labels[n] == nil {
+			merged = append(merged, n)
+		}
+		labels[n] = append(labels[n], label)
+	}
+	for _, n := range merged {
+		out = append(out, n.sentences(labels[n])...)
 	}
 	return slices.Compact(out)
 }
 
-// A note is a sentence about some pods, without their clusters.
-type note struct{ subject, predicate string }
+// A note is a sentence without its clusters. It may be about the pods with a label in a namespace.
+type note struct{ subject, appLabel, namespace, predicate string }
+
+// sentences returns the note for the pods with each label, or once for the pods of many apps.
+func (n note) sentences(labels []string) (out []string) {
+	const most = 3
+	if n.namespace == "" {
+		return []string{n.subject + " " + n.predicate}
+	}
+	if len(labels) > most+1 {
+		labels = []string{fmt.Sprintf("%s and of %d more apps", strings.Join(labels[:most], ", "), len(labels)-most)}
+	}
+	for _, label := range labels {
+		out = append(out, n.subject+" of the pods with "+label+" in "+n.namespace+" "+n.predicate)
+	}
+	return out
+}
 
 // isUnverified reports whether other clusters call an inbound, which may be nil, without knowing its identity.
 func isUnverified(set *state.Set, inbound *intent.Object) bool {
 	if inbound == nil || set.Get(inbound.Path.Group()).Spec.(*intent.GroupSpec).ServiceAccounts[inbound.Spec.(*intent.InboundSpec).App] != "" {
 		return false
 	}
-	servers := set.ServerClusters(inbound)
+	reach, servers := set.Reach(inbound), set.ServerClusters(inbound)
+	if !reach.Scope().IsShared() { // all servers have the same callers then, apart from themselves
+		servers = servers[:min(2, len(servers))]
+	}
 	for client := range set.List(intent.KindClient, inbound.Path) {
-		callers := set.ClientClusters(client)
-		if len(callers) > 0 && len(servers) > 0 && (len(servers) > 1 || !slices.Equal(callers, servers)) {
-			return true
+		for _, server := range servers {
+			if slices.ContainsFunc(reach.CallersOf(client, server), func(caller intent.Path) bool { return caller != server }) {
+				return true
+			}
 		}
 	}
 	return false
@@ -67,20 +98,19 @@ func portNotes(before, after *survey, inbound *intent.Object, cluster intent.Pat
 	if namespace == plan.RootNamespace(clusterSpec(after.set, cluster)) { // it gets no policies
 		return nil
 	}
-	pods := " of the pods with " + spec.AppLabel + " in " + namespace
 	was, wasOpen := before.otherPorts(namespace, spec.AppLabel, cluster)
 	is, open := after.otherPorts(namespace, spec.AppLabel, cluster)
 	if is != "" && is != was {
-		out = append(out, note{"the other ports" + pods, "are closed to " + is + ": openPorts leaves a port open"})
+		out = append(out, note{"the other ports", spec.AppLabel, namespace, "are closed to " + is + ": openPorts leaves a port open"})
 	}
 	for _, port := range open {
 		if is != "" && !slices.Contains(wasOpen, port) {
-			out = append(out, note{"port " + strconv.Itoa(port) + pods, "is open to every caller"})
+			out = append(out, note{"port " + strconv.Itoa(port), spec.AppLabel, namespace, "is open to every caller"})
 		}
 	}
 	for _, port := range wasOpen {
 		if is != "" && !slices.Contains(open, port) {
-			out = append(out, note{"port " + strconv.Itoa(port) + pods, "is no longer open to every caller"})
+			out = append(out, note{"port " + strconv.Itoa(port), spec.AppLabel, namespace, "is no longer open to every caller"})
 		}
 	}
 	return out

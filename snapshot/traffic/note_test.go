@@ -32,7 +32,7 @@ func TestNotes(t *testing.T) {
 		{fleettest.PutOp(t, path.Group(), fleettest.GroupSpec("shop", 0, 1)), []string{"accept any workload of the mesh as"}},
 	} {
 		old, next, changes := m.MustChange(t, step.op)
-		got := Notes(old, next, changes, nil)
+		got := effectsOf(t, old, next, changes).Notes
 		if len(got) != len(step.want) {
 			t.Fatalf("write %d has the notes %q, want %q", i, got, step.want)
 		}

@@ -14,58 +14,74 @@ import (
 // NewOutage returns the effect of losing a cluster. The objects of the other clusters stay as they
 // are: their proxies notice that the instances fail, and use others.
 func NewOutage(set *state.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
-	s := newSurvey(set, canSee)
+	return newOutage(newFleet(canSee, set), cluster)
+}
+
+func newOutage(f *fleet, cluster intent.Path) (*response.Outage, error) {
+	set := f.sets[0]
+	s, groups := newSurvey(set, f), newClusterGroups(f, nil)
 	out := &response.Outage{Cluster: cluster.ClusterName(), Services: []response.ServiceLoss{}, Calls: []response.CallLoss{}}
 	var units []intent.Path
 	for _, path := range plan.ClusterUnits(set, cluster) {
 		unit := set.Get(path)
-		if unit.Kind() != intent.KindInbound || !slices.Contains(set.ServerClusters(unit), cluster) || !s.canSee(cluster, path) {
+		if unit.Kind() != intent.KindInbound || !contains(set.ServerClusters(unit), cluster) || !s.canSee(cluster, path) {
 			continue
 		}
 		units = append(units, path)
-		out.Services = append(out.Services, newServiceLoss(set, unit, cluster))
+		out.Services = append(out.Services, newServiceLoss(set, unit, cluster, groups))
 	}
+	var callers clusterLists
+	callers.addCallers(set, inboundsOf(set, units), cluster)
+	f.apart[cluster] = true
+	f.choose(units, callers.union())
 	if err := s.addUnits(units); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {
-		out.Calls = append(out.Calls, s.lossesOf(key, cluster.ClusterName())...)
+		out.Calls = append(out.Calls, s.lossesOf(key, cluster.ClusterName(), groups)...)
 	}
+	out.ClusterGroups = groups.usedIn(out)
 	return out, nil
 }
 
-func newServiceLoss(set *state.Set, inbound *intent.Object, cluster intent.Path) response.ServiceLoss {
+func newServiceLoss(set *state.Set, inbound *intent.Object, cluster intent.Path, groups *clusterGroups) response.ServiceLoss {
 	loss := response.ServiceLoss{Intent: inbound.Path, Host: set.Host(inbound), Clusters: []string{}}
 	for _, server := range set.ServerClusters(inbound) {
 		if server != cluster {
 			loss.Clusters = append(loss.Clusters, server.ClusterName())
 		}
 	}
+	slices.Sort(loss.Clusters)
+	loss.Clusters = groups.shorten(loss.Clusters)
 	if loss.Text = loss.Host + " runs nowhere else, and is lost"; len(loss.Clusters) > 0 {
-		loss.Text = loss.Host + " still runs on " + listClusters(loss.Clusters, "")
+		loss.Text = loss.Host + " still runs on " + listClusters(loss.Clusters)
 	}
 	return loss
 }
 
 // lossesOf returns the effect of a lost cluster on a call, for callers on other clusters.
-func (s *survey) lossesOf(key callKey, lost string) []response.CallLoss {
+func (s *survey) lossesOf(key callKey, lost string, groups *clusterGroups) []response.CallLoss {
 	var out []response.CallLoss
+	var answering []string // the To of each loss in words
 	ways := s.calls[key].ways
 	for _, caller := range sortedKeys(ways) {
 		way := ways[caller]
 		if caller == lost || caller == "" || !way.Possible || s.nodes[key.from].Kind == response.NodeAnyApp || !slices.Contains(firstChoice(&way), lost) {
 			continue
 		}
-		effect, to := lossWithout(&way, lost)
+		effect, servers := lossWithout(&way, lost)
+		to, words := viewpoint{groups, caller}.name(servers)
 		i := slices.IndexFunc(out, func(l response.CallLoss) bool { return l.Effect == effect && slices.Equal(l.To, to) })
 		if i < 0 {
 			i = len(out)
 			out = append(out, response.CallLoss{From: s.nodes[key.from], Host: key.host, Port: key.port, Effect: effect, To: to})
+			answering = append(answering, words)
 		}
 		out[i].Clusters = append(out[i].Clusters, caller)
 	}
 	for i := range out {
-		out[i].Text = describeLoss(&out[i], callerTitle(&out[i].From, key.identity, false))
+		out[i].Clusters = groups.ofKinds(out[i].Clusters)
+		out[i].Text = describeLoss(&out[i], callerTitle(&out[i].From, key.identity, false), answering[i])
 	}
 	return out
 }
@@ -81,8 +97,7 @@ func lossWithout(w *response.Way, lost string) (effect response.Loss, to []strin
 				left[i] = slices.DeleteFunc(slices.Clone(left[i]), func(c string) bool { return c == lost })
 			}
 			first := slices.IndexFunc(left, func(together []string) bool { return len(together) > 0 })
-			if first < 0 {
-				failing = true
+			if failing = failing || first < 0 || r.ByName && slices.Contains(s.Clusters[0], lost); first < 0 {
 				continue
 			}
 			answered, switching = true, switching || first > 0
@@ -102,15 +117,15 @@ func lossWithout(w *response.Way, lost string) (effect response.Loss, to []strin
 	return response.Stay, to
 }
 
-func describeLoss(l *response.CallLoss, caller string) string {
-	calls := "calls of " + caller + " on " + listClusters(l.Clusters, "") + " to " + l.Host + ":" + strconv.Itoa(l.Port)
+func describeLoss(l *response.CallLoss, caller, answering string) string {
+	calls := "calls of " + caller + " on " + listClusters(l.Clusters) + " to " + l.Host + ":" + strconv.Itoa(l.Port)
 	switch l.Effect {
 	case response.AllFail:
 		return calls + " fail"
 	case response.SomeFail:
-		return "some " + calls + " fail, and " + listClusters(l.To, "") + " answers the others"
+		return "some " + calls + " fail, and " + answering + " answers the others"
 	case response.FailOver:
-		return calls + " fail over to " + listClusters(l.To, "")
+		return calls + " fail over to " + answering
 	}
-	return calls + " are all answered by " + listClusters(l.To, "")
+	return calls + " are all answered by " + answering
 }

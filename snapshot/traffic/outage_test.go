@@ -26,7 +26,7 @@ func TestOutage(t *testing.T) {
 		{"several-servers", "b", []string{"reviews.shop.mesh.internal still runs on edge/a and edge/c"}},
 		{"weighted-servers", "a", []string{
 			"reviews.shop.mesh.internal still runs on edge/b and edge/c",
-			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail over to edge/b",
+			"calls of prod/web on edge/b to reviews.shop.mesh.internal:9080 fail over to its own cluster",
 		}},
 	} {
 		set := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")

@@ -24,12 +24,12 @@ func patternNotes(before, after *survey, inbound *intent.Object, cluster intent.
 		if !slices.ContainsFunc(was, func(o principalPattern) bool {
 			return o.principals == p.principals && slices.Equal(o.excluded, p.excluded)
 		}) {
-			out = append(out, note{after.set.Host(inbound), "admits " + p.principals + describeExclusions(p.excluded) + ", also from unregistered clusters: exactPrincipals turns the pattern off"})
+			out = append(out, note{subject: after.set.Host(inbound), predicate: "admits " + p.principals + describeExclusions(p.excluded) + ", also from unregistered clusters: exactPrincipals turns the pattern off"})
 		}
 	}
 	for _, p := range was {
 		if !slices.ContainsFunc(is, func(o principalPattern) bool { return o.principals == p.principals }) {
-			out = append(out, note{after.set.Host(inbound), "no longer has the pattern " + p.principals})
+			out = append(out, note{subject: after.set.Host(inbound), predicate: "no longer has the pattern " + p.principals})
 		}
 	}
 	return out

@@ -34,9 +34,9 @@ func TestPatternNotes(t *testing.T) {
 		{"exactPrincipals", fleettest.PutOp(t, path, exact), []string{"no longer has the pattern " + pattern}, false},
 	} {
 		old, next, _ := m.MustChange(t, step.op)
-		after := newSurvey(next, nil)
+		after := newSurvey(next, newFleet(nil, next))
 		var got []string
-		for _, n := range patternNotes(newSurvey(old, nil), after, next.Get(path), center) {
+		for _, n := range patternNotes(newSurvey(old, newFleet(nil, old)), after, next.Get(path), center) {
 			got = append(got, n.predicate)
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {

@@ -69,9 +69,13 @@ func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (ou
 	return out
 }
 
+func (s *survey) hasRawObjects() bool {
+	return s.set.Len(intent.KindIstioResource)+s.set.Len(intent.KindGeneratorResult) > 0
+}
+
 // rawObjectsIn returns the raw objects of some types that a cluster gets in some namespaces.
 func (s *survey) rawObjectsIn(cluster intent.Path, namespaces []string, types ...resource.TypeID) []object {
-	if s.set.Len(intent.KindIstioResource)+s.set.Len(intent.KindGeneratorResult) == 0 {
+	if !s.hasRawObjects() {
 		return nil
 	}
 	var resources []*intent.Object

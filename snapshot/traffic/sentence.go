@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -106,42 +107,74 @@ func describeCondition(c intent.Condition) string {
 // A fact is something that holds for calls, in words.
 type fact struct {
 	aspect response.Aspect
-	text   string // such as "GET /items is allowed"
+	text   string // such as "GET /items is allowed", or the words before the servers
+	suffix string // the words after the servers
+}
+
+// A routeFact is a fact that may hold for each of some servers, such as "fails over to".
+type routeFact struct {
+	fact
+	servers []string
+	earlier [][]string // as in [viewpoint.name]
 }
 
 // listFacts lists the facts about calls from a cluster, so that two ways can be compared one fact at a time.
-func listFacts(w *response.Way, cluster string) []fact {
-	var out []fact
-	add := func(aspect response.Aspect, text string) {
-		if f := (fact{aspect, text}); !slices.Contains(out, f) {
-			out = append(out, f)
-		}
-	}
-	for _, text := range accessWords(w) {
-		add(response.AspectAccess, text)
+func listFacts(w *response.Way, v viewpoint) (out []routeFact) {
+	for _, text := range accessWords(w, v) {
+		out = append(out, routeFact{fact: fact{aspect: response.AspectAccess, text: text}})
 	}
 	for _, r := range w.Routes {
 		prefix := routePrefix(&r)
 		if r.Redirect {
-			add(response.AspectRoutes, prefix+"gets a redirect")
+			out = append(out, routeFact{fact: fact{aspect: response.AspectRoutes, text: prefix + "gets a redirect"}})
 		}
 		for _, s := range r.Shares {
 			for i, together := range s.Clusters {
-				for _, server := range together {
-					add(response.AspectRoutes, prefix+sharePrefix(&s)+[]string{"goes to ", "fails over to ", "fails over at last to "}[min(i, 2)]+placeName(server, cluster)+shareSuffix(&s))
+				if verb := []string{goesTo(&r), "fails over to ", "fails over at last to "}[min(i, 2)]; len(together) > 0 {
+					out = append(out, routeFact{fact{response.AspectRoutes, prefix + sharePrefix(&s) + verb, shareSuffix(&s)}, together, s.Clusters[:i]})
 				}
 			}
 		}
 	}
 	for _, text := range securityWords(w) {
-		add(response.AspectSecurity, text)
+		out = append(out, routeFact{fact: fact{aspect: response.AspectSecurity, text: text}})
+	}
+	return out
+}
+
+// missingFacts returns the facts that some others lack, each once and with its servers in its text.
+func missingFacts(facts, others []routeFact, v viewpoint) (out []fact) {
+	known := map[fact][]string{} // the servers, in order
+	for _, f := range others {
+		known[f.fact] = sorted.Unique(slices.Concat(known[f.fact], f.servers))
+	}
+	add := func(f fact, servers string) {
+		if f = (fact{aspect: f.aspect, text: f.text + servers + f.suffix}); !slices.Contains(out, f) {
+			out = append(out, f)
+		}
+	}
+	for _, f := range facts {
+		servers, isKnown := known[f.fact]
+		missing := slices.DeleteFunc(slices.Clone(f.servers), func(server string) bool { return contains(servers, server) })
+		switch {
+		case len(f.servers) == 0 && !isKnown:
+			add(f.fact, "")
+		case len(missing) <= response.MaxNamedClusters:
+			for _, server := range missing {
+				add(f.fact, v.words([]string{server}))
+			}
+		case len(missing) == len(f.servers):
+			add(f.fact, v.words(missing, f.earlier...))
+		default:
+			add(f.fact, v.words(missing))
+		}
 	}
 	return out
 }
 
 // summarize describes the calls from a cluster in a few phrases.
-func summarize(w *response.Way, cluster string) []string {
-	out := accessWords(w)
+func summarize(w *response.Way, v viewpoint) []string {
+	out := accessWords(w, v)
 	for _, r := range w.Routes {
 		if r.Redirect {
 			out = append(out, routePrefix(&r)+"gets a redirect")
@@ -150,12 +183,12 @@ func summarize(w *response.Way, cluster string) []string {
 			if len(s.Clusters) == 0 {
 				continue
 			}
-			text := routePrefix(&r) + sharePrefix(&s) + "goes to "
+			text := routePrefix(&r) + sharePrefix(&s) + goesTo(&r)
 			for i, together := range s.Clusters {
 				if i > 0 {
 					text += ", else to "
 				}
-				text += listClusters(together, cluster)
+				text += v.words(together, s.Clusters[:i]...)
 			}
 			out = append(out, text+shareSuffix(&s))
 		}
@@ -178,12 +211,12 @@ func unevaluatedWords(all []response.Unevaluated) (out []string) {
 	return out
 }
 
-func accessWords(w *response.Way) []string {
+func accessWords(w *response.Way, v viewpoint) []string {
 	out := []string{}
 	for _, a := range w.Access {
 		at := ""
 		if len(a.Clusters) > 0 {
-			at = " on " + listClusters(a.Clusters, "")
+			at = " on " + v.words(a.Clusters)
 		}
 		if len(a.Allow) == 0 {
 			out = append(out, "all calls are denied"+at)
@@ -229,6 +262,13 @@ func routePrefix(r *response.Route) string {
 	return strings.Join(r.When, ", or ") + " "
 }
 
+func goesTo(r *response.Route) string {
+	if r.ByName {
+		return "goes by name to "
+	}
+	return "goes to "
+}
+
 // sharePrefix says which part of the calls a share is.
 func sharePrefix(s *response.Share) string {
 	text, conjunction := "", "for "
@@ -248,24 +288,11 @@ func shareSuffix(s *response.Share) string {
 	return ""
 }
 
-// placeName names a cluster for callers on another one, or on the same.
-func placeName(cluster, caller string) string {
-	if cluster == caller {
-		return "its own cluster"
-	}
-	return cluster
-}
-
-// listClusters names clusters, and only counts them if there are many.
-func listClusters(clusters []string, caller string) string {
-	const most = 3
-	var names []string
-	for i, c := range clusters {
-		if i == most && len(clusters) > most+1 {
-			names = append(names, strconv.Itoa(len(clusters)-most)+" more clusters")
-			break
-		}
-		names = append(names, placeName(c, caller))
+// listClusters joins the names of a few clusters or groups.
+func listClusters(names []string) string {
+	if i := slices.Index(names, response.OwnCluster); i >= 0 {
+		names = slices.Clone(names)
+		names[i] = "its own cluster"
 	}
 	return joinWith(names, " and ")
 }

@@ -2,10 +2,12 @@ package traffic
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -14,18 +16,21 @@ type serviceCalls struct {
 	*survey
 	inbound *intent.Object
 	to      string // the node of the serving app
+	reach   state.Reach
 	servers []intent.Path
 	routes  map[intent.Path]*plan.CallerRoutes // by the caller's cluster
 }
 
 func (s *survey) newServiceCalls(inbound *intent.Object) *serviceCalls {
-	return &serviceCalls{survey: s, inbound: inbound, servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*plan.CallerRoutes{}}
+	return &serviceCalls{
+		survey: s, inbound: inbound, reach: s.set.Reach(inbound), servers: s.set.ServerClusters(inbound), routes: map[intent.Path]*plan.CallerRoutes{},
+	}
 }
 
 // from returns the routes from a cluster.
 func (c *serviceCalls) from(cluster intent.Path) *plan.CallerRoutes {
 	if c.routes[cluster] == nil {
-		c.work += 1 + len(c.servers)
+		c.work += 1 + len(c.reach.ServersFor(cluster))
 		c.routes[cluster] = plan.RoutesFrom(c.set, c.inbound, c.set.Get(cluster))
 	}
 	return c.routes[cluster]
@@ -69,7 +74,7 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePo
 		}
 	}
 	for _, from := range c.callersOf(client) {
-		for _, cluster := range clusters {
+		for _, cluster := range c.among(clusters) {
 			if c.work <= maxWork && c.canSee(cluster, c.inbound.Path, client.Path) {
 				c.addCaller(node, from, cluster, ports)
 			}
@@ -77,12 +82,17 @@ func (c *serviceCalls) addClient(client *intent.Object, ports []intent.ServicePo
 	}
 }
 
-// addCaller adds the calls by the global name that a caller of a node makes from a cluster.
+// addCaller adds the calls that a caller of a node makes from a cluster: by the global name, and by per-cluster names.
 func (c *serviceCalls) addCaller(node string, from caller, cluster intent.Path, ports []intent.ServicePort) {
 	for _, port := range ports {
 		key := callKey{from: node, identity: from.identityOn(c.set, cluster).String(), to: c.to, host: c.from(cluster).Host, port: port.Port}
 		c.add(key, c.inbound.Path, port.Protocol, cluster, c.wayOf(from, cluster, port))
 		c.calls[key].caller = from
+		if host, way, hasNames := c.wayByName(from, cluster, port); hasNames && (from.Client != "" || mayBePossible(&way)) {
+			key.host = host
+			c.add(key, c.inbound.Path, port.Protocol, cluster, way)
+			c.calls[key].caller = from
+		}
 	}
 }
 
@@ -95,6 +105,43 @@ func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.Servi
 		c.addRawRoutes(&way, r, pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}, r.Host, routes)
 	}
 	return way
+}
+
+// wayByName returns the form of the service's per-cluster names, and the way of a caller's calls by them.
+func (c *serviceCalls) wayByName(from caller, cluster intent.Path, port intent.ServicePort) (host string, way response.Way, hasNames bool) {
+	r := c.from(cluster)
+	host, routes := routesByName(r, from, cluster)
+	if len(routes) == 0 {
+		return host, way, false
+	}
+	way = c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Client)
+	app := pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}
+	for i, route := range way.Routes {
+		way.Routes[i].ByName = true
+		for _, server := range route.Shares[0].Clusters[0] {
+			if c.hasRawObjects() {
+				addUnevaluated(&way, c.unevaluatedForHost(app, hostUse{host: naming.InstanceHost(server, r.Host), ruleNamespace: from.Namespace})...)
+			}
+		}
+	}
+	addUnevaluated(&way, c.unevaluatedAtProxy(app, false)...)
+	return host, way, true
+}
+
+// routesByName returns the form of a service's per-cluster names, and a route for the instances with each TLS mode.
+func routesByName(r *plan.CallerRoutes, from caller, cluster intent.Path) (host string, routes []plan.CallRoute) {
+	add := func(tlsMode string, servers ...intent.Path) {
+		routes = append(routes, plan.CallRoute{Shares: []plan.CallShare{{Weight: 100, Clusters: [][]intent.Path{servers}, TLSMode: tlsMode}}})
+	}
+	host, servers := r.NamedServers(from.Caller)
+	if own := slices.Index(servers, cluster); own >= 0 && r.Service.TLSMode() != intent.TLSMutual {
+		add(r.Service.TLSMode(), cluster)
+		servers = slices.Delete(servers, own, own+1)
+	}
+	if len(servers) > 0 {
+		add(intent.TLSMutual, servers...)
+	}
+	return host, routes
 }
 
 func mayBePossible(w *response.Way) bool { return w.Possible || len(w.NotEvaluated) > 0 }
@@ -148,8 +195,8 @@ func (c *serviceCalls) plaintextWay(cluster intent.Path, port intent.ServicePort
 // addOthers adds the calls of workloads that are not declared as clients. They call the Kubernetes name
 // where the service runs. Elsewhere they have the global name if they share a namespace with a client.
 func (c *serviceCalls) addOthers(ports []intent.ServicePort) {
-	servers := slices.DeleteFunc(slices.Clone(c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
-	if len(servers) == 0 {
+	servers := slices.DeleteFunc(c.among(c.servers), func(cluster intent.Path) bool { return !c.mayAdmitOthers(cluster) })
+	if len(servers) == 0 && !c.mayAdmitNeighbors() {
 		return
 	}
 	node := c.otherNode(response.NodeAnyApp, "any app")
@@ -190,8 +237,8 @@ func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 		}
 	}
 	for _, client := range clients {
-		for _, cluster := range c.set.ClientClusters(c.set.Get(client.Path)) {
-			if _, isServer := slices.BinarySearch(c.servers, cluster); isServer && isMutual || c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
+		for _, cluster := range c.among(c.set.ClientClusters(c.set.Get(client.Path))) {
+			if contains(c.servers, cluster) && isMutual || c.work > maxWork || !c.canSee(cluster, c.inbound.Path, client.Path) {
 				continue
 			}
 			for _, namespace := range client.Namespaces {
@@ -201,6 +248,20 @@ func (c *serviceCalls) addNeighbors(node string, ports []intent.ServicePort) {
 			}
 		}
 	}
+}
+
+// mayAdmitNeighbors is like mayAdmitOthers for the servers that the surveyed clusters reach, which may not be surveyed themselves.
+func (c *serviceCalls) mayAdmitNeighbors() bool {
+	if !c.hasRawObjects() { // all servers are alike then
+		return len(c.servers) > 0 && c.mayAdmitOthers(c.servers[0])
+	}
+	var reached clusterLists
+	for client := range c.set.List(intent.KindClient, c.inbound.Path) {
+		for _, cluster := range c.among(c.set.ClientClusters(client)) {
+			reached.add(c.reach.ServersFor(cluster))
+		}
+	}
+	return slices.ContainsFunc(c.divide(reached.union()), func(kind []intent.Path) bool { return c.mayAdmitOthers(kind[0]) })
 }
 
 // mayAdmitOthers reports whether the pods on a cluster may accept calls of others than the declared clients.
@@ -222,7 +283,7 @@ func (c *serviceCalls) mayAdmitOthers(cluster intent.Path) bool {
 
 // addIngress adds the calls that arrive at ingress gateways.
 func (c *serviceCalls) addIngress() {
-	for _, cluster := range c.servers {
+	for _, cluster := range c.among(c.servers) {
 		if c.work > maxWork || !c.canSee(cluster, c.inbound.Path) {
 			continue
 		}
@@ -250,10 +311,10 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		if len(r.Problems) == 0 {
 			return response.Way{Problems: []string{"the service can't be reached from this cluster"}}
 		}
-		return response.Way{Problems: r.Problems}
+		return response.Way{Problems: firstProblems(r.Problems)}
 	}
 	way := response.Way{}
-	leaves, verdicts := false, map[intent.Path]verdict{} // by the cluster of the service
+	leaves, answers := false, map[intent.Path]*answer{} // by the cluster whose policies are evaluated
 	for _, route := range routes {
 		out := response.Route{Rule: route.Rule, Redirect: route.IsRedirect}
 		for _, m := range route.Match {
@@ -261,20 +322,21 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		}
 		for _, share := range route.Shares {
 			to := response.Share{Weight: share.Weight, Version: share.Version, TLS: share.TLSMode, Refused: true}
+			isJudged := map[intent.Path]bool{}
 			for _, together := range share.Clusters {
-				names := []string{}
-				for _, server := range together {
-					names = append(names, server.ClusterName())
-					leaves = leaves || server != cluster
-					v := c.verdictAt(r, server, port, id.over(share.TLSMode), client)
-					known, isKnown := verdicts[server]
-					if isKnown && allowsAny(&known.Access) && allowsAny(&v.Access) && !isSameAccess(known.Access, v.Access) {
-						addUnevaluated(&way, response.Unevaluated{Text: "some routes use mutual TLS and others don't, and the service allows them different calls"})
+				names := make([]string, len(together))
+				for i, server := range together {
+					names[i], leaves = server.ClusterName(), leaves || server != cluster
+					server = c.judgeOf(cluster, server)
+					if answers[server] == nil {
+						answers[server] = &answer{}
 					}
-					if !isKnown || allowsAny(&v.Access) {
-						verdicts[server] = v
+					if !isJudged[server] {
+						v := c.verdictAt(r, server, port, id.over(share.TLSMode), client)
+						answers[server].add(&way, v)
+						isJudged[server], to.Refused = true, to.Refused && !allowsAny(&v.Access)
 					}
-					to.Refused = to.Refused && !allowsAny(&v.Access)
+					answers[server].clusters = append(answers[server].clusters, names[i])
 				}
 				to.Clusters = append(to.Clusters, names)
 			}
@@ -283,12 +345,12 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		way.Routes = append(way.Routes, out)
 		way.Possible = way.Possible || route.IsRedirect
 	}
-	addVerdicts(&way, verdicts)
+	addAnswers(&way, answers)
 	switch {
 	case !leaves:
 	case r.Service.IsInMesh():
 		way.Gateways = []string{string(intent.EastWest)}
-		for _, server := range sortedKeys(verdicts) {
+		for _, server := range sortedKeys(answers) {
 			if server != cluster && way.Possible {
 				addUnevaluated(&way, c.unevaluatedAtEastWestGateway(server)...)
 			}
@@ -297,6 +359,23 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		way.Gateways = []string{string(intent.Ingress)}
 	}
 	return way
+}
+
+// judgeOf returns the cluster whose policies are evaluated for calls from one cluster to a server.
+func (c *serviceCalls) judgeOf(caller, server intent.Path) intent.Path {
+	if len(c.servers) < c.minKind {
+		return server
+	}
+	return c.standIn(caller, server)
+}
+
+// firstProblems shortens a list that has a problem for each of many servers.
+func firstProblems(all []string) []string {
+	const most = 5
+	if len(all) <= most+1 {
+		return all
+	}
+	return append(all[:most:most], "the cluster's status has "+strconv.Itoa(len(all)-most)+" more problems")
 }
 
 // unevaluatedAtEastWestGateway returns the raw objects that may change how a cluster's gateway passes

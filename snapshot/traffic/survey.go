@@ -16,28 +16,25 @@ import (
 // ErrTooLarge says that a query concerns more calls than one answer can have.
 var ErrTooLarge = errors.New("too many clusters call too many others: ask for one group or one cluster")
 
-// maxWork bounds the work for one answer: the number of pairs of a calling and a serving cluster.
+// maxWork bounds the work for one answer: the number of pairs of a kind of caller and a serving cluster.
 const maxWork = 1_000_000
 
 // survey collects calls.
 type survey struct {
-	set    *state.Set
-	canSee func(cluster intent.Path, intents ...intent.Path) bool
-	nodes  map[string]response.TrafficNode
-	calls  map[callKey]*callWays
-	work   int
+	*fleet
+	set   *state.Set
+	nodes map[string]response.TrafficNode
+	calls map[callKey]*callWays
+	work  int
 
 	raw      map[rawKey][]resource.Config
 	policies map[podsKey][]object
 	verdicts map[verdictKey]verdict
 }
 
-func newSurvey(set *state.Set, canSee func(intent.Path, ...intent.Path) bool) *survey {
-	if canSee == nil {
-		canSee = func(intent.Path, ...intent.Path) bool { return true }
-	}
+func newSurvey(set *state.Set, f *fleet) *survey {
 	return &survey{
-		set: set, canSee: canSee, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
+		fleet: f, set: set, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
 		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{},
 	}
 }
@@ -115,7 +112,7 @@ func (s *survey) addOutbound(unit *intent.Object) {
 	spec := unit.Spec.(*intent.OutboundSpec)
 	from, to := s.appNode(unit.Path.Group(), spec.App), s.otherNode(response.NodeHost, spec.ExternalServiceName)
 	key := callKey{from: from, to: to, host: spec.ExternalServiceName, port: spec.Port}
-	for _, cluster := range s.set.OutboundClusters(unit) {
+	for _, cluster := range s.among(s.set.OutboundClusters(unit)) {
 		if !s.canSee(cluster, unit.Path) {
 			continue
 		}

@@ -50,7 +50,7 @@ func TestPlan(t *testing.T) {
 		m.Hub.Get(t, "/v2/traffic", &graph)
 		var calls []*plannedCall
 		for _, pod := range pods {
-			calls = append(calls, planCalls(t, &graph, pod)...)
+			calls = append(calls, planCalls(t, &graph, fleet, pod)...)
 		}
 		all := len(calls)
 		calls = slices.DeleteFunc(calls, func(c *plannedCall) bool { return c.way != nil && len(c.way.NotEvaluated) > 0 })
@@ -150,12 +150,15 @@ func (c *plannedCall) make(client *http.Client) {
 }
 
 // planCalls returns the calls of a pod about which the graph says something, if only by leaving them out.
-func planCalls(t *testing.T, graph *response.Traffic, pod *mesh.Pod) (out []*plannedCall) {
+func planCalls(t *testing.T, graph *response.Traffic, fleet *randomFleet, pod *mesh.Pod) (out []*plannedCall) {
 	for _, service := range []string{"orders", "stock"} {
 		for _, port := range []int{8080, 9090} {
-			host, way, isPlanned := findWay(graph, pod, service, port)
-			if !isPlanned {
+			host, way, isPlanned := findWay(graph, pod, service, port, false)
+			if !isPlanned || port == 9090 && fleet.hasNames[service] {
 				continue
+			}
+			if _, byName, _ := findWay(graph, pod, service, port, true); byName != nil {
+				out = append(out, planCallsByName(t, byName, plannedCall{from: pod, service: service, host: host, port: port})...)
 			}
 			methods, paths := []string{"GET", "POST", "PUT", "DELETE"}, []string{"/", "/items", "/items/1", "/items/1/photo", "/admin", "/admin/users", "/old", "/metrics"}
 			if way == nil || port == 9090 { // more calls would show nothing more
@@ -173,16 +176,39 @@ func planCalls(t *testing.T, graph *response.Traffic, pod *mesh.Pod) (out []*pla
 	return out
 }
 
+// planCallsByName returns some calls like one, to each instance that has a per-cluster name in a way.
+func planCallsByName(t *testing.T, way *response.Way, like plannedCall) (out []*plannedCall) {
+	for _, route := range way.Routes {
+		for _, cluster := range route.Shares[0].Clusters[0] {
+			one, share := *way, route.Shares[0]
+			share.Clusters = [][]string{{cluster}}
+			one.Routes = []response.Route{{Shares: []response.Share{share}}}
+			if cluster == response.OwnCluster {
+				cluster = like.from.Cluster.Name
+			}
+			for _, method := range []string{"GET", "DELETE"} {
+				for _, path := range []string{"/items/1", "/old", "/admin"} {
+					c := like
+					c.host, c.method, c.path, c.way = strings.TrimPrefix(cluster, "edge/")+".edge."+like.host, method, path, &one
+					c.want = c.outcomes(t)
+					out = append(out, &c)
+				}
+			}
+		}
+	}
+	return out
+}
+
 // findWay returns the name by which a pod calls a service, and its way in the graph. Without a way
 // the calls must be refused. isPlanned is false if the graph describes the pod only as one of the
-// workloads in a client's namespace, whose routes may be others.
-func findWay(graph *response.Traffic, pod *mesh.Pod, service string, port int) (host string, way *response.Way, isPlanned bool) {
+// workloads in a client's namespace, whose routes may be others. byName asks for the calls by per-cluster names.
+func findWay(graph *response.Traffic, pod *mesh.Pod, service string, port int, byName bool) (host string, way *response.Way, isPlanned bool) {
 	global, local := service+".plan.mesh.internal", service+".plan.svc.cluster.local"
 	ways := map[string]*response.Way{} // by app or kind of node, and identity
 	sharesNamespace, hasAnyAccount, admitsOthers := false, false, false
 	for _, call := range graph.Calls {
 		for i, w := range call.Ways {
-			if call.Port != port || call.Intent.Name() != service {
+			if call.Port != port || call.Intent.Name() != service || strings.HasPrefix(call.Host, response.AnyInstance) != byName {
 				continue
 			}
 			from := call.From[strings.LastIndex(call.From, "/")+1:]
@@ -226,10 +252,10 @@ func (c *plannedCall) outcomes(t *testing.T) (out []string) {
 		for _, together := range share.Clusters {
 			canFailOver := false
 			for _, cluster := range together {
+				access := c.way.Access[slices.IndexFunc(c.way.Access, func(a response.Access) bool { return len(a.Clusters) == 0 || slices.Contains(a.Clusters, cluster) })]
 				if cluster == response.OwnCluster {
 					cluster = "edge/" + c.from.Cluster.Name
 				}
-				access := c.way.Access[slices.IndexFunc(c.way.Access, func(a response.Access) bool { return len(a.Clusters) == 0 || slices.Contains(a.Clusters, cluster) })]
 				matches := func(p response.Permission) bool { return c.matches(t, p) }
 				if c.way.Possible && !share.Refused && slices.ContainsFunc(access.Allow, matches) && !slices.ContainsFunc(access.Deny, matches) {
 					out = append(out, outcomeAnswered+" on "+cluster)

@@ -19,6 +19,8 @@ type randomFleet struct {
 	mesh  *mesh.Mesh
 	dice  *rand.Rand
 	specs map[string]string // by path below the traffic group
+
+	hasNames map[string]bool // the services with perClusterNames, which have no TCP port
 }
 
 const (
@@ -40,7 +42,7 @@ spec:
     - {app: report, clusters: [%s]}
 ---
 anchor: %s`, randomGroup, onBoth, onClusterA, onClusterB, randomPrefix))
-	return &randomFleet{mesh: m, dice: dice, specs: map[string]string{}}
+	return &randomFleet{mesh: m, dice: dice, specs: map[string]string{}, hasNames: map[string]bool{}}
 }
 
 // String lists the intents.
@@ -143,15 +145,21 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 	in := "/inbound-intents/" + app
 	// An ejected endpoint would stay away for the next rounds.
 	policy := "circuitBreaking: {consecutive5xxErrors: 0}"
-	// The clusters are in one region, and in two zones. The scope cluster would refuse the routing rules below.
-	scope := f.one("", "", "fleet", "region", "zone")
-	if app == "orders" {
+	// The clusters are in one region, and in two zones.
+	scope := f.one("", "", "fleet", "region", "zone", "cluster")
+	isWide := scope != "cluster" // only then may policies and splits name clusters
+	if app == "orders" && isWide {
 		policy += f.one("", "", ", locality: {mode: none}", ", locality: {mode: weighted, weights: {edge/a: 30, edge/b: 70}}")
 	}
+	tcp := "ports: [{name: tcp, port: 9090, targetPort: 9090, protocol: TCP}]"
+	if f.hasNames[app] = isWide && f.dice.IntN(4) == 0; f.hasNames[app] {
+		tcp = "perClusterNames: true"
+	}
+	f.set(t, in+"/routing-rules/some", "") // it may name a client, or a cluster
+	f.set(t, in+"/routing-rules/all", "")
 	f.set(t, in, fmt.Sprintf("app: %s, appLabel: app=%[1]s, serviceName: %[1]s, port: 8080, protocol: HTTP, targetPort: 8080, "+
-		"ports: [{name: tcp, port: 9090, targetPort: 9090, protocol: TCP}], authorization: %s, scope: %q, trafficPolicy: {%s}%s",
-		app, f.one("clients", "clients", "clients", "access-points", "open"), scope, policy, f.sometimes(6, ", management: {tlsType: NONE}")))
-	f.set(t, in+"/routing-rules/some", "") // it may name a client
+		"%s, scope: %q, authorization: %s, trafficPolicy: {%s}%s",
+		app, tcp, scope, f.one("clients", "clients", "clients", "access-points", "open", "audit"), policy, f.sometimes(6, ", management: {tlsType: NONE}")))
 	var clients []string
 	for _, client := range []struct{ app, namespace string }{{"web", "plan"}, {"report", "office"}} {
 		path := in + "/clients/" + client.app
@@ -162,16 +170,21 @@ func (f *randomFleet) changeService(t *testing.T, app string) {
 			continue
 		}
 		clients = append(clients, client.app)
-		f.set(t, path, fmt.Sprintf("app: %s, appLabel: app=%[1]s, namespaces: [%s], cidrs: [], serviceAccount: %q", client.app, client.namespace, f.one(client.app, client.app, "")))
+		f.set(t, path, fmt.Sprintf("app: %s, appLabel: app=%[1]s, namespaces: [%s], cidrs: [], serviceAccount: %q, access: %q",
+			client.app, client.namespace, f.one(client.app, client.app, ""), f.one("", "", "listed", "all")))
 		f.set(t, path+"/access-points/allow", "action: ALLOW, "+f.one(`url: [/items, "/items/*"], access: [GET, PUT]`, `url: ["*"], access: [GET, POST]`,
 			`url: ["*"], access: ["*"]`, `url: ["*"], access: ["*"], ports: [9090]`, `url: ["/items/{*}", "/admin*"], access: ["*"]`))
 		f.set(t, path+"/access-points/deny", f.sometimes(3, "action: DENY, "+f.one(`url: [/admin], access: ["*"]`, `url: ["*"], access: [DELETE]`)))
 	}
-	version, onA := "split: [{weight: 100, version: {labels: {version: v1}}}]", "split: [{weight: 100, cluster: edge/a}]"
+	version := "split: [{weight: 100, version: {labels: {version: v1}}}]"
+	onA, onB, halves := "split: [{weight: 100, cluster: edge/a}]", "split: [{weight: 100, cluster: edge/b}]", "split: [{weight: 50, cluster: edge/a}, {weight: 50, cluster: edge/b}]"
+	if !isWide {
+		onA, onB, halves = version, version, version
+	}
 	match := f.one("path: {prefix: /items}", "path: {exact: /old}", "methods: [PUT]")
 	if len(clients) > 0 {
 		match += f.sometimes(2, ", clients: ["+f.one(clients...)+"]")
 	}
-	f.set(t, in+"/routing-rules/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {uri: /new}", version, onA, "split: [{weight: 100, cluster: edge/b}]")))
-	f.set(t, in+"/routing-rules/all", f.sometimes(4, f.one(version, onA, "split: [{weight: 50, cluster: edge/a}, {weight: 50, cluster: edge/b}]")))
+	f.set(t, in+"/routing-rules/some", f.sometimes(2, "match: [{"+match+"}], "+f.one("redirect: {uri: /new}", version, onA, onB)))
+	f.set(t, in+"/routing-rules/all", f.sometimes(4, f.one(version, onA, halves)))
 }

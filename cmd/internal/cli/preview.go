@@ -13,11 +13,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// trafficSigns mark the effects on calls.
-var trafficSigns = map[response.CallEffect]string{
-	response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~", response.StaysPossible: "=", response.NotEvaluated: "?",
-}
-
 // PrintPreview prints the server's answer to a dry run.
 func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 	PrintWarnings(stderr, p.Warnings)
@@ -45,9 +40,7 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 	if len(p.Traffic)+len(p.Drains)+len(p.Notes) > 0 {
 		fmt.Fprintln(out, "calls")
 	}
-	for _, c := range p.Traffic {
-		fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
-	}
+	printCallChanges(out, p.Traffic)
 	for _, note := range p.Notes {
 		fmt.Fprintf(out, "  ! %s\n", note)
 	}

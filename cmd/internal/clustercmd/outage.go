@@ -48,4 +48,5 @@ func writeOutage(w io.Writer, outage *response.Outage) {
 	for _, c := range outage.Calls {
 		fmt.Fprintln(w, c.Text)
 	}
+	cli.PrintGroupHint(w, outage.ClusterGroups)
 }

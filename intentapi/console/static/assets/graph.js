@@ -47,8 +47,9 @@ function place(nodes, arrows, layout) {
   return { boxes, width: 2 * margin + columns.length * (boxWidth + columnGap) - columnGap, height: 2 * margin + tallest };
 }
 
-function drawNode({ node, x, y, height }) {
-  const below = node.kind === 'app' ? (node.clusters?.length === 1 ? node.clusters[0] : `${node.clusters?.length ?? 0} clusters`)
+function drawNode({ node, x, y, height }, groups) {
+  const count = (groups.find(({ name }) => name === node.clusters?.[0]) ?? node).clusters?.length ?? 0;
+  const below = node.kind === 'app' ? (count === 1 ? node.clusters[0] : `${count} clusters`)
     : { anyApp: 'not declared as clients', plaintext: 'without an identity', outside: 'outside the mesh', host: 'outside the mesh' }[node.kind];
   return svg('g', { class: `node ${node.kind}`, transform: `translate(${x} ${y})`, 'data-id': node.id },
     svg('title', {}, [node.name, ...(node.clusters ?? [])].join('\n')),
@@ -84,14 +85,14 @@ function drawArrow(arrow, boxes) {
 }
 
 /** Returns a drawing of a graph, as GET /v2/traffic answers it. */
-export function drawGraph({ nodes, calls, columns }) {
+export function drawGraph({ nodes, calls, columns, clusterGroups = [] }) {
   const arrows = Object.entries(Object.groupBy(calls, ({ from, to }) => JSON.stringify([from, to])))
     .map(([ends, group]) => ({ from: JSON.parse(ends)[0], to: JSON.parse(ends)[1], calls: group }));
   const { boxes, width, height } = place(nodes, arrows, columns);
   const head = (id) => svg('marker', { id, viewBox: '0 0 8 8', refX: 6, refY: 4, markerWidth: 7, markerHeight: 7, orient: 'auto' }, svg('path', { d: 'M0 0L8 4L0 8z' }));
   const drawing = svg('svg', { class: 'graph', viewBox: `0 0 ${width} ${height}`, width, height, role: 'img', 'aria-label': 'Who calls whom. The list below says the same.' },
     svg('defs', {}, head('head'), head('head-impossible')),
-    ...arrows.map((arrow) => drawArrow(arrow, boxes)), ...[...boxes.values()].map(drawNode));
+    ...arrows.map((arrow) => drawArrow(arrow, boxes)), ...[...boxes.values()].map((box) => drawNode(box, clusterGroups)));
   drawing.style.minWidth = `${0.75 * width}px`; // smaller texts are hard to read, so it scrolls
   // Only the arrows of the node under the pointer stay clear.
   drawing.addEventListener('pointerover', (event) => {

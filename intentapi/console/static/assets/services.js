@@ -15,7 +15,15 @@ function callItem(call, names) {
   return call.ways.map((way) => h(`li.${lookOf(way)[0]}`, icon(lookOf(way)[1]), h('div',
     h('p', h('b', names.get(call.from)), lookOf(way)[2], h('b', `${call.host}:${call.port}`)),
     h('p.faint', [...way.summary, ...(way.problems ?? [])].join(', ')),
-    h('p.faint', `From ${way.clusters.length > 3 ? count(way.clusters.length, 'cluster') : way.clusters.join(', ')}${call.identity ? ` as ${call.identity}` : ''}. `, intentLink(call.intent)))));
+    h('p.faint', `From ${way.clusters.join(', ')}${call.identity ? ` as ${call.identity}` : ''}. `, intentLink(call.intent)))));
+}
+
+/** Lists the members of a group of clusters, once the reader opens it: there may be thousands. */
+function groupItem({ name, clusters }) {
+  const members = h('p.faint');
+  const item = h('details', h('summary', name), members);
+  item.addEventListener('toggle', () => { members.textContent = clusters.join(', '); }, { once: true });
+  return item;
 }
 
 export async function render({ main, query, signal }) {
@@ -23,10 +31,11 @@ export async function render({ main, query, signal }) {
   const edge = h('input', { type: 'search', id: 'edge', list: 'edges', value: query.get('cluster') ?? '', placeholder: 'all', autocomplete: 'off' });
   const drawing = h('div.drawing.scroll', { tabindex: 0, role: 'region', 'aria-label': 'Drawing, scrollable' });
   const list = h('ul.calls');
+  const members = h('div.members');
   const summary = h('p.summary', { role: 'status' });
   const edges = h('datalist', { id: 'edges' });
   fill(main, h('h1', 'Services'), summary,
-    h('div.tools.filters', h('label', { for: 'group' }, 'Group'), group, h('label', { for: 'edge' }, 'Edge'), edge, edges), drawing, h('div.below', panel('Calls', list)));
+    h('div.tools.filters', h('label', { for: 'group' }, 'Group'), group, h('label', { for: 'edge' }, 'Edge'), edge, edges), drawing, h('div.below', panel('Calls', list), members));
 
   let shown;
   const load = async () => {
@@ -42,11 +51,13 @@ export async function render({ main, query, signal }) {
       summary.textContent = graph.calls.length ? `${count(graph.nodes.length, 'app and outside service', 'apps and outside services')} with ${count(graph.calls.length, 'connection')}` : 'Nobody calls anybody: there are no clients yet.';
       fill(drawing, graph.nodes.length > 0 && !graph.columns ? h('p.notice', 'This is too much for a drawing: choose a group or an edge.') : graph.nodes.length > 0 && [drawGraph(graph), h('p.legend', h('span', '⬡ passes a gateway'), h('span', '┅ can\'t be called'))]);
       fill(list, graph.calls.map((call) => callItem(call, names)));
+      fill(members, graph.clusterGroups ? panel('Groups of clusters', ...graph.clusterGroups.map(groupItem)) : []);
     } catch (error) {
       if (signal.aborted) return;
       shown = null;
       fill(drawing, failure(error));
       fill(list);
+      fill(members);
     }
   };
   const choose = () => {

@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// trafficSigns mark the effects on calls.
+var trafficSigns = map[response.CallEffect]string{
+	response.BecomesPossible: "+", response.BecomesImpossible: "-", response.CallsDiffer: "~", response.StaysPossible: "=", response.NotEvaluated: "?",
+}
+
+// maxCallLines is the number of changes up to which each has a line. maxExamples is the number of calls that a
+// shared line names.
+const maxCallLines, maxExamples = 20, 3
+
+// printCallChanges prints the changes of calls. In a long list, the calls of declared clients share a line if
+// they change alike. Other callers keep their lines, because these are the ones that a reviewer must not miss.
+func printCallChanges(out io.Writer, changes []response.CallChange) {
+	effects, byEffect := make([]string, len(changes)), map[string][]*response.CallChange{}
+	for i := range changes {
+		if effects[i] = sharedEffect(&changes[i]); effects[i] != "" && len(changes) > maxCallLines {
+			byEffect[effects[i]] = append(byEffect[effects[i]], &changes[i])
+		}
+	}
+	for i, c := range changes {
+		switch alike := byEffect[effects[i]]; {
+		case len(alike) <= maxExamples:
+			fmt.Fprintf(out, "  %s %s\n", trafficSigns[c.Effect], c.Text)
+		case alike[0] == &changes[i]:
+			var examples []string
+			for _, e := range alike[:maxExamples] {
+				examples = append(examples, fmt.Sprintf("%s/%s to %s:%d", e.From.Group.Name(), e.From.Name, e.Host, e.Port))
+			}
+			fmt.Fprintf(out, "  %s %d calls %s\n      such as %s; -o yaml lists all\n", trafficSigns[c.Effect], len(alike), effects[i], strings.Join(examples, ", "))
+		}
+	}
+}
+
+// sharedEffect describes a change without its caller and service. It returns "" if the change needs a line of its own.
+func sharedEffect(c *response.CallChange) string {
+	if c.From.Kind != response.NodeApp || len(c.Clusters) == 0 || slices.Contains(c.Clusters, "") {
+		return ""
+	}
+	from, now, before := "from "+strings.Join(c.Clusters, ", "), strings.Join(c.Now, "; "), strings.Join(c.Before, "; ")
+	switch c.Effect {
+	case response.BecomesPossible:
+		return from + " become possible: " + now
+	case response.BecomesImpossible:
+		return from + " become impossible: " + before
+	case response.CallsDiffer:
+		if from += " change."; now != "" {
+			from += " Now: " + now + "."
+		}
+		if before != "" {
+			from += " Before: " + before + "."
+		}
+		return from
+	}
+	return ""
+}

@@ -1,0 +1,157 @@
+package traffic
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+)
+
+// clusterGroups gives names to the lists of clusters that are too long for an answer.
+type clusterGroups struct {
+	fleet     *fleet
+	groups    []response.ClusterGroup
+	known     int // the number of groups that the answer had before
+	byMembers map[string][]string
+	byKinds   map[string][]string
+}
+
+// newClusterGroups returns the groups of an answer that may have some already.
+func newClusterGroups(f *fleet, known []response.ClusterGroup) *clusterGroups {
+	return &clusterGroups{fleet: f, groups: slices.Clone(known), known: len(known), byMembers: map[string][]string{}, byKinds: map[string][]string{}}
+}
+
+// shorten returns a short list of sorted names as it is, and else the name of its group. That has the
+// labels from the last Set with all the clusters.
+func (g *clusterGroups) shorten(clusters []string) []string {
+	if len(clusters) <= response.MaxNamedClusters {
+		return clusters
+	}
+	key := strings.Join(clusters, " ")
+	if g.byMembers[key] == nil {
+		paths := make([]intent.Path, len(clusters))
+		for i, name := range clusters {
+			provider, cluster, _ := strings.Cut(name, "/")
+			paths[i] = intent.ClusterPath(provider, cluster)
+		}
+		slices.Sort(paths)
+		set := g.fleet.sets[len(g.fleet.sets)-1]
+		if set != g.fleet.sets[0] && slices.Contains(set.RecordsOf(paths), nil) {
+			set = g.fleet.sets[0]
+		}
+		g.byMembers[key] = set.NameClusters(&g.groups, paths)
+	}
+	return g.byMembers[key]
+}
+
+// ofKinds is like shorten for some clusters and all that they represent.
+func (g *clusterGroups) ofKinds(representatives []string) []string {
+	key := strings.Join(representatives, " ")
+	if g.byKinds[key] == nil {
+		clusters := []string{}
+		for _, name := range representatives {
+			if g.fleet.members[name] == nil {
+				clusters = append(clusters, name)
+			}
+			for _, member := range g.fleet.members[name] {
+				clusters = append(clusters, member.ClusterName())
+			}
+		}
+		slices.Sort(clusters)
+		g.byKinds[key] = g.shorten(clusters)
+	}
+	return g.byKinds[key]
+}
+
+// usedIn returns the new groups that an answer mentions, in the order of their names. Others were named for
+// sentences that turned out to be the same before and after a change.
+func (g *clusterGroups) usedIn(answer any) []response.ClusterGroup {
+	if len(g.groups) == g.known {
+		return nil
+	}
+	text := string(mustMarshal(answer))
+	used := slices.DeleteFunc(slices.Clone(g.groups[g.known:]), func(group response.ClusterGroup) bool { return !strings.Contains(text, group.Name) })
+	slices.SortFunc(used, func(a, b response.ClusterGroup) int { return cmp.Compare(a.Name, b.Name) })
+	return used
+}
+
+// mustMarshal encodes a value that has only texts, numbers and their collections.
+func mustMarshal(value any) []byte {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic("encode plain data: " + err.Error())
+	}
+	return text
+}
+
+// A viewpoint names clusters for the callers on one cluster, in terms that hold for all clusters of its kind.
+type viewpoint struct {
+	*clusterGroups
+	caller string // "" if they run on no cluster
+}
+
+// name returns the names of some servers, as in a [response.Share], and the same in words. earlier has
+// the servers that the callers prefer. A group includes these, because "the rest of the fleet" is the same
+// group for callers in all regions, and "the fleet without my region" is not.
+func (v viewpoint) name(servers []string, earlier ...[]string) (names []string, words string) {
+	own := slices.Index(servers, v.caller)
+	if len(servers) <= response.MaxNamedClusters || own >= 0 && len(servers) == response.MaxNamedClusters+1 {
+		if names = slices.Clone(servers); own >= 0 {
+			names[own] = response.OwnCluster
+		}
+		return names, listClusters(names)
+	}
+	all := sorted.Unique(slices.Concat(append(slices.Clip(earlier), servers)...))
+	if kind := v.fleet.members[v.caller]; len(kind) > 1 { // the group has the whole kind, or none of it
+		i, hasCaller := slices.BinarySearch(all, v.caller)
+		switch hasPeers := contains(all, kind[1].ClusterName()); {
+		case hasPeers && !hasCaller:
+			all = slices.Insert(all, i, v.caller)
+		case hasCaller && !hasPeers:
+			all = slices.Delete(all, i, i+1)
+		}
+	}
+	names, count := v.shorten(all), len(servers)
+	if own >= 0 && !contains(all, v.caller) {
+		words, count = "its own cluster and ", count-1
+	}
+	if len(all) > count {
+		words += "the rest of "
+	}
+	if words += names[0]; own >= 0 {
+		names = append([]string{response.OwnCluster}, names...)
+	}
+	return names, words
+}
+
+// words is like name, but returns only the words.
+func (v viewpoint) words(servers []string, earlier ...[]string) string {
+	_, words := v.name(servers, earlier...)
+	return words
+}
+
+// show returns a copy of a way with the names of the viewpoint.
+func (v viewpoint) show(w response.Way) *response.Way {
+	w.Summary = append(summarize(&w, v), unevaluatedWords(w.NotEvaluated)...)
+	w.Access, w.Routes = slices.Clone(w.Access), slices.Clone(w.Routes)
+	for i := range w.Access {
+		w.Access[i].Clusters, _ = v.name(w.Access[i].Clusters)
+	}
+	for i := range w.Routes {
+		w.Routes[i].Shares = slices.Clone(w.Routes[i].Shares)
+		for j, share := range w.Routes[i].Shares {
+			shown := [][]string{}
+			for k, together := range share.Clusters {
+				if names, _ := v.name(together, share.Clusters[:k]...); len(names) > 0 {
+					shown = append(shown, names)
+				}
+			}
+			w.Routes[i].Shares[j].Clusters = shown
+		}
+	}
+	return &w
+}

@@ -1,0 +1,192 @@
+package traffic
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// minKind is the smallest number of like clusters for which one stands. Each of them has more others of
+// its kind than an answer names, so their calls to each other read the same from all of them.
+const minKind = response.MaxNamedClusters + 2
+
+// A fleet has the clusters whose calls are surveyed. Of like clusters only the first is, which is their
+// representative.
+type fleet struct {
+	*likeness
+	minKind int // tests raise it, to survey each cluster alone
+
+	apart           map[intent.Path]bool // clusters that a route or the question names
+	representatives []intent.Path        // in path order
+	members         map[string][]intent.Path
+	representative  map[string]string // of each surveyed cluster; like members, it is keyed by name
+	standIns        map[int][]intent.Path
+}
+
+// newFleet returns a fleet without clusters. canSee is as in a [Query].
+func newFleet(canSee func(intent.Path, ...intent.Path) bool, sets ...*state.Set) *fleet {
+	if canSee == nil {
+		canSee = func(intent.Path, ...intent.Path) bool { return true }
+	}
+	return &fleet{
+		likeness: newLikeness(canSee, sets), minKind: minKind, apart: map[intent.Path]bool{},
+		members: map[string][]intent.Path{}, representative: map[string]string{}, standIns: map[int][]intent.Path{},
+	}
+}
+
+// choose sets the clusters, which are in path order, from which the calls of some units are surveyed.
+func (f *fleet) choose(units, clusters []intent.Path) {
+	for _, set := range f.sets {
+		for _, inbound := range inboundsOf(set, units) {
+			for _, cluster := range routedClusters(set, inbound) {
+				f.apart[cluster] = true
+			}
+		}
+	}
+	for _, kind := range f.divide(clusters) {
+		first := kind[0].ClusterName()
+		f.representatives, f.members[first] = append(f.representatives, kind[0]), kind
+		for _, cluster := range kind {
+			f.representative[cluster.ClusterName()] = first
+		}
+	}
+	slices.Sort(f.representatives)
+}
+
+// routedClusters lists the clusters that the routes of a service treat individually.
+func routedClusters(set *state.Set, inbound *intent.Object) (out []intent.Path) {
+	inbounds := set.InboundsOfService(inbound)
+	if spec := intent.ServiceSpec(inbounds); spec.HasLocality() && len(spec.TrafficPolicy.Locality.Weights) > 0 {
+		out = set.ServerClusters(inbound)
+	}
+	for _, rule := range plan.RoutingRules(set, inbounds) {
+		for _, split := range rule.Spec.Split {
+			if split.Cluster != "" {
+				out = append(out, intent.ParseClusterName(split.Cluster))
+			}
+		}
+	}
+	return out
+}
+
+// divide groups like clusters. Each group is in the order of the list.
+func (f *fleet) divide(clusters []intent.Path) (kinds [][]intent.Path) {
+	byKind := map[int][]intent.Path{}
+	for _, cluster := range clusters {
+		if len(clusters) < f.minKind || f.apart[cluster] {
+			kinds = append(kinds, []intent.Path{cluster})
+		} else {
+			id := f.kindOf(cluster)
+			byKind[id] = append(byKind[id], cluster)
+		}
+	}
+	for _, kind := range byKind {
+		if len(kind) < f.minKind {
+			kinds = slices.AppendSeq(kinds, slices.Chunk(kind, 1))
+		} else {
+			kinds = append(kinds, slices.Clip(kind))
+		}
+	}
+	return kinds
+}
+
+// among returns the representatives in a list that is in path order.
+func (f *fleet) among(clusters []intent.Path) []intent.Path {
+	short, long := f.representatives, clusters
+	if len(long) < len(short) {
+		short, long = long, short
+	}
+	return slices.DeleteFunc(slices.Clone(short), func(cluster intent.Path) bool { return !contains(long, cluster) })
+}
+
+// standIn returns the cluster whose policies are evaluated for calls from one cluster to another.
+func (f *fleet) standIn(caller, server intent.Path) intent.Path {
+	if server == caller || f.apart[server] {
+		return server
+	}
+	id := f.kindOf(server)
+	for _, cluster := range f.standIns[id] {
+		if cluster != caller {
+			return cluster
+		}
+	}
+	f.standIns[id] = append(f.standIns[id], server)
+	return server
+}
+
+// clusterLists collects lists of clusters that are in path order. Most are the same slice, which it takes once.
+type clusterLists struct {
+	lists [][]intent.Path
+	known map[listKey]bool
+}
+
+type listKey struct {
+	first  *intent.Path
+	length int
+}
+
+func (c *clusterLists) add(list []intent.Path) {
+	if len(list) == 0 || c.known[listKey{&list[0], len(list)}] {
+		return
+	}
+	if c.known == nil {
+		c.known = map[listKey]bool{}
+	}
+	c.known[listKey{&list[0], len(list)}], c.lists = true, append(c.lists, list)
+}
+
+// union returns the clusters of all lists, in path order.
+func (c *clusterLists) union() []intent.Path { return sorted.Unique(slices.Concat(c.lists...)) }
+
+// addUnits adds the clusters that make or answer the calls of some units.
+func (c *clusterLists) addUnits(set *state.Set, units []intent.Path) {
+	for _, path := range units {
+		switch unit := set.Get(path); {
+		case unit == nil:
+		case unit.Kind() == intent.KindOutbound:
+			c.add(set.OutboundClusters(unit))
+		case unit.Kind() == intent.KindInbound:
+			c.add(set.ServerClusters(unit))
+			for client := range set.List(intent.KindClient, path) {
+				c.add(set.ClientClusters(client))
+			}
+		}
+	}
+}
+
+// addCallers adds a cluster, and those whose calls may reach the instances of some inbounds on it.
+func (c *clusterLists) addCallers(set *state.Set, inbounds []*intent.Object, server intent.Path) {
+	c.add([]intent.Path{server})
+	for _, inbound := range inbounds {
+		if !contains(set.ServerClusters(inbound), server) {
+			continue
+		}
+		reach := set.Reach(inbound)
+		for client := range set.List(intent.KindClient, inbound.Path) {
+			c.add(reach.CallersOf(client, server))
+		}
+		if inbound.Spec.(*intent.InboundSpec).ExternalSupport { // their ingress gateways may fail over to it
+			c.add(reach.ServersFor(server))
+		}
+	}
+}
+
+// inboundsOf returns those of some units that are inbounds of a Set.
+func inboundsOf(set *state.Set, units []intent.Path) (out []*intent.Object) {
+	for _, path := range units {
+		if o := set.Get(path); o != nil && o.Kind() == intent.KindInbound {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// contains reports whether a sorted list has an element.
+func contains[T ~string](list []T, element T) bool {
+	_, ok := slices.BinarySearch(list, element)
+	return ok
+}

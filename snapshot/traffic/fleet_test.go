@@ -1,0 +1,271 @@
+package traffic
+
+import (
+	"fmt"
+	"math"
+	"net/netip"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/seeds"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// TestLikeClusters checks that one cluster can stand for its kind: each answer, with its groups expanded, equals the
+// answer for which every cluster is surveyed alone.
+func TestLikeClusters(t *testing.T) {
+	n := 30
+	if testing.Short() {
+		n = 5
+	}
+	for _, seed := range seeds.New(n) {
+		t.Run(fmt.Sprint("RAPID_SEED=", seed), func(t *testing.T) { checkLikeClusters(t, fleettest.SeededDice(seed)) })
+	}
+}
+
+func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
+	store, writes := randomSites(t, roll)
+	set := store.Set()
+	check := func(subject string, answer func(f *fleet) any, sets ...*state.Set) {
+		alone := newFleet(nil, sets...)
+		alone.minKind = math.MaxInt
+		if diff := cmp.Diff(answer(alone), answer(newFleet(nil, sets...)), cmpopts.EquateEmpty()); diff != "" {
+			t.Fatalf("%s (-alone +grouped):\n%s", subject, diff)
+		}
+	}
+	check("the graph", func(f *fleet) any { return expandGraph(must(newGraph(f, Query{}))) }, set)
+
+	clusters := slices.Collect(set.List(intent.KindCluster, ""))
+	one := clusters[roll("cluster", len(clusters))]
+	want := expandGraph(must(NewGraph(set, Query{})))
+	for call, way := range want {
+		if call.Cluster != one.Path.ClusterName() && !slices.Contains(firstChoice(&way), one.Path.ClusterName()) {
+			delete(want, call)
+		}
+	}
+	if diff := cmp.Diff(want, expandGraph(must(NewGraph(set, Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
+		t.Fatalf("the graph of %s (-part of the whole +filtered):\n%s", one.Path, diff)
+	}
+	check("the outage", func(f *fleet) any { return expandOutage(must(newOutage(f, one.Path))) }, set)
+
+	var units []intent.Path
+	for o := range set.List(intent.KindInbound, "") {
+		units = append(units, o.Path)
+	}
+	for _, path := range []intent.Path{one.Path, writes[roll("write", len(writes))].Path} {
+		if store.Apply(fleettest.RemoveOp(path)) != nil {
+			continue
+		}
+		without, paths := store.Set(), []intent.Path{}
+		for _, op := range writes {
+			paths = append(paths, op.Path)
+		}
+		for _, sets := range [][]*state.Set{{set, without}, {without, set}} {
+			changes := sets[0].ChangesTo(sets[1], paths)
+			check("the effects of "+string(path), func(f *fleet) any {
+				c := newComparison(f, changes, nil)
+				if f.minKind == math.MaxInt { // it must not rely on the choice of clusters either
+					var all clusterLists
+					all.addUnits(sets[0], c.units)
+					all.addUnits(sets[1], c.units)
+					f.representatives = nil
+					f.choose(c.units, all.union())
+				}
+				var p response.Preview
+				return expandEffects(must(&p, c.addTo(&p)))
+			}, sets...)
+			check("the dependencies of "+string(path), func(f *fleet) any { return expandDependencies(must(findDependencies(f, units))) }, sets...)
+		}
+		set = without
+	}
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// randomSites returns a random fleet in which clusters have copies, and the writes that made it. The copies get
+// the intents of their original. They differ from it in their addresses, and maybe in their place and trust domain.
+func randomSites(t *testing.T, roll fleettest.Dice) (store *fleettest.MemoryStore, writes []intent.Op) {
+	size := fleettest.FleetSize{Clusters: 3, Groups: 2, PerGroup: 2, Namespaces: 2}
+	store = fleettest.NewMemoryStore()
+	write := func(op intent.Op) {
+		if store.Apply(op) == nil { // a copy may cause a conflict
+			writes = append(writes, op)
+		}
+	}
+	counts := map[string]int{"c0": minKind + 1, "c1": []int{0, minKind - 1, 2 * minKind}[roll("copies", 3)]}
+	withCopies := func(refs []intent.ClusterRef) []intent.ClusterRef {
+		for _, ref := range refs {
+			for i := range counts[ref.Cluster] {
+				refs = append(refs, intent.ClusterRef{ClusterProvider: ref.ClusterProvider, Cluster: fmt.Sprint(ref.Cluster, "-", i)})
+			}
+		}
+		return refs
+	}
+	for _, op := range fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Writes {
+		object := *op.Object
+		object.Spec, op.Object = fleettest.CopySpec(op.Path, object.Spec), &object
+		switch spec := object.Spec.(type) {
+		case *intent.ClusterSpec:
+			for _, copied := range copiesOf(t, roll, &object, counts[op.Path.Name()]) {
+				write(copied)
+			}
+		case *intent.GroupSpec:
+			for i := range spec.Placements {
+				spec.Placements[i].Clusters = withCopies(spec.Placements[i].Clusters)
+			}
+		case *intent.IstioResourceSpec:
+			spec.Clusters.Clusters = withCopies(spec.Clusters.Clusters)
+		case *intent.InboundSpec:
+			write(op) // it stays if the fields below are refused
+			other, inbound := fleettest.CopySpec(op.Path, spec), object
+			other.Scope = []intent.Scope{"", "", "cluster", "zone", "region", "label:half", "fleet", "fleet"}[roll("scope", 8)]
+			other.PerClusterNames = other.PerClusterNames || roll("names", 4) == 0
+			if inbound.Spec = other; inbound.Validate() == nil {
+				op.Object = &inbound
+			}
+		}
+		write(op)
+	}
+	if value := []string{"", "c0-1.example/ns/*", "*-2.example/ns/ns0/sa/web", "c1-*"}[roll("denied principals", 4)]; value != "" {
+		op := putRaw(t, resource.AuthorizationPolicy, "istio-system/stop", `spec: {action: DENY, rules: [{from: [{source: {principals: ["`+value+`"]}}]}]}`)
+		choice := &op.Object.Spec.(*intent.IstioResourceSpec).Clusters
+		choice.Clusters = withCopies(choice.Clusters)
+		write(op)
+	}
+	return store, writes
+}
+
+// copiesOf returns the operations that store copies of a cluster.
+func copiesOf(t *testing.T, roll fleettest.Dice, original *intent.Object, n int) (ops []intent.Op) {
+	zones, domains, isDivided := roll("zones", 3), roll("trust domains", 3), roll("divided", 2) == 0
+	for i := range n {
+		name, spec := fmt.Sprint(original.Path.Name(), "-", i), fleettest.CopySpec(original.Path, original.Spec.(*intent.ClusterSpec))
+		half := fmt.Sprint(i / minKind)
+		spec.Network, spec.Authorities = name, nil
+		spec.Zone = []string{spec.Zone, name, "half" + half}[zones]
+		spec.TrustDomain = []string{spec.TrustDomain, name + ".example", "half" + half + ".example"}[domains]
+		if isDivided && half == "1" {
+			spec.Region = "far"
+		}
+		for _, g := range spec.Gateways {
+			for j, address := range g.Addresses {
+				if ip, err := netip.ParseAddr(address); err == nil {
+					bytes := ip.AsSlice()
+					bytes[len(bytes)-2] += byte(i + 1)
+					ip, _ = netip.AddrFromSlice(bytes)
+					g.Addresses[j] = ip.String()
+				}
+			}
+		}
+		ops = append(ops, fleettest.PutOp(t, intent.ClusterPath("edge", name), spec, "half", half))
+	}
+	return ops
+}
+
+// A clusterCall is a call from one cluster.
+type clusterCall struct {
+	Cluster, From, Identity, Host string
+	Port                          int
+	Intent                        intent.Path
+}
+
+// expandServers returns the servers that names stand for, for the callers on a cluster.
+func expandServers(names []string, caller string, groups []response.ClusterGroup) (out []string) {
+	for _, name := range names {
+		if name == response.OwnCluster {
+			out = append(out, caller)
+		} else {
+			out = append(out, slices.DeleteFunc(response.ExpandClusters([]string{name}, groups), func(server string) bool { return server == caller })...)
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+// expandGraph returns the way from each cluster, with the plain names of clusters and without its words.
+func expandGraph(g *response.Traffic) map[clusterCall]response.Way {
+	out := map[clusterCall]response.Way{}
+	for _, call := range g.Calls {
+		for _, way := range call.Ways {
+			callers := response.ExpandClusters(way.Clusters, g.ClusterGroups)
+			if len(callers) == 0 {
+				callers = []string{""}
+			}
+			for _, caller := range callers {
+				out[clusterCall{caller, call.From, call.Identity, call.Host, call.Port, call.Intent}] = expandWay(way, caller, g.ClusterGroups)
+			}
+		}
+	}
+	return out
+}
+
+func expandWay(w response.Way, caller string, groups []response.ClusterGroup) response.Way {
+	w.Clusters, w.Summary, w.Access, w.Routes = nil, nil, slices.Clone(w.Access), slices.Clone(w.Routes)
+	for i := range w.Access {
+		w.Access[i].Clusters = expandServers(w.Access[i].Clusters, caller, groups)
+	}
+	slices.SortFunc(w.Access, func(a, b response.Access) int { return slices.Compare(a.Clusters, b.Clusters) })
+	w.NotEvaluated = slices.SortedFunc(slices.Values(w.NotEvaluated), func(a, b response.Unevaluated) int { return slices.Compare([]byte(a.Text), []byte(b.Text)) })
+	for i := range w.Routes {
+		w.Routes[i].Shares = slices.Clone(w.Routes[i].Shares)
+		for j, share := range w.Routes[i].Shares {
+			var order [][]string
+			for _, together := range share.Clusters {
+				earlier := slices.Concat(order...)
+				order = append(order, slices.DeleteFunc(expandServers(together, caller, groups), func(server string) bool { return slices.Contains(earlier, server) }))
+			}
+			w.Routes[i].Shares[j].Clusters = order
+		}
+	}
+	return w
+}
+
+func expandOutage(o *response.Outage) (out []string) {
+	for _, loss := range o.Calls {
+		for _, caller := range response.ExpandClusters(loss.Clusters, o.ClusterGroups) {
+			out = append(out, fmt.Sprintln(caller, loss.From.ID, loss.Host, loss.Port, loss.Effect, expandServers(loss.To, caller, o.ClusterGroups)))
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+func expandEffects(p *response.Preview) (out []string) {
+	for _, c := range p.Traffic {
+		for _, caller := range response.ExpandClusters(c.Clusters, p.ClusterGroups) {
+			out = append(out, fmt.Sprintln(caller, c.From.ID, c.Identity, c.Host, c.Port, c.Effect, c.Aspects))
+		}
+	}
+	for _, d := range p.Drains {
+		out = append(out, d.Text)
+	}
+	out = append(out, p.Notes...)
+	slices.Sort(out)
+	return out
+}
+
+func expandDependencies(all []Dependency) (out []string) {
+	for _, d := range all {
+		for _, client := range d.Clients {
+			for _, server := range d.Servers {
+				if client != server {
+					out = append(out, fmt.Sprintln(client.Name(), server.Name(), d.Host, d.IsAdded, d.IsFailover))
+				}
+			}
+		}
+	}
+	slices.Sort(out)
+	return out
+}
