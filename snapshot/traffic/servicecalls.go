@@ -333,6 +333,9 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 					}
 					if !isJudged[server] {
 						v := c.verdictAt(r, server, port, id.over(share.TLSMode), client)
+						if share.TLSMode == intent.TLSSimple && port.Protocol.IsHTTP() && c.hasSidecarOn(r, server) {
+							v = verdict{problem: "the service's sidecar refuses TLS for the app on an HTTP port", notEvaluated: v.notEvaluated}
+						}
 						answers[server].add(&way, v)
 						isJudged[server], to.Refused = true, to.Refused && !allowsAny(&v.Access)
 					}
@@ -359,6 +362,11 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 		way.Gateways = []string{string(intent.Ingress)}
 	}
 	return way
+}
+
+// hasSidecarOn reports whether the pods of the service on a cluster may have sidecars.
+func (c *serviceCalls) hasSidecarOn(r *plan.CallerRoutes, server intent.Path) bool {
+	return r.Service.HasSidecar() && plan.ServedPlane(c.set, c.inbound, c.set.Get(server)).HasSidecars()
 }
 
 // judgeOf returns the cluster whose policies are evaluated for calls from one cluster to a server.
