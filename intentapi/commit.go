@@ -55,6 +55,9 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err := r.addLease(&command); err != nil {
 		return commitResult{}, err
 	}
+	if command, err = r.leaveDeletionsToRollouts(command); err != nil {
+		return commitResult{}, err
+	}
 	next, result, err := r.applyLocally(command)
 	done := commitResult{Result: result}
 	if err != nil {
@@ -72,15 +75,24 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return done, err
 	}
 	if dryRun {
-		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err == nil && command.Rollout != nil {
-			done.preview.Steps = command.Rollout.Steps
+		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err != nil {
+			return done, err
 		}
+		if command.Rollout != nil {
+			done.preview.Steps, _ = groupSteps(r.Set, command.Rollout.Steps, nil, &done.preview.ClusterGroups)
+		}
+		r.compareWithRollouts(done.preview, next, command.Ops)
+		r.noteRunningRollouts(r.Set, command.Ops, &done)
+		return done, nil
+	}
+	if done.Result, err = r.Propose(command); err != nil {
 		return done, err
 	}
-	if done.Result, err = r.Propose(command); err == nil && (command.Rollout != nil || done.Repeated) {
+	if command.Rollout != nil || done.Repeated {
 		done.rollout = r.startedRollout(done.Result)
 	}
-	return done, err
+	r.noteRunningRollouts(r.Store.Set(), command.Ops, &done)
+	return done, nil
 }
 
 // applyLocally applies a command to this node's Set, without committing it. Before
@@ -131,7 +143,8 @@ func (r *request) commitOperations(ops []intent.Op) (commitResult, error) {
 type commitResult struct {
 	state.Result
 	warnings []string          // for the author of the command
-	rollout  *response.Rollout // that the command has started
+	rollout  *response.Rollout // that the command has started, or has only repeated
+	running  []string          // rollouts that were delivering some of its operations already
 	preview  *response.Preview // of a dry run
 }
 
@@ -143,10 +156,11 @@ func (c *commitResult) pendingResponse() *rest.Response {
 	switch {
 	case c.preview != nil:
 		c.preview.Warnings = append(c.preview.Warnings, c.warnings...)
+		c.preview.Running = c.running
 		return &rest.Response{Status: http.StatusOK, Body: c.preview}
 	case c.rollout != nil:
-		c.rollout.Warnings = c.warnings
-		return &rest.Response{Status: http.StatusAccepted, Body: c.rollout, Location: string(intent.RolloutPath(c.Revision)), Revision: c.Revision}
+		c.rollout.Warnings, c.rollout.Running = c.warnings, c.running
+		return &rest.Response{Status: http.StatusAccepted, Body: c.rollout, Location: "/v2/rollouts/" + c.rollout.Name, Revision: c.Revision}
 	}
 	return nil
 }

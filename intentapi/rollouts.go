@@ -3,8 +3,10 @@ package intentapi
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -18,8 +20,65 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// describeRollout returns a rollout as clients see it, without the states of its clusters.
-func describeRollout(o *intent.Object) *response.Rollout {
+// describeRollout returns a rollout as clients see it. states are those of its clusters, or nil.
+func describeRollout(set *state.Set, o *intent.Object, states map[string]response.RolloutCluster) *response.Rollout {
+	out := outlineRollout(o)
+	out.Steps, out.Clusters = groupSteps(set, out.Steps, states, &out.ClusterGroups)
+	return out
+}
+
+// groupSteps returns steps that name the clusters with equal states once, and the states by these
+// names. It adds the members to groups.
+func groupSteps(set *state.Set, steps []waves.Step, states map[string]response.RolloutCluster, groups *[]response.ClusterGroup) ([]waves.Step, map[string]response.RolloutCluster) {
+	steps, named := slices.Clone(steps), map[string]response.RolloutCluster{}
+	for i := range steps {
+		step := &steps[i]
+		var order []response.RolloutCluster
+		byState := map[response.RolloutCluster][]string{}
+		for _, name := range step.Clusters {
+			c := states[name]
+			if byState[c] == nil {
+				order = append(order, c)
+			}
+			byState[c] = append(byState[c], name)
+		}
+		step.Clusters, step.Required = nil, maps.Clone(step.Required)
+		for _, c := range order {
+			for _, name := range set.NameClusters(groups, rollout.ClusterPaths(byState[c])) {
+				if step.Clusters = append(step.Clusters, name); c.State != "" {
+					named[name] = c
+				}
+			}
+		}
+		slices.Sort(step.Clusters)
+		for _, phase := range slices.Sorted(maps.Keys(step.Required)) {
+			step.Required[phase] = set.NameClusters(groups, rollout.ClusterPaths(step.Required[phase]))
+		}
+	}
+	return steps, named
+}
+
+// countSteps returns steps that only count their clusters, unless these are few.
+func countSteps(steps []waves.Step) []waves.Step {
+	count := func(names []string) []string {
+		if len(names) > response.MaxNamedClusters {
+			return []string{strconv.Itoa(len(names)) + " clusters"}
+		}
+		return names
+	}
+	steps = slices.Clone(steps)
+	for i := range steps {
+		step := &steps[i]
+		step.Clusters, step.Required = count(step.Clusters), maps.Clone(step.Required)
+		for phase, names := range step.Required {
+			step.Required[phase] = count(names)
+		}
+	}
+	return steps
+}
+
+// outlineRollout returns the response about a rollout with its steps as they are stored.
+func outlineRollout(o *intent.Object) *response.Rollout {
 	spec := o.Spec.(*intent.RolloutSpec)
 	out := &response.Rollout{Name: o.Path.Name(), By: spec.By, CreatedAt: o.Metadata.CreatedAt, Strategy: spec.Strategy, Progress: spec.Progress}
 	for _, op := range spec.Ops {
@@ -67,16 +126,25 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 	if err != nil || done.Repeated {
 		return err
 	}
+	overlaps := r.Set.Overlaps(command.Ops)
+	done.warnings = append(done.warnings, describeOverlaps(overlaps, command.Ops, done.Changes)...)
 	if strategy == nil {
-		done.warnings = append(done.warnings, describeSuperseded(done.Changes)...)
 		return nil
+	}
+	for _, o := range overlaps {
+		if err := o.Conflict(); err != nil {
+			return err
+		}
 	}
 	steps, warnings, err := rollout.Plan(r.Set, next, done.Changes, strategy)
 	if err != nil {
 		return err
 	}
 	if len(steps) == 0 {
-		if len(describeSuperseded(done.Changes)) > 0 {
+		if len(overlaps) > 0 {
+			return nil
+		}
+		if slices.ContainsFunc(done.Changes, isSuperseded) {
 			return intent.Errorf(intent.Conflict, "another rollout changes the same objects: wait for it to end, or abort it")
 		}
 		done.warnings = append(done.warnings, "no cluster's objects change, so the write needs no rollout")
@@ -88,21 +156,12 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 	return err
 }
 
-// describeSuperseded returns a warning for each rollout that a plain write ends.
-func describeSuperseded(changes []state.Change) (out []string) {
-	for _, c := range changes {
-		if c.Path.Kind() == intent.KindRollout && c.New.Spec.(*intent.RolloutSpec).Progress.Phase == waves.Superseded {
-			out = append(out, "the write contradicts rollout "+c.Path.Name()+" and ends it: all clusters lose its change at once")
-		}
-	}
-	return out
-}
-
 // startedRollout returns the rollout that a command has started, or nil.
 func (r *request) startedRollout(done state.Result) *response.Rollout {
 	hasChanges := slices.ContainsFunc(done.Effects, func(e intent.Effect) bool { return e != intent.Unchanged })
-	if o := r.Store.Set().Get(intent.RolloutPath(done.Revision)); o != nil && hasChanges { // else the revision is that of another command
-		return describeRollout(o)
+	set := r.Store.Set()
+	if o := set.Get(intent.RolloutPath(done.Revision)); o != nil && hasChanges { // else the revision is that of another command
+		return describeRollout(set, o, nil)
 	}
 	return nil
 }
@@ -138,7 +197,9 @@ func listRollouts(r *request) (*rest.Response, error) {
 	out := []*response.Rollout{}
 	for _, o := range slices.Backward(r.Set.Rollouts()) {
 		if r.canReadRollout(o) {
-			out = append(out, describeRollout(o))
+			listed := outlineRollout(o)
+			listed.Steps = countSteps(listed.Steps)
+			out = append(out, listed)
 		}
 	}
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
@@ -165,12 +226,15 @@ func getRollout(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, spec := describeRollout(o), o.Spec.(*intent.RolloutSpec)
-	if !out.Phase.IsFinal() {
+	var states map[string]response.RolloutCluster
+	message := ""
+	if spec := o.Spec.(*intent.RolloutSpec); !spec.Progress.Phase.IsFinal() {
 		r.Delivery.WaitForBuild(r.Context, o.Revision()) // if it takes too long, the clusters are Pending
-		out.Clusters = r.Delivery.Rollout(r.Context, r.Set, o)
-		out.Message = rollout.Explain(spec, out.Clusters, r.Now())
+		states = r.Delivery.Rollout(r.Context, r.Set, o)
+		message = rollout.Explain(r.Set, spec, states, r.Now())
 	}
+	out := describeRollout(r.Set, o, states)
+	out.Message = message
 	return &rest.Response{Status: http.StatusOK, Body: out, ETag: o.Metadata.ResourceVersion}, nil
 }
 

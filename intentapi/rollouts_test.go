@@ -9,6 +9,8 @@ import (
 const (
 	canaryPath = inboundPath + "/routing-rules/canary"
 	canary     = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v2"}}}]}}`
+
+	otherCanary = `{"metadata":{"name":"canary"},"spec":{"split":[{"weight":100,"version":{"labels":{"version":"v3"}}}]}}`
 )
 
 func withStrategy(strategy string) string { return "?rollout=" + url.QueryEscape(strategy) }
@@ -71,7 +73,9 @@ func TestRolloutConflicts(t *testing.T) {
 	rollout := s.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
 	name := path.Base(rollout)
 	diff(t, "a second rollout", "rollout "+name+" affects the same services: wait for it to end, or abort it", s.must(409, "DELETE", clientPath+serverFirst+"&cascade=true", "").member(t, "detail"))
-	diff(t, "a plain write", []any{"the write contradicts rollout " + name + " and ends it: all clusters lose its change at once"}, s.must(201, "PUT", canaryPath, canary).member(t, "warnings"))
+	s.must(409, "PUT", canaryPath+serverFirst, otherCanary)
+	diff(t, "a plain write", []any{"the write takes the routing rule " + canaryPath + " out of rollout " + name + ", and all clusters get the write at once; the rollout ends, and no cluster keeps anything else of it"},
+		s.must(201, "PUT", canaryPath, otherCanary).member(t, "warnings"))
 	diff(t, "reason", "the write of revision "+s.currentRevision()+" contradicts it: both write the routing rule "+canaryPath, s.must(200, "GET", rollout, "").member(t, "reason"))
 }
 

@@ -59,9 +59,13 @@ func getIntentStatus(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: status}, nil
 }
 
-// deliveryCheckInterval is the time between two checks of a waiting request. Each asks
+// deliveryCheckInterval is the least time between two checks of a waiting request. Each asks
 // the other nodes.
 const deliveryCheckInterval = 500 * time.Millisecond
+
+// deliveryPause bounds the work for large fleets: a check is followed by a pause of so many times
+// its own duration, up to maxDeliveryPause.
+const deliveryPause, maxDeliveryPause = 10, 3 * time.Second
 
 // waitForDelivery returns the status of an intent when it is final, or after HoldTimeout.
 func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
@@ -73,7 +77,7 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 	defer r.LimitToCredential()()
 	limit := time.NewTimer(r.HoldTimeout)
 	defer limit.Stop()
-	check := time.NewTicker(deliveryCheckInterval)
+	check := time.NewTimer(deliveryCheckInterval)
 	defer check.Stop()
 	for isLast := false; ; {
 		select {
@@ -87,9 +91,11 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 		if err := r.Authorize(r.Set); err != nil { // the caller may have lost its role while it waited
 			return nil, err
 		}
+		start := time.Now()
 		if status, err := r.intentStatus(p, since); err != nil || isLast || status.IsFinal() {
 			return status, err
 		}
+		check.Reset(min(max(deliveryCheckInterval, deliveryPause*time.Since(start)), maxDeliveryPause))
 	}
 }
 
@@ -104,7 +110,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	for _, o := range r.rolloutsWithin(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
-	out.Clusters, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, since, r.CanRead)
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, since, r.CanRead)
 	out.DNSNames = r.dnsNames(r.inboundsAt(p))
 	if object.Kind() == intent.KindInbound {
 		for _, other := range r.Set.InboundsOfService(object) {

@@ -42,7 +42,7 @@ func postTransaction(r *request) (*rest.Response, error) {
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), locateOperation(err, ops)
 	}
-	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Warnings: done.warnings}
+	out := response.Transaction{Revision: done.Revision, Results: []response.OperationResult{}, Running: done.running, Warnings: done.warnings}
 	for i, op := range ops {
 		out.Results = append(out.Results, response.OperationResult{Path: op.Path, Effect: done.Effects[i], Object: objectBody(done.Objects[i])})
 	}
@@ -99,6 +99,7 @@ func (a *API) decodeOperation(item map[string]any) (intent.Op, *update, error) {
 	op := intent.Op{Method: intent.Method(item["method"].(string))}
 	ifNoneMatch, _ := item["ifNoneMatch"].(string)
 	op.Cascade, _ = item["cascade"].(bool)
+	op.Prune, _ = item["prune"].(bool)
 	var err error
 	if ifMatch, ok := item["ifMatch"].(string); ok {
 		if op.IfMatch, err = parseIfMatch(ifMatch); err != nil {
@@ -206,9 +207,9 @@ func (v *transactionView) LabeledClusters(provider, label string) []intent.Path 
 
 // resolveUpdates returns the operations of a transaction with whole objects in the place of
 // its updates. Each update sees the writes of the operations before it.
-func (r *request) resolveUpdates(ops []intent.Op, updates map[int]*update) (resolved []intent.Op, warnings []string, err error) {
+func resolveUpdates(set *state.Set, ops []intent.Op, updates map[int]*update) (resolved []intent.Op, warnings []string, err error) {
 	resolved = slices.Clone(ops)
-	view := &transactionView{set: r.Set, written: map[intent.Path]*intent.Object{}}
+	view := &transactionView{set: set, written: map[intent.Path]*intent.Object{}}
 	for i := range resolved {
 		op := &resolved[i]
 		if u := updates[i]; u != nil {
@@ -242,9 +243,13 @@ func (r *request) commitUpdates(body any, ops []intent.Op, updates map[int]*upda
 	err = conflict.Retry(r.Store, func(set *state.Set) (err error) {
 		r.Set = set
 		var warnings []string
-		if command.Ops, warnings, err = r.resolveUpdates(ops, updates); err != nil {
+		if command.Ops, warnings, err = resolveUpdates(set, ops, updates); err != nil {
 			return err
 		}
+		r.preferRolloutContent(command.Ops, func(staged *state.Set) ([]intent.Op, error) {
+			trial, _, err := resolveUpdates(staged, ops, updates)
+			return trial, err
+		})
 		resolved = command.Ops
 		done, err = r.commit(command)
 		done.warnings = append(done.warnings, warnings...)

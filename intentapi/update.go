@@ -33,13 +33,19 @@ func (r *request) updateObject(p intent.Path, content []any, update func(old *in
 	err = conflict.Retry(r.Store, func(set *state.Set) error {
 		r.Set = set
 		old := set.Get(p)
-		o, err := update(old)
-		if err != nil {
-			return err
-		}
-		op := intent.Op{Method: intent.Put, Path: p, Object: o}
+		command.Ops = []intent.Op{{Method: intent.Put, Path: p}}
+		op := &command.Ops[0]
 		op.IfMatch, op.IfNoneMatch = requireVersion(old, ifMatch, ifNoneMatch)
-		command.Ops = []intent.Op{op}
+		r.preferRolloutContent(command.Ops, func(staged *state.Set) ([]intent.Op, error) {
+			o, err := update(staged.Get(p))
+			return []intent.Op{{Method: intent.Put, Path: p, Object: o}}, err
+		})
+		var err error
+		if op.Object == nil {
+			if op.Object, err = update(old); err != nil {
+				return err
+			}
+		}
 		done, err = r.commit(command)
 		return locateViolations(err, p)
 	})

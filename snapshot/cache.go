@@ -132,15 +132,17 @@ func (c *Cache) Summary(cluster intent.Path) *Summary {
 // Build builds a cluster's snapshot from a Set, for the caller only: the cache does
 // not keep it. It returns nil if the Set has no such cluster.
 func (c *Cache) Build(set *state.Set, cluster intent.Path) *Snapshot {
-	return c.buildUnits(set, cluster, plan.ClusterUnits)
+	return c.Builder(set, "")(cluster)
 }
 
-// BuildFor is like Build, but builds only the part of the snapshot that concerns one
-// intent.
-func (c *Cache) BuildFor(set *state.Set, cluster, of intent.Path) *Snapshot {
-	return c.buildUnits(set, cluster, func(set *state.Set, cluster intent.Path) []intent.Path {
-		return plan.UnitsOfIntent(set, cluster, of)
-	})
+// Builder returns a function like Build, whose calls share the work for equal clusters. It builds
+// only the part of a snapshot that concerns one intent, or for "" all of it.
+func (c *Cache) Builder(set *state.Set, of intent.Path) func(cluster intent.Path) *Snapshot {
+	b, units := newBuilder(set, c.pool, c.config.Logger), plan.ClusterUnits
+	if of != "" {
+		units = func(set *state.Set, cluster intent.Path) []intent.Path { return plan.UnitsOfIntent(set, cluster, of) }
+	}
+	return func(cluster intent.Path) *Snapshot { return b.build(cluster, units, false, 1) }
 }
 
 // Rebuild returns the snapshot of the same cluster from another Set, given the changes that
@@ -164,10 +166,6 @@ func (c *Cache) Rebuild(snap *Snapshot, old, next *state.Set, changes []state.Ch
 		d.add(unit, was, is)
 	}
 	return newSnapshot(record, next.Revision(), c.pool.nextView(snap.view, d))
-}
-
-func (c *Cache) buildUnits(set *state.Set, cluster intent.Path, units unitLister) *Snapshot {
-	return newBuilder(set, c.pool, c.config.Logger).build(cluster, units, false, 1)
 }
 
 // Revision returns the revision of the store that all snapshots are built from.

@@ -353,7 +353,7 @@ func TestSharedObjectsBelongToEachIntent(t *testing.T) {
 		for _, o := range cache.Snapshot(cluster).ObjectsOf(tg + "/outbound-intents/" + p) {
 			kinds = append(kinds, o.Type.Kind)
 		}
-		part := cache.BuildFor(m.Set(), cluster, tg+"/outbound-intents/"+p)
+		part := cache.Builder(m.Set(), tg+"/outbound-intents/"+p)(cluster)
 		if diff := cmp.Diff(cache.Snapshot(cluster).ObjectsOf(tg+"/outbound-intents/"+p), part.ObjectsOf(tg+"/outbound-intents/"+p), compareByHash); diff != "" {
 			t.Errorf("objects of %s in the whole snapshot and in its own part (-whole +part):\n%s", p, diff)
 		}

@@ -41,6 +41,21 @@ func (s *Snapshot) Summary() *Summary {
 	return &Summary{Cluster: s.Cluster, Revision: s.Revision, Delivery: s.Delivery, viewSummary: s.summary}
 }
 
+// A ViewID is equal for snapshots with the same objects and problems.
+type ViewID struct{ hash setHash }
+
+// View returns the identity of the snapshot's content.
+func (s *Summary) View() ViewID { return ViewID{s.hash} }
+
+// Len counts the objects.
+func (s *Summary) Len() int {
+	n := 0
+	for _, t := range s.types {
+		n += t.objects
+	}
+	return n
+}
+
 // XDSVersion returns the version and the number of objects of one type that the cluster's
 // istiod should have: see [Snapshot.XDSResources].
 func (s *Summary) XDSVersion(id resource.TypeID) (version string, objects int) {
@@ -96,15 +111,6 @@ func (s *viewSummary) ofType(id resource.TypeID) typeSummary {
 		return s.types[i]
 	}
 	return typeSummary{id: id}
-}
-
-// objectCount counts the objects.
-func (s *Summary) objectCount() int {
-	n := 0
-	for _, t := range s.types {
-		n += t.objects
-	}
-	return n
 }
 
 // hasSameContent reports whether two summaries are of snapshots with the same content.

@@ -221,7 +221,7 @@ func (u *stateUpdate) withoutKnownViews(clusters []intent.Path) (first, alike []
 // setSummary stores the summary of a cluster; nil marks the cluster as not built.
 func (u *stateUpdate) setSummary(cluster intent.Path, next *Summary) {
 	if was := u.summaries[cluster]; was != nil {
-		u.objects -= was.objectCount()
+		u.objects -= was.Len()
 		u.problems -= was.Problems
 	}
 	u.changed[cluster] = struct{}{}
@@ -230,7 +230,7 @@ func (u *stateUpdate) setSummary(cluster intent.Path, next *Summary) {
 		u.unbuilt[cluster] = struct{}{}
 		return
 	}
-	u.objects += next.objectCount()
+	u.objects += next.Len()
 	u.problems += next.Problems
 	u.summaries[cluster] = next
 }

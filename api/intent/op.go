@@ -27,6 +27,7 @@ type Op struct {
 	IfMatch     []string `json:"ifMatch,omitempty"`     // any of these resourceVersions, or "*"
 	IfNoneMatch bool     `json:"ifNoneMatch,omitempty"` // must not exist
 	Cascade     bool     `json:"cascade,omitempty"`     // delete everything below the object, too
+	Prune       bool     `json:"prune,omitempty"`       // the Delete follows from a missing document: nobody has named the object
 
 	State *ObjectState `json:"state,omitempty"` // of an object that the operation creates, from an export
 }

@@ -13,7 +13,8 @@ type FleetStatus struct {
 	BuiltRevision  intent.Revision      `json:"builtRevision"` // for which all configuration has been built
 	Objects        map[intent.Kind]int  `json:"objects"`
 	Clusters       FleetTotals          `json:"clusters"`
-	NeedsAttention []ListedCluster      `json:"needsAttention"` // the worst first, at most one page
+	NeedsAttention []ListedCluster      `json:"needsAttention"`          // the worst first, at most one page
+	ClusterGroups  []ClusterGroup       `json:"clusterGroups,omitempty"` // of NeedsAttention
 	SilentMembers  []string             `json:"silentMembers,omitempty"`
 	Orchestrators  []OrchestratorStatus `json:"orchestrators,omitempty"` // whether they know of the member that answers
 
@@ -32,9 +33,9 @@ type FleetTotals struct {
 	NeedsAttention int `json:"needsAttention"` // they are not InSync
 }
 
-// ListedCluster is a cluster that needs attention.
+// ListedCluster is a cluster that needs attention, or a group of equal ones with their largest lag.
 type ListedCluster struct {
-	Cluster string `json:"cluster"` // provider/cluster
+	Cluster string `json:"cluster"` // provider/cluster, or the name of a ClusterGroup
 	State   State  `json:"state"`
 	Message string `json:"message,omitempty"`
 	Lag     Lag    `json:"lag"`

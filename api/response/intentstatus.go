@@ -11,6 +11,7 @@ type IntentStatus struct {
 	Path          intent.Path      `json:"path"`
 	Revision      intent.Revision  `json:"revision"` // of the store, at the time of the response
 	Clusters      []IntentDelivery `json:"clusters"` // that the intent affects, ordered by name
+	ClusterGroups []ClusterGroup   `json:"clusterGroups,omitempty"`
 	Message       string           `json:"message,omitempty"`
 	Warnings      []IntentProblem  `json:"warnings"` // about intents that are legal but unwise
 	SilentMembers []string         `json:"silentMembers,omitempty"`
@@ -23,9 +24,9 @@ func (s *IntentStatus) IsFinal() bool {
 	return !slices.ContainsFunc(s.Clusters, func(c IntentDelivery) bool { return c.State != StateInSync && !c.HasFailed() })
 }
 
-// IntentDelivery is the delivery of an intent to one cluster.
+// IntentDelivery is the delivery of an intent to one cluster, or to a group of equal ones.
 type IntentDelivery struct {
-	Cluster  string          `json:"cluster"`           // provider/cluster
+	Cluster  string          `json:"cluster"`           // provider/cluster, or the name of a ClusterGroup
 	State    State           `json:"state"`             // the worst one of the objects
 	Message  string          `json:"message,omitempty"` // the reason for the state
 	Objects  []ObjectRef     `json:"objects"`

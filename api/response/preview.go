@@ -15,8 +15,9 @@ type Preview struct {
 	Objects  []ObjectChange  `json:"objects"`
 	Traffic  []CallChange    `json:"traffic"`
 	Drains   []Drain         `json:"drains,omitempty"`
-	Notes    []string        `json:"notes,omitempty"` // effects that belong to no declared call
-	Steps    []waves.Step    `json:"steps,omitempty"` // of a rollout
+	Notes    []string        `json:"notes,omitempty"`   // effects that belong to no declared call
+	Steps    []waves.Step    `json:"steps,omitempty"`   // of a rollout
+	Running  []string        `json:"running,omitempty"` // rollouts that are delivering some of the operations already
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }

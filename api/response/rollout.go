@@ -19,9 +19,13 @@ type Rollout struct {
 
 	// Only the response about one active rollout has these.
 	Message  string                    `json:"message,omitempty"`  // why it waits
-	Clusters map[string]RolloutCluster `json:"clusters,omitempty"` // that have got the change, by provider/cluster
+	Clusters map[string]RolloutCluster `json:"clusters,omitempty"` // that have got the change, by their names in Steps
 
-	Warnings []string `json:"warnings,omitempty"` // of the write that has started it
+	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"` // of Steps and Clusters; lists leave them out
+
+	// Only the response to a write has these.
+	Warnings []string `json:"warnings,omitempty"`
+	Running  []string `json:"running,omitempty"` // as in a Transaction; it has Name if the write has started nothing
 }
 
 // RolloutChange is one operation of a rollout.

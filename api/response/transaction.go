@@ -6,6 +6,7 @@ import "github.com/meshwright/meshwright/api/intent"
 type Transaction struct {
 	Revision intent.Revision   `json:"revision"`
 	Results  []OperationResult `json:"results"`
+	Running  []string          `json:"running,omitempty"` // rollouts that were delivering some of the operations already
 	Warnings []string          `json:"warnings,omitempty"`
 }
 

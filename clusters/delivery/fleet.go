@@ -3,6 +3,7 @@ package delivery
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -33,25 +34,74 @@ func (o *Observer) VisitFleet(ctx context.Context, set *state.Set, visit func(cl
 	return v.silent
 }
 
-// Fleet returns the totals of the fleet, and the worst clusters up to a limit. A node that has just
+// Fleet returns the totals of the fleet, and the worst clusters and groups up to a limit. A node that has just
 // started first has to build each cluster, and Fleet waits for that, at most for BuildTimeout.
 func (o *Observer) Fleet(ctx context.Context, set *state.Set, limit int) response.FleetStatus {
 	o.waitForCache(ctx, func() bool { return o.isBuilt(set.Revision()) && o.Snapshots.IsComplete() })
 	out := response.FleetStatus{Revision: set.Revision(), BuiltRevision: o.Snapshots.Revision(), NeedsAttention: []response.ListedCluster{}}
-	byState := map[response.State][]response.ListedCluster{}
-	out.SilentMembers = o.VisitFleet(ctx, set, func(_ *intent.Object, c *response.ClusterStatus, problems int) {
+	var all []*equalClusters
+	byCondition := map[condition]*equalClusters{}
+	out.SilentMembers = o.VisitFleet(ctx, set, func(cluster *intent.Object, c *response.ClusterStatus, problems int) {
 		addToTotals(&out.Clusters, c, problems)
 		if oldest := c.Lag.OldestRevision; c.Lag.Types > 0 {
 			out.OldestUnacknowledgedRevision = min(cmp.Or(out.OldestUnacknowledgedRevision, oldest), oldest)
 		}
-		if c.State != response.StateInSync && len(byState[c.State]) < limit {
-			byState[c.State] = append(byState[c.State], response.ListedCluster{Cluster: c.Cluster, State: c.State, Message: c.Message, Lag: c.Lag})
+		if c.State == response.StateInSync {
+			return
 		}
+		key := condition{state: c.State, message: c.Message, isBehind: c.Lag.Types > 0}
+		if summary := o.Snapshots.Summary(cluster.Path); summary != nil {
+			key.objects = summary.Len()
+		}
+		if byCondition[key] == nil {
+			byCondition[key] = &equalClusters{condition: key}
+			all = append(all, byCondition[key])
+		}
+		equal := byCondition[key]
+		equal.clusters, equal.lags = append(equal.clusters, cluster.Path), append(equal.lags, c.Lag)
 	})
-	for _, state := range response.ClusterStates {
-		out.NeedsAttention = append(out.NeedsAttention, byState[state]...)
+	out.NeedsAttention = append(out.NeedsAttention, listWorst(set, all, limit, &out.ClusterGroups)...)
+	return out
+}
+
+// A condition is equal for clusters that the status of the fleet lists together.
+type condition struct {
+	state    response.State
+	message  string
+	isBehind bool
+	objects  int // tells shops from data centers, even if each shop has objects with its own name
+}
+
+// equalClusters are the clusters with one condition, in path order, and their lags.
+type equalClusters struct {
+	condition
+	clusters []intent.Path
+	lags     []response.Lag
+}
+
+// listWorst returns at most limit entries, the worst states first and then by their first cluster.
+// It adds the members of groups to groups.
+func listWorst(set *state.Set, all []*equalClusters, limit int, groups *[]response.ClusterGroup) (out []response.ListedCluster) {
+	var entries []equalClusters
+	for _, e := range all {
+		if len(e.clusters) > response.MaxNamedClusters {
+			entries = append(entries, *e)
+			continue
+		}
+		for i := range e.clusters {
+			entries = append(entries, equalClusters{e.condition, e.clusters[i : i+1], e.lags[i : i+1]})
+		}
 	}
-	out.NeedsAttention = out.NeedsAttention[:min(len(out.NeedsAttention), limit)]
+	slices.SortFunc(entries, func(a, b equalClusters) int {
+		return cmp.Or(cmp.Compare(slices.Index(response.ClusterStates, a.state), slices.Index(response.ClusterStates, b.state)), cmp.Compare(a.clusters[0], b.clusters[0]))
+	})
+	for _, e := range entries[:min(len(entries), limit)] {
+		largest := e.lags[0]
+		for _, lag := range e.lags {
+			largest = response.Lag{Types: max(largest.Types, lag.Types), OldestRevision: min(largest.OldestRevision, lag.OldestRevision)}
+		}
+		out = append(out, response.ListedCluster{Cluster: set.NameClusters(groups, e.clusters)[0], State: e.state, Message: e.message, Lag: largest})
+	}
 	return out
 }
 

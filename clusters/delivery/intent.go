@@ -1,14 +1,18 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"unique"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -22,59 +26,150 @@ func isWorse(a, b response.State) bool {
 	return slices.Index(intentStates, a) < slices.Index(intentStates, b)
 }
 
-// Intent returns the delivery of an intent to each cluster that it affects, and the nodes that did
-// not answer. A relay's report counts if it is about the revision since, or a later one. Only the
+// Intent returns the delivery of an intent to each cluster or group of equal clusters that it affects,
+// the members of the groups, and the nodes that did not answer. A relay's report counts if it is about the revision since, or a later one. Only the
 // problems of intents that canRead allows count.
-func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, silent []string) {
+func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
 	affected := plan.ClustersOf(set, p)
 	var unanswered map[intent.Path]response.IntentDelivery
 	if p.Kind() == intent.KindGenerator {
 		unanswered = o.generatorStates(ctx, set, p)
 		affected = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(affected), maps.Keys(unanswered)))))
 	}
-	out = []response.IntentDelivery{}
 	if len(affected) == 0 {
-		return out, nil
+		return []response.IntentDelivery{}, nil, nil
 	}
 	o.waitForCache(ctx, func() bool {
 		isMissing := func(cluster intent.Path) bool { return o.Snapshots.Summary(cluster) == nil }
 		return o.isBuilt(set.Revision()) && (o.Snapshots.IsComplete() || !slices.ContainsFunc(affected, isMissing))
 	})
 	v := o.newView(ctx, set, affected...)
+	contents := &intentContents{view: v, path: p, canRead: canRead, build: o.Snapshots.Builder(set, p), byView: map[snapshot.ViewID]*intentContent{}}
+	var all []*equalDeliveries
+	byKey := map[deliveryKey]*equalDeliveries{}
 	for _, cluster := range affected {
-		d := v.intentDelivery(p, cluster, since, canRead)
+		d, content := contents.delivery(cluster, since)
+		key := deliveryKey{content: content}
 		if u, ok := unanswered[cluster]; ok && !isWorse(d.State, u.State) {
-			d.State, d.Message, d.Problems = u.State, u.Message, append(d.Problems, u.Problems...)
+			d.State, d.Message, d.Problems = u.State, u.Message, slices.Concat(d.Problems, u.Problems)
+			key.failures = fmt.Sprint(u.Problems)
 		}
-		out = append(out, d)
+		if key.state, key.message = d.State, d.Message; byKey[key] == nil {
+			byKey[key] = &equalDeliveries{delivery: d}
+			all = append(all, byKey[key])
+		}
+		byKey[key].clusters = append(byKey[key].clusters, cluster)
 	}
-	return out, v.silent
+	for _, equal := range all {
+		for _, name := range set.NameClusters(&groups, equal.clusters) {
+			d := equal.delivery
+			if d.Cluster = name; d.Problems == nil {
+				d.Problems = []response.IntentProblem{}
+			}
+			out = append(out, d)
+		}
+	}
+	slices.SortFunc(out, func(a, b response.IntentDelivery) int { return cmp.Compare(a.Cluster, b.Cluster) })
+	return out, groups, v.silent
 }
 
-// intentDelivery returns the delivery of an intent to one cluster. If the cache has not built the
-// cluster yet, the objects are built for this call, and are pending.
-func (v *view) intentDelivery(p, cluster intent.Path, since intent.Revision, canRead func(intent.Path) bool) response.IntentDelivery {
-	isBuilt := v.isBuilt(v.set.Revision()) // before the snapshot, which may be newer
-	snap, summary := v.Snapshots.Snapshot(cluster), v.Snapshots.Summary(cluster)
-	if snap == nil || !isBuilt {
-		snap = v.Snapshots.BuildFor(v.set, cluster, p)
+// A deliveryKey is equal for clusters of which the status of an intent says the same.
+type deliveryKey struct {
+	content  unique.Handle[string]
+	state    response.State
+	message  string
+	failures string // of external generators
+}
+
+type equalDeliveries struct {
+	delivery response.IntentDelivery
+	clusters []intent.Path
+}
+
+// intentContents finds the objects and problems of an intent once for all clusters with the same view.
+type intentContents struct {
+	*view
+	path    intent.Path
+	canRead func(intent.Path) bool
+	build   func(cluster intent.Path) *snapshot.Snapshot
+	byView  map[snapshot.ViewID]*intentContent
+}
+
+// intentContent is the share of an intent in one view.
+type intentContent struct {
+	objects  []*resource.Resource
+	newest   []*resource.Resource // of each type, the object whose intents changed last
+	refs     []response.ObjectRef
+	problems []response.IntentProblem
+	text     unique.Handle[string] // of refs and problems: views may differ in other objects
+}
+
+// of returns the content for a cluster. Without a summary, it is built for this call.
+func (c *intentContents) of(cluster intent.Path, summary *snapshot.Summary) *intentContent {
+	var snap *snapshot.Snapshot
+	if summary == nil {
+		snap = c.build(cluster)
+	} else {
+		snap = c.Snapshots.Snapshot(cluster)
 	}
-	out := response.IntentDelivery{Cluster: cluster.ClusterName(), Objects: []response.ObjectRef{}, Problems: ReadableProblems(snap.Problems(p), canRead)}
-	objects := snap.ObjectsOf(p)
-	for _, o := range objects {
-		out.Objects = append(out.Objects, response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
+	if snap != nil {
+		summary = snap.Summary()
 	}
+	if known := c.byView[summary.View()]; known != nil {
+		return known
+	}
+	if snap == nil {
+		snap = c.build(cluster)
+	}
+	out := &intentContent{objects: snap.ObjectsOf(c.path), refs: []response.ObjectRef{}, problems: ReadableProblems(snap.Problems(c.path), c.canRead)}
+	for _, o := range out.objects {
+		out.refs = append(out.refs, response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
+		if i := slices.IndexFunc(out.newest, func(other *resource.Resource) bool { return other.Type == o.Type }); i < 0 {
+			out.newest = append(out.newest, o)
+		} else if lastChange(c.set, o) > lastChange(c.set, out.newest[i]) {
+			out.newest[i] = o
+		}
+	}
+	out.text = unique.Make(fmt.Sprint(out.refs, out.problems))
+	c.byView[summary.View()] = out
+	return out
+}
+
+// lastChange returns the revision at which an intent of an object was last written.
+func lastChange(set *state.Set, o *resource.Resource) (last intent.Revision) {
+	for _, p := range o.Origins {
+		if origin := set.Get(p); origin != nil {
+			last = max(last, origin.Revision())
+		}
+	}
+	return last
+}
+
+// delivery returns the delivery of the intent to one cluster, and the identity of its objects and
+// problems. If the cache has not built the cluster yet, the objects are pending.
+func (c *intentContents) delivery(cluster intent.Path, since intent.Revision) (response.IntentDelivery, unique.Handle[string]) {
+	var summary *snapshot.Summary
+	if c.isBuilt(c.set.Revision()) { // before the summary, which may be newer
+		summary = c.Snapshots.Summary(cluster)
+	}
+	content := c.of(cluster, summary)
+	out := response.IntentDelivery{Objects: content.refs, Problems: content.problems}
 	switch {
 	case len(out.Problems) > 0:
 		out.State, out.Message = response.StateIncomplete, "some of its objects could not be generated: see problems"
-	case !isBuilt || summary == nil:
+	case summary == nil:
 		out.State, out.Message = response.StatePending, notBuiltMessage
-	case len(objects) == 0:
+	case len(content.objects) == 0:
 		out.State, out.Message = response.StateInSync, "this cluster needs no objects for it"
 	default:
-		out.State, out.Message = v.evidence(summary).worstState(objects, since)
+		// Unless a report names objects, none of a type is in a worse state than the newest.
+		e, objects := c.evidence(summary), content.newest
+		if e.installer != nil && len(e.installer.Objects) > 0 || e.relay != nil && len(e.relay.Unused) > 0 {
+			objects = content.objects
+		}
+		out.State, out.Message = e.worstState(objects, since)
 	}
-	return out
+	return out, content.text
 }
 
 // worstState returns the worst state that some objects of the cluster have, and its message.

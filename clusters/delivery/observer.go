@@ -86,10 +86,17 @@ type view struct {
 	silent  []string // nodes that did not answer
 }
 
-// newView asks the other nodes about some clusters. Without any it asks about all clusters, in
-// less detail.
+// maxDetailedReports is the number of clusters up to which the other nodes are asked for their
+// acknowledgments. The store has them a few seconds later.
+const maxDetailedReports = 200
+
+// newView asks the other nodes about some clusters. Without any, or with many, it asks about all
+// clusters, in less detail.
 func (o *Observer) newView(ctx context.Context, set *state.Set, only ...intent.Path) *view {
 	v := &view{Observer: o, set: set, now: o.Now()}
+	if len(only) > maxDetailedReports {
+		only = nil
+	}
 	if o.OtherMembers != nil {
 		v.reports, v.silent = o.OtherMembers.Reports(ctx, only)
 	}

@@ -2,7 +2,6 @@ package delivery
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -99,10 +98,7 @@ func (e *evidence) istiodStateOfObject(o *resource.Resource, acknowledged *respo
 	if e.relay == nil {
 		return e.istiodState(false, acknowledged.At)
 	}
-	isUnchanged := !slices.ContainsFunc(o.Origins, func(p intent.Path) bool {
-		origin := e.set.Get(p)
-		return origin != nil && origin.Revision() > e.relay.Revision
-	})
+	isUnchanged := lastChange(e.set, o) <= e.relay.Revision
 	isReported := isCurrent || e.relay.Revision >= acknowledged.Revision || isUnchanged && e.relay.Revision >= since
 	for _, u := range e.relay.Unused {
 		if (isReported || isUnchanged) && u.Kind == o.Type.Kind && u.Namespace == o.Namespace && u.Name == o.Name {

@@ -11,11 +11,8 @@ import (
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 )
-
-// maxDetailedReports is the number of clusters up to which the other nodes are asked for their
-// acknowledgments. The store has them a few seconds later.
-const maxDetailedReports = 200
 
 // Rollout returns the states of the clusters that have got the change of a rollout, even if they
 // have lost it since, by provider/cluster. It does not wait for the snapshot cache: clusters that
@@ -23,14 +20,11 @@ const maxDetailedReports = 200
 func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.Object) map[string]response.RolloutCluster {
 	spec, isBuilt := rollout.Spec.(*intent.RolloutSpec), o.isBuilt(rollout.Revision())
 	watched := watchedClusters(set, spec)
-	detailed := watched
-	if len(detailed) > maxDetailedReports {
-		detailed = nil
-	}
 	isOutside := func(origin intent.Path) bool { // whoever reads the rollout may read the groups that it changes
 		return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })
 	}
-	v, out := o.newView(ctx, set, detailed...), map[string]response.RolloutCluster{}
+	v, out := o.newView(ctx, set, watched...), make(map[string]response.RolloutCluster, len(watched))
+	snapshots := map[snapshot.ViewID]*snapshot.Snapshot{}
 	for _, cluster := range watched {
 		summary := o.Snapshots.Summary(cluster)
 		if summary == nil || !isBuilt {
@@ -43,7 +37,10 @@ func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.
 			IsBundleCurrent: e.installer != nil && e.installer.State != response.StatePending,
 			IsReportCurrent: e.isRelayReportCurrent(),
 			CanName: func(f intent.FailedObject) bool {
-				return !slices.ContainsFunc(originsOf(o.Snapshot(set, cluster), f), isOutside)
+				if snapshots[summary.View()] == nil {
+					snapshots[summary.View()] = o.Snapshot(set, cluster)
+				}
+				return !slices.ContainsFunc(originsOf(snapshots[summary.View()], f), isOutside)
 			},
 		})
 	}

@@ -78,7 +78,7 @@ func TestSilentClusters(t *testing.T) {
 	if got := stateOf(response.Disconnected); got != response.StateDisconnected {
 		t.Errorf("a cluster that has not reported since the start is %s", got)
 	}
-	if d := Decide(specOf(store.Set(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
+	if d := Decide(store.Set(), specOf(store.Set(), rollout), nil, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("without its first wave: %v", d)
 	}
 	var w watch
@@ -87,7 +87,7 @@ func TestSilentClusters(t *testing.T) {
 		flapping := map[string]response.RolloutCluster{"edge/c0": {State: []response.State{response.StateDisconnected, response.StatePending}[i%2]}}
 		states = w.observe(waves.Progressing, flapping, fleettest.Epoch.Add(time.Duration(i)*time.Minute))
 	}
-	if d := Decide(specOf(store.Set(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
+	if d := Decide(store.Set(), specOf(store.Set(), rollout), states, fleettest.Epoch); d.Action != waves.Abort {
 		t.Errorf("after half an hour of flapping: %v", d)
 	}
 	if err := store.Run(control(store.Set(), rollout, waves.Abort)); err != nil || stateOf(response.NeverSeen) != response.StateInSync {

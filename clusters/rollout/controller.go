@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"reflect"
 	"slices"
 	"time"
 
@@ -110,7 +111,7 @@ func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Objec
 	}
 	w.verified = set
 	states := w.observe(r.Progress.Phase, c.config.Delivery.Rollout(ctx, set, o), time.Now())
-	d := Decide(r, states, time.Now())
+	d := Decide(set, r, states, time.Now())
 	if r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil && d.Action != waves.Abort {
 		return c.applyMetric(ctx, r, w, d)
 	}
@@ -121,6 +122,9 @@ func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Objec
 func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
 	if old == nil || old.Revision() == set.Revision() {
 		return old == nil
+	}
+	if !reflect.DeepEqual(old.Get(o.Path).Spec.(*intent.RolloutSpec).Ops, o.Spec.(*intent.RolloutSpec).Ops) {
+		return true // a write has amended it
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
 	next, changes := stagedChange(set, o)

@@ -8,6 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Decision is the next action of a rollout.
@@ -22,20 +23,21 @@ func wait(format string, args ...any) Decision { return Decision{Reason: fmt.Spr
 const maxRollbackWait = 30 * time.Second
 
 // Decide returns the next action of an active rollout, given the states of the clusters that have
-// got its change. It does not know the strategy's metric. It is pure.
-func Decide(r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
+// got its change. It does not know the strategy's metric. It is pure, and needs the Set only for
+// the labels of clusters.
+func Decide(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterState, now time.Time) Decision {
 	p := &r.Progress
 	switch p.Phase {
 	case waves.Paused:
 		return wait("it waits to be resumed or aborted")
 	case waves.RollingBack:
-		return decideRollback(r, states)
+		return decideRollback(set, r, states)
 	}
 	if reason := findFailure(r, states); reason != "" {
 		return Decision{waves.Abort, reason}
 	}
 	if p.Phase == waves.Progressing {
-		return decideStep(r, states)
+		return decideStep(set, r, states)
 	}
 	if end := p.Since.Add(waves.Duration(r.Strategy.Soak)); now.Before(end) {
 		return wait("wave %d soaks until %s", p.CurrentStep().Wave, end.Format(time.RFC3339))
@@ -45,8 +47,8 @@ func Decide(r *intent.RolloutSpec, states map[string]ClusterState, now time.Time
 
 // Explain returns the reason for which an active rollout waits or moves, given the states of its
 // clusters.
-func Explain(r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
-	d := Decide(r, new(watch).observe(r.Progress.Phase, states, now), now)
+func Explain(set *state.Set, r *intent.RolloutSpec, states map[string]response.RolloutCluster, now time.Time) string {
+	d := Decide(set, r, new(watch).observe(r.Progress.Phase, states, now), now)
 	if d.Action == waves.Promote && r.Progress.Phase == waves.Soaking && r.Strategy.Metric != nil {
 		return "it waits for a value of the metric"
 	}
@@ -63,7 +65,7 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 			if reason == "" {
 				continue
 			}
-			if failures++; failures > r.Strategy.MaxFailures || slices.Contains(step.Required[waves.Progressing], name) {
+			if failures++; failures > r.Strategy.MaxFailures || step.Requires(waves.Progressing, name) {
 				return fmt.Sprintf("%s in wave %d %s", name, step.Wave, reason)
 			}
 		}
@@ -72,10 +74,10 @@ func findFailure(r *intent.RolloutSpec, states map[string]ClusterState) string {
 }
 
 // decideStep decides whether enough clusters of the current step have confirmed the change.
-func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision {
+func decideStep(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	p, s, step := &r.Progress, &r.Strategy, r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.Progressing], states); len(servers) > 0 {
-		return wait("it waits for %s, which clients on other clusters need", listClusters(servers))
+		return wait("it waits for %s, which clients on other clusters need", listClusters(set, servers))
 	}
 	confirmed, confirmedInWave := 0, 0
 	for _, reached := range p.Steps[:p.Reached] {
@@ -92,22 +94,22 @@ func decideStep(r *intent.RolloutSpec, states map[string]ClusterState) Decision 
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("it waits for %s", listClusters(awaited))
+		return wait("it waits for %s", listClusters(set, awaited))
 	case confirmed == 0 && len(missing) == 0:
 		return Decision{waves.Abort, "the clusters that should try the change were deleted"}
 	case confirmed == 0:
 		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:
-		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(missing))}
+		return Decision{waves.Promote, fmt.Sprintf("wave %d goes on without %s", step.Wave, listClusters(set, missing))}
 	}
-	return Decision{waves.Promote, listClusters(step.Clusters) + " confirmed the change"}
+	return Decision{waves.Promote, listClusters(set, step.Clusters) + " confirmed the change"}
 }
 
 // decideRollback decides whether the step before the current one can lose the change, too.
-func decideRollback(r *intent.RolloutSpec, states map[string]ClusterState) Decision {
+func decideRollback(set *state.Set, r *intent.RolloutSpec, states map[string]ClusterState) Decision {
 	step := r.Progress.CurrentStep()
 	if servers := unconfirmed(step.Required[waves.RollingBack], states); len(servers) > 0 {
-		return wait("it waits for %s to go back, which clients on other clusters need", listClusters(servers))
+		return wait("it waits for %s to go back, which clients on other clusters need", listClusters(set, servers))
 	}
 	missing := unconfirmed(step.Clusters, states)
 	awaited := slices.DeleteFunc(slices.Clone(missing), func(name string) bool {
@@ -115,11 +117,11 @@ func decideRollback(r *intent.RolloutSpec, states map[string]ClusterState) Decis
 	})
 	switch {
 	case len(awaited) > 0:
-		return wait("it waits for %s to go back", listClusters(awaited))
+		return wait("it waits for %s to go back", listClusters(set, awaited))
 	case len(missing) > 0:
-		return Decision{waves.Promote, "the rollback goes on without " + listClusters(missing)}
+		return Decision{waves.Promote, "the rollback goes on without " + listClusters(set, missing)}
 	}
-	return Decision{waves.Promote, listClusters(step.Clusters) + " went back"}
+	return Decision{waves.Promote, listClusters(set, step.Clusters) + " went back"}
 }
 
 // unconfirmed returns those of some clusters that have not confirmed. Deleted ones have no state.

@@ -40,7 +40,7 @@ func TestDecide(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.Strategy.Normalize()
-		if got := fmt.Sprint(Decide(r, map[string]ClusterState{"a": tc.a, "b": tc.b}, time.Time{})); got != tc.want {
+		if got := fmt.Sprint(Decide(nil, r, map[string]ClusterState{"a": tc.a, "b": tc.b}, time.Time{})); got != tc.want {
 			t.Errorf("%s with %v and %v: got %s, want %s", tc.strategy, tc.a, tc.b, got, tc.want)
 		}
 	}

@@ -67,7 +67,7 @@ func (m *explorer) decide(w world, lasted time.Duration) waves.Action {
 		}
 		states[fleettest.ClusterPath(i).ClusterName()] = ClusterState{State: state, For: lasted}
 	}
-	return Decide(specOf(w.set, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
+	return Decide(w.set, specOf(w.set, m.rollout), states, m.progress(w).Since.Add(lasted)).Action
 }
 
 // successors returns all that can happen next.

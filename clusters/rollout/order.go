@@ -10,13 +10,15 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // An order gives each cluster a wave, and a step in it, that satisfy the dependencies.
 type order struct {
 	components   []*component // each comes before those that must follow it
 	byCluster    map[intent.Path]*component
-	dependencies []dependency
+	dependencies []traffic.Dependency
 }
 
 // A component is a strongly connected component of the dependencies: one cluster, or several that
@@ -31,7 +33,7 @@ type component struct {
 }
 
 // inOrder returns the two clusters in the order in which they must get the change.
-func inOrder(d dependency) (first, second intent.Path) {
+func inOrder(d traffic.Dependency) (first, second intent.Path) {
 	if d.IsAdded {
 		return d.Server, d.Client
 	}
@@ -40,7 +42,7 @@ func inOrder(d dependency) (first, second intent.Path) {
 
 // newOrder orders clusters, which are in path order, as close to the chosen waves as it can. It
 // fails if clusters of different waves depend on each other in a circle.
-func newOrder(clusters []intent.Path, chosen map[intent.Path]int, dependencies []dependency) (*order, error) {
+func newOrder(set *state.Set, clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
 	o := &order{byCluster: map[intent.Path]*component{}, dependencies: dependencies}
 	o.findComponents(clusters, chosen)
 	for _, d := range dependencies {
@@ -48,7 +50,7 @@ func newOrder(clusters []intent.Path, chosen map[intent.Path]int, dependencies [
 		a, b := o.byCluster[first], o.byCluster[second]
 		if a == b && chosen[first] != chosen[second] {
 			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail whichever gets the change first: "+
-				"roll out its additions and then its removals, or put %s into one wave", d.Client.ClusterName(), d.Server.ClusterName(), d.Host, listClusters(a.clusters))
+				"roll out its additions and then its removals, or put %s into one wave", d.Client.ClusterName(), d.Server.ClusterName(), d.Host, listClusters(set, a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
 			a.after[b] = d.IsAdded
@@ -134,19 +136,19 @@ func (o *order) steps() []waves.Step {
 }
 
 // warnings says which clusters are not in the wave that was chosen, and which have no safe order.
-func (o *order) warnings() (out []string) {
+func (o *order) warnings(set *state.Set) (out []string) {
 	moved := map[int][]string{} // by their new wave
 	for _, c := range o.components {
 		if c.wave != c.chosenWave {
 			moved[c.wave] = append(moved[c.wave], c.clusters...)
 		}
 		if len(c.clusters) > 1 {
-			out = append(out, listClusters(c.clusters)+" depend on each other and get the change together: calls between them may fail until all have it")
+			out = append(out, listClusters(set, c.clusters)+" depend on each other and get the change together: calls between them may fail until all have it")
 		}
 	}
 	for wave, names := range moved {
 		slices.Sort(names)
-		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client gets ahead of its server", wave, listClusters(names)))
+		out = append(out, fmt.Sprintf("wave %d also has %s, so that no client gets ahead of its server", wave, listClusters(set, names)))
 	}
 	slices.Sort(out)
 	return out

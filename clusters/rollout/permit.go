@@ -7,6 +7,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
@@ -22,9 +23,10 @@ func (c *Controller) permitDeletions(ctx context.Context, set *state.Set) {
 	}
 	c.permittedAt = time.Now()
 	var ops []intent.Op
+	snapshots := &snapshotsAsOf{cache: c.config.Delivery.Snapshots, set: set, builders: map[intent.Revision]func(intent.Path) *snapshot.Snapshot{}}
 	for o := range set.List(intent.KindCluster, "") {
 		cluster := o.Path
-		if len(ops) < intent.MaxOps && c.holdsBackRollback(set, cluster) {
+		if len(ops) < intent.MaxOps && holdsBackRollback(set, cluster, snapshots) {
 			relay := set.Relay(cluster)
 			relay.DeletionsPermittedUntil = intent.ThisRevision
 			ops = append(ops, set.PutRelay(cluster, relay))
@@ -38,9 +40,24 @@ func (c *Controller) permitDeletions(ctx context.Context, set *state.Set) {
 	}
 }
 
+// snapshotsAsOf builds the snapshots of clusters at revisions of a Set. Equal clusters share the work.
+type snapshotsAsOf struct {
+	cache    *snapshot.Cache
+	set      *state.Set
+	builders map[intent.Revision]func(intent.Path) *snapshot.Snapshot
+}
+
+func (s *snapshotsAsOf) build(revision intent.Revision, cluster intent.Path) *snapshot.Snapshot {
+	if s.builders[revision] == nil {
+		earlier, _ := s.set.AsOf(revision)
+		s.builders[revision] = s.cache.Builder(earlier, "")
+	}
+	return s.builders[revision](cluster)
+}
+
 // holdsBackRollback reports whether a cluster's relay keeps the change of a rollout that was rolled
 // back, and would lose next to none of the objects that it had before that rollout.
-func (c *Controller) holdsBackRollback(set *state.Set, cluster intent.Path) bool {
+func holdsBackRollback(set *state.Set, cluster intent.Path, snapshots *snapshotsAsOf) bool {
 	report := set.RelayReport(cluster)
 	if report.Relay == nil || !strings.Contains(report.Relay.HeldBack, "permit-deletes") {
 		return false
@@ -55,9 +72,8 @@ func (c *Controller) holdsBackRollback(set *state.Set, cluster intent.Path) bool
 			if start <= since || report.Revision < start || uint64(report.Revision) >= step.RollbackRevision || !step.Has(cluster.ClusterName()) {
 				continue
 			}
-			earlier, _ := set.AsOf(start - 1)
-			before := c.config.Delivery.Snapshots.Build(earlier, cluster)
-			return before != nil && checkpoint.CheckDeletions(before, c.config.Delivery.Snapshots.Build(set, cluster), 0) == nil
+			before := snapshots.build(start-1, cluster)
+			return before != nil && checkpoint.CheckDeletions(before, snapshots.build(set.Revision(), cluster), 0) == nil
 		}
 	}
 	return false

@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/admission"
@@ -20,47 +21,22 @@ import (
 // impact is the effect of a change on the order of clusters.
 type impact struct {
 	units        []intent.Path
-	clusters     []intent.Path // whose objects change, in path order
-	dependencies []dependency  // between these
+	clusters     []intent.Path        // whose objects change, in path order
+	dependencies []traffic.Dependency // between these
 }
 
 func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
 	var out impact
+	var err error
 	out.units, _ = affected.Units(old, next, changes)
 	out.clusters = snapshot.ChangedClusters(old, next, changes)
-	all, err := traffic.Dependencies(old, next, out.units)
-	if err != nil || !out.addPairs(all) {
+	if out.dependencies, err = traffic.Dependencies(old, next, out.units); err != nil {
 		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
 	}
+	out.dependencies = slices.DeleteFunc(out.dependencies, func(d traffic.Dependency) bool {
+		return !hasPath(out.clusters, d.Client) || !hasPath(out.clusters, d.Server)
+	})
 	return &out, nil
-}
-
-// A dependency is one between two clusters.
-type dependency struct {
-	*traffic.Dependency
-	Client, Server intent.Path
-}
-
-// addPairs adds the dependencies between the clusters that change. It is false if they are too many.
-func (i *impact) addPairs(all []traffic.Dependency) bool {
-	const maxPairs = 1_000_000
-	changing := func(clusters []intent.Path) []intent.Path {
-		return slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return !hasPath(i.clusters, p) })
-	}
-	for n, d := range all {
-		clients, servers := changing(d.Clients), changing(d.Servers)
-		if len(i.dependencies)+len(clients)*len(servers) > maxPairs {
-			return false
-		}
-		for _, client := range clients {
-			for _, server := range servers {
-				if client != server {
-					i.dependencies = append(i.dependencies, dependency{&all[n], client, server})
-				}
-			}
-		}
-	}
-	return true
 }
 
 func hasPath(sorted []intent.Path, p intent.Path) bool {
@@ -83,22 +59,22 @@ func Plan(old, next *state.Set, changes []state.Change, s *waves.Strategy) (step
 	if err != nil {
 		return nil, nil, err
 	}
-	o, err := newOrder(change.clusters, chosen, change.dependencies)
+	o, err := newOrder(old, change.clusters, chosen, change.dependencies)
 	if err != nil { // clusters that fail over to each other can't all come first
-		o, err = newOrder(change.clusters, chosen, withoutFailover(change.dependencies))
+		o, err = newOrder(old, change.clusters, chosen, withoutFailover(change.dependencies))
 		warnings = append(warnings, "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused")
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	if steps = o.steps(); steps[0].Wave > 1 {
-		return nil, nil, intent.Errorf(intent.Invalid, "the first wave has no cluster that can start with the change: choose among %s", listClusters(steps[0].Clusters))
+		return nil, nil, intent.Errorf(intent.Invalid, "the first wave has no cluster that can start with the change: choose among %s", listClusters(old, steps[0].Clusters))
 	}
-	return steps, append(warnings, o.warnings()...), nil
+	return steps, append(warnings, o.warnings(old)...), nil
 }
 
-func withoutFailover(all []dependency) []dependency {
-	return slices.DeleteFunc(slices.Clone(all), func(d dependency) bool { return d.IsFailover })
+func withoutFailover(all []traffic.Dependency) []traffic.Dependency {
+	return slices.DeleteFunc(slices.Clone(all), func(d traffic.Dependency) bool { return d.IsFailover })
 }
 
 // stagedChange returns the Set with the change of an active rollout, and the differences.
@@ -205,11 +181,20 @@ func Verify(set *state.Set, rollout *intent.Object) error {
 	return nil
 }
 
-// listClusters names the first few of some clusters.
-func listClusters(names []string) string {
-	const most = 3
-	if len(names) > most+1 {
-		return fmt.Sprintf("%s and %d others", strings.Join(names[:most], ", "), len(names)-most)
+// listClusters names a few clusters, and describes more by their labels.
+func listClusters(set *state.Set, names []string) string {
+	if len(names) <= response.MaxNamedClusters {
+		return strings.Join(names, ", ")
 	}
-	return strings.Join(names, ", ")
+	return set.DescribeClusters(ClusterPaths(names))
+}
+
+// ClusterPaths returns the paths of clusters that steps name, in path order.
+func ClusterPaths(names []string) []intent.Path {
+	paths := make([]intent.Path, len(names))
+	for i, name := range names {
+		paths[i] = intent.ParseClusterName(name)
+	}
+	slices.Sort(paths)
+	return paths
 }

@@ -94,7 +94,7 @@ func TestPlan(t *testing.T) {
 		{"one client of many servers waits for them", ops{place(t, shops, center)}, ops{split(t, "v1")}, waves.Strategy{Waves: []waves.Wave{{Clusters: []string{"edge/c0"}, MatchLabels: map[string]string{"index": "1"}}}}, []string{"1: c1", "2: c2 c3", "2: c0", "wave 2 also has c0" + moved}},
 		{"clusters fail over to each other", ops{place(t, shops, shops)}, append(ops{fleettest.PutOp(t, fleettest.InboundPath(0, 1), fleetWide)}, fleettest.ServiceOps(t, 0, 1)[1:]...), firstWave("c1"), []string{"1: c1", "2: c2 c3", "clusters of different waves fail over to each other: until all have the change, a call that fails over may be refused"}},
 		{"clusters that keep to themselves need no order", ops{place(t, shops, shops)}, fleettest.ServiceOps(t, 0, 1), firstWave("c1"), []string{"1: c1", "2: c2 c3"}},
-		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail whichever gets the change first: roll out its additions and then its removals, or put c0, c1, c2, c3 into one wave"}},
+		{"no order is safe", ops{star, split(t, "v1")}, ops{split(t, "v2")}, firstWave("c1"), []string{"c1 and c0 are in different waves, and calls to svc0.shop.mesh.internal would fail whichever gets the change first: roll out its additions and then its removals, or put 4 clusters (c0 and others) into one wave"}},
 		{"the first wave is not affected", ops{star}, ops{split(t, "v1")}, firstWave("c4"), []string{"the first wave has no cluster that can start with the change: choose among c0"}},
 		{"a name is misspelled", ops{star}, ops{split(t, "v1")}, firstWave("c9"), []string{"wave 1 names the cluster c9, which does not exist"}},
 	} {

@@ -21,6 +21,7 @@ type Operation struct {
 	Path    string          `json:"path"`
 	Body    json.RawMessage `json:"body,omitempty"`
 	Cascade bool            `json:"cascade,omitempty"`
+	Prune   bool            `json:"prune,omitempty"`   // the DELETE follows from a missing document
 	IfMatch string          `json:"ifMatch,omitempty"` // the ETag that the object must have
 	State   json.RawMessage `json:"state,omitempty"`   // of an object from an export
 

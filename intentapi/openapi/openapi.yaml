@@ -368,7 +368,7 @@ components:
     Warning: { description: 'A warning about the deletion (RFC 7234, section 5.5). There are at most five such headers. The status of the affected intents has all warnings.', schema: { type: string } }
   responses:
     RolloutStarted:
-      description: 'The rollout has started. The header Location has its path.'
+      description: 'The rollout has started, or was delivering the same change already. The header Location has its path.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -1790,6 +1790,9 @@ components:
               ifMatch: { type: string, description: 'Like the header If-Match.' }
               ifNoneMatch: { type: string, description: 'Like the header If-None-Match.' }
               cascade: { type: boolean, description: 'Like the query parameter of DELETE.' }
+              prune:
+                type: boolean
+                description: 'The DELETE follows from a missing document. It is left to a rollout that deletes the object, too.'
               state: { $ref: '#/components/schemas/ObjectState' }
     ObjectState:
       type: object
@@ -1866,6 +1869,7 @@ components:
               path: { type: string }
               effect: { type: string, enum: [created, replaced, unchanged, deleted] }
               object: { type: object, description: 'The object after the operation, if it exists.' }
+        running: { $ref: '#/components/schemas/RunningRollouts' }
         warnings: { $ref: '#/components/schemas/Warnings' }
     LogLevel:
       type: object
@@ -2016,6 +2020,10 @@ components:
             query: { type: string, description: 'PromQL. $clusters stands for a regular expression of the clusters that have the change, without their providers.' }
             min: { type: number, description: 'The lowest value that is acceptable.' }
             max: { type: number, description: 'The highest value that is acceptable.' }
+    RunningRollouts:
+      type: array
+      items: { type: string }
+      description: 'The rollouts that were delivering some of the operations of the write already. These operations change nothing.'
     RolloutStep:
       type: object
       required: [wave, clusters]
@@ -2023,7 +2031,9 @@ components:
       description: 'Clusters that get the change together. A wave has several steps if some of its clusters depend on others.'
       properties:
         wave: { type: integer, description: 'Counts from 1.' }
-        clusters: { $ref: '#/components/schemas/Strings' }
+        clusters:
+          $ref: '#/components/schemas/Strings'
+          description: 'Each is provider/cluster, or a name in clusterGroups. The list of all rollouts only counts more than three.'
         required:
           type: object
           additionalProperties: { $ref: '#/components/schemas/Strings' }
@@ -2062,7 +2072,7 @@ components:
             required: [action, revision, at]
             additionalProperties: false
             properties:
-              action: { type: string, enum: [start, promote, pause, resume, abort, supersede] }
+              action: { type: string, enum: [start, promote, pause, resume, abort, supersede, amend] }
               revision: { type: integer }
               at: { type: string, format: date-time }
               by: { type: string }
@@ -2070,7 +2080,7 @@ components:
         message: { type: string, description: 'The reason why an active rollout waits. Lists leave it out.' }
         clusters:
           type: object
-          description: 'The clusters that have got the change of an active rollout, by provider/cluster. Lists leave them out.'
+          description: 'The clusters that have got the change of an active rollout, by their names in the steps. Lists leave them out.'
           additionalProperties:
             type: object
             required: [state]
@@ -2082,6 +2092,8 @@ components:
                 description: "Unverified: the cluster's relay has the change, and can't show that istiod has it. It times out like Pending."
               message: { type: string }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
+        running: { $ref: '#/components/schemas/RunningRollouts' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
     Rollback:
       type: object
       required: [resourceVersion]
@@ -2162,6 +2174,7 @@ components:
               clusters: { $ref: '#/components/schemas/Strings', description: 'The clusters of the service.' }
               text: { type: string, description: 'The same in one sentence, with the reason.' }
         steps: { type: array, items: { $ref: '#/components/schemas/RolloutStep' }, description: 'The steps of the rollout that the write would start.' }
+        running: { $ref: '#/components/schemas/RunningRollouts' }
         revision: { type: integer, description: 'The revision on which the preview is based.' }
         clusters:
           type: array
@@ -2629,6 +2642,7 @@ components:
       additionalProperties: false
       properties:
         silentMembers: { $ref: '#/components/schemas/SilentMembers' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         path: { type: string }
         revision: { type: integer }
         message: { type: string, description: 'Why no cluster, or no cluster of the callers, gets anything.' }
@@ -2643,7 +2657,7 @@ components:
             required: [cluster, state, objects, problems]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: provider/cluster }
+              cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
               state:
                 type: string
                 enum: [Incomplete, Rejected, Unverified, Pending, Sent, InSync]
@@ -2739,10 +2753,11 @@ components:
             required: [cluster, state, lag]
             additionalProperties: false
             properties:
-              cluster: { type: string, description: provider/cluster }
+              cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
               state: { $ref: '#/components/schemas/SyncState' }
               message: { type: string, description: 'Why the cluster has the state.' }
-              lag: { $ref: '#/components/schemas/Lag' }
+              lag: { $ref: '#/components/schemas/Lag', description: 'A group has the largest lag of its clusters.' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         oldestUnacknowledgedRevision: { type: integer }
         orchestrators:
           type: array

@@ -88,12 +88,15 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	tx := begin(s, c.At)
 	r := Result{Revision: tx.next.revision}
 	var err error
+	var overlaps []Overlap
 	switch c.Kind {
 	case Configure:
 		err = tx.configure(c.Settings)
 	case ControlRollout:
 		c.By, err = tx.controlRollout(c)
 	default:
+		overlaps = s.Overlaps(c.Ops)
+		tx.diverted = divertedOps(overlaps)
 		if err = s.checkLease(c.Lease); err == nil {
 			err = tx.transact(c.Ops, &r)
 		}
@@ -102,11 +105,12 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 		}
 		if err == nil && c.Rollout != nil { // that was only a trial
 			tx = begin(s, c.At)
+			tx.diverted = divertedOps(overlaps)
 			err = tx.startRollout(c, r.Effects)
 		}
 	}
 	if err == nil {
-		err = tx.carryRollouts(c)
+		err = tx.amendRollouts(c, overlaps)
 	}
 	if err != nil {
 		return s, Result{Revision: s.revision}, err

@@ -142,6 +142,9 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect) error {
 	}
 	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Confined: tx.base.isConfined(c)}
 	for i, op := range c.Ops {
+		if tx.diverted[i] != "" {
+			continue
+		}
 		if effects[i] == intent.Unchanged {
 			continue
 		}
@@ -152,7 +155,7 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect) error {
 		if state.CreatedAt.IsZero() { // the generated objects have it, so it must be the same each time
 			state.CreatedAt = tx.next.at
 		}
-		op.IfMatch, op.IfNoneMatch, op.State = nil, false, &state
+		op.IfMatch, op.IfNoneMatch, op.Prune, op.State = nil, false, false, &state
 		r.Ops = append(r.Ops, op)
 	}
 	for _, p := range tx.base.limitedBy(r.Ops) {
@@ -264,35 +267,25 @@ func (tx *txn) carryRollouts(c Command) error {
 		if err == nil && together != nil {
 			all, err = stage(together, &r)
 		}
-		if p := tx.firstWritten(c, r.Writes); p != "" {
-			err = fmt.Errorf("both write the %s %s", p.Kind().Noun(), p)
+		if i := slices.IndexFunc(tx.changedPaths, r.Writes); i >= 0 { // as a side effect of an operation
+			err = fmt.Errorf("both write the %s %s", tx.changedPaths[i].Kind().Noun(), tx.changedPaths[i])
 		}
 		if err == nil {
 			together = all.next
 			tx.reserveVIPs(o.Path, r, alone)
 			continue
 		}
-		reason := "the write of revision " + tx.next.revision.String() + " contradicts it: " + err.Error()
-		if err := tx.moveRollout(o.Path, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason}); err != nil {
+		if err := tx.supersede(o.Path, r, c.By, err); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// firstWritten returns the first object of a command that matches, or "". An intent that is written
-// as it is stored counts, too: that is how a change is reverted. Installers do it to clusters all
-// the time.
-func (tx *txn) firstWritten(c Command, matches func(intent.Path) bool) intent.Path {
-	if i := slices.IndexFunc(tx.changedPaths, matches); i >= 0 {
-		return tx.changedPaths[i]
-	}
-	for _, op := range c.Ops {
-		if c.Rollout == nil && op.Path.Kind() != intent.KindCluster && matches(op.Path) {
-			return op.Path
-		}
-	}
-	return ""
+// supersede ends a rollout that the command contradicts.
+func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, by string, contradiction error) error {
+	reason := "the write of revision " + tx.next.revision.String() + " contradicts it: " + contradiction.Error()
+	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: by, Reason: reason})
 }
 
 // reserveVIPs keeps the addresses that a rollout's hosts got in a trial, so that they get the same

@@ -18,7 +18,7 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 		return intent.Errorf(intent.Malformed, "a transaction takes at most %d operations, has %d", intent.MaxOps, len(ops))
 	}
 	for i, op := range ops {
-		o, effect, err := tx.applyOp(op)
+		o, effect, err := tx.applyOrDivert(op, tx.diverted[i])
 		if err != nil {
 			return withOp(err, i, op.Path)
 		}
@@ -35,6 +35,16 @@ func withOp(err error, i int, p intent.Path) error {
 		e.Path = cmp.Or(e.Path, p)
 	}
 	return err
+}
+
+// applyOrDivert is applyOp, unless the operation has an effect on a rollout alone. Its conditions
+// are about the stored object in both cases.
+func (tx *txn) applyOrDivert(op intent.Op, diverted intent.Effect) (*intent.Object, intent.Effect, error) {
+	old := tx.next.Get(op.Path)
+	if diverted == "" || old != nil && op.Method == intent.Create {
+		return tx.applyOp(op)
+	}
+	return old, diverted, cmp.Or(checkShape(op), checkConditions(op, old))
 }
 
 // applyOp applies one operation and returns the object after it.
@@ -124,6 +134,11 @@ func checkConditions(op intent.Op, old *intent.Object) error {
 
 // checkParent requires that the object's parent exists.
 func (tx *txn) checkParent(p intent.Path) error {
+	if parent := p.Parent(); parent != "" && tx.next.Get(parent) == nil {
+		if o := tx.base.rolloutThatCreates(parent); o != nil {
+			return intent.Errorf(intent.Conflict, "its parent, the %s %s, exists only in rollout %s: wait for it to end, or abort it", parent.Kind().Noun(), parent, o.Path.Name())
+		}
+	}
 	if group := p.Parent().Group(); group != "" && tx.next.Get(group) == nil {
 		return intent.Errorf(intent.NotFound, "the deployment intent group %s does not exist: create it first", group)
 	}

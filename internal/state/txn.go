@@ -16,6 +16,7 @@ type txn struct {
 	copied       []any         // trees that belong to next
 	changedPaths []intent.Path // in the order of the first write
 	seen         map[intent.Path]bool
+	diverted     map[int]intent.Effect // see [divertedOps]
 
 	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
 	allocatedVIPs map[string]intent.VIP      // by host

@@ -44,6 +44,12 @@ func (s *Step) Has(cluster string) bool {
 	return found
 }
 
+// Requires reports whether a rollout never goes on without a cluster of the step in a phase.
+func (s *Step) Requires(phase Phase, cluster string) bool {
+	_, found := slices.BinarySearch(s.Required[phase], cluster)
+	return found
+}
+
 // Progress says how far a rollout is. It is a value: [Progress.After] returns the next one.
 type Progress struct {
 	Phase   Phase     `json:"phase"`
@@ -65,6 +71,7 @@ const (
 	Resume    Action = "resume"
 	Abort     Action = "abort"
 	Supersede Action = "supersede"
+	Amend     Action = "amend" // a write has taken objects out of it; a soak begins again
 )
 
 // Event is an action that was taken.
@@ -86,6 +93,7 @@ var legalPhases = map[Action][]Phase{
 	Resume:    {Paused},
 	Abort:     {Progressing, Soaking, Paused},
 	Supersede: {Progressing, Soaking, Paused, RollingBack},
+	Amend:     {Progressing, Soaking, Paused, RollingBack},
 }
 
 // After returns the progress after an event, or an error if its action is not legal now.

@@ -58,10 +58,11 @@ func (r *ChangeReport) Apply(ctx context.Context, c *client.Client, t *client.Tr
 	return nil
 }
 
-// AddResult reports the results of a transaction, or the start of a rollout. For the write of a
+// AddResult reports the results of a transaction, and the rollouts that it starts or repeats. For the write of a
 // single object it reports the given changes.
 func (r *ChangeReport) AddResult(written client.WriteResult, otherwise ...Change) {
 	switch {
+	case slices.Contains(written.Running, written.Rollout):
 	case written.Rollout != "":
 		r.Add(Change{intent.Path("/v2/rollouts/" + written.Rollout), "started"})
 	case written.Results == nil:
@@ -69,6 +70,11 @@ func (r *ChangeReport) AddResult(written client.WriteResult, otherwise ...Change
 	}
 	for _, result := range mergeResults(written.Results) {
 		r.Add(Change{result.Path, EffectName(result.Effect)})
+	}
+	for _, name := range written.Running {
+		if running := (Change{intent.Path("/v2/rollouts/" + name), "running"}); !slices.Contains(r.changes, running) {
+			r.Add(running)
+		}
 	}
 	PrintWarnings(r.Stderr, written.Warnings)
 }

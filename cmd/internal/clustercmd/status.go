@@ -16,7 +16,7 @@ import (
 )
 
 const statusLong = `Print how far the configuration has come: for all clusters, for one cluster, or for one intent on each cluster that it
-concerns.`
+concerns. More than three clusters of which it says the same appear once, as in "300 clusters with tier=shop".`
 
 func newStatus(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
@@ -76,9 +76,14 @@ func writeFleetStatus(w io.Writer, s *response.FleetStatus) {
 		}
 		cli.WriteRow(w, listed.Cluster, listed.State, since, listed.Message)
 	}
-	if more := c.NeedsAttention - len(s.NeedsAttention); more > 0 {
+	more := c.NeedsAttention - len(s.NeedsAttention)
+	for _, group := range s.ClusterGroups {
+		more -= len(group.Clusters) - 1
+	}
+	if more > 0 {
 		fmt.Fprintf(w, "and %d more\n", more)
 	}
+	cli.PrintGroupHint(w, s.ClusterGroups)
 }
 
 // writeOrchestrators prints whether the orchestrators have the latest event of the node that answered.
@@ -180,6 +185,7 @@ func writeIntentStatus(w io.Writer, s *response.IntentStatus) {
 	writeDeliveries(w, s)
 	writeDNSNames(w, s.DNSNames)
 	writeProblems(w, "WARNING", s.Warnings)
+	cli.PrintGroupHint(w, s.ClusterGroups)
 }
 
 func writeDeliveries(w io.Writer, s *response.IntentStatus) {
@@ -188,9 +194,14 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	}
 	cli.WriteRow(w, "CLUSTER", "STATE", "OBJECTS", "MESSAGE")
 	var all []response.IntentProblem
+	isListed := map[response.IntentProblem]bool{}
 	for _, c := range s.Clusters {
 		cli.WriteRow(w, c.Cluster, c.State, len(c.Objects), c.Message)
-		all = append(all, c.Problems...)
+		for _, problem := range c.Problems {
+			if !isListed[problem] {
+				all, isListed[problem] = append(all, problem), true
+			}
+		}
 	}
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "CLUSTER", "KIND", "NAMESPACE", "NAME")

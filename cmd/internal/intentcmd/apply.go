@@ -31,6 +31,8 @@ or in an empty file.
 With --server-side, several writers can share an object, as in Kubernetes. Each manages the fields that its documents
 have. A field that a writer no longer has goes, unless another one manages it. Objects are then applied one by one.
 
+Documents that a rollout is delivering are left to it, so the same files can be applied again while it runs.
+
 Files of EMCO's emcoctl (version: emco/v2) can be applied as they are. With --values their {{ .Name }} placeholders
 are filled in. Documents for which Meshwright has no resource are named and skipped, or refused with --strict.`
 

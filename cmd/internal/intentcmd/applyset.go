@@ -19,13 +19,9 @@ const setLabel = "meshwright.io/set"
 // joinSet makes the objects of operations members of the set. To prune, it adds operations
 // that delete the other members, except those that documents describe without an operation.
 func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []client.Operation) ([]client.Operation, error) {
-	stored, err := a.client.Export(ctx, client.ExportOptions{Selector: setLabel}) // the members of all sets, and the objects below them
+	paths, setOf, err := a.readSets(ctx)
 	if err != nil {
 		return nil, err
-	}
-	setOf := map[intent.Path]string{}
-	for _, d := range stored.Documents {
-		setOf[d.Anchor] = d.Metadata.Labels[setLabel]
 	}
 	isDescribed := map[intent.Path]bool{}
 	for _, d := range docs {
@@ -45,8 +41,7 @@ func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []
 	}
 	// Below an object that stays, nothing is in the way. So the deepest objects come first.
 	stays := []intent.Path{}
-	for _, d := range slices.Backward(stored.Documents) {
-		path := d.Anchor
+	for _, path := range slices.Backward(paths) {
 		if isDescribed[path] || setOf[path] != a.set {
 			stays = append(stays, path)
 			continue
@@ -65,9 +60,38 @@ func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []
 			stays = append(stays, path)
 			continue
 		}
-		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(path)})
+		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(path), Prune: true})
 	}
 	return ops, nil
+}
+
+// readSets returns the members of all sets and the objects below them, parents first, and the set
+// of each. Objects that only a rollout has so far count, too.
+func (a *applier) readSets(ctx context.Context) (paths []intent.Path, setOf map[intent.Path]string, err error) {
+	pending, err := a.client.PendingWrites(ctx) // first, so that a rollout that succeeds meanwhile is not missed
+	if err != nil {
+		return nil, nil, err
+	}
+	stored, err := a.client.Export(ctx, client.ExportOptions{Selector: setLabel})
+	if err != nil {
+		return nil, nil, err
+	}
+	setOf = map[intent.Path]string{}
+	for _, d := range stored.Documents {
+		paths, setOf[d.Anchor] = append(paths, d.Anchor), d.Metadata.Labels[setLabel]
+	}
+	for _, change := range pending {
+		var object struct{ Metadata intent.Metadata }
+		if err := json.Unmarshal(change.Object, &object); err != nil {
+			return nil, nil, err
+		}
+		if _, isListed := setOf[change.Path]; !isListed {
+			paths = append(paths, change.Path)
+		}
+		setOf[change.Path] = object.Metadata.Labels[setLabel]
+	}
+	slices.SortStableFunc(paths, func(a, b intent.Path) int { return depth(a) - depth(b) })
+	return paths, setOf, nil
 }
 
 // addLabel returns the body of an object with one more label.

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/internal/documents"
 	"github.com/meshwright/meshwright/intentapi/client"
@@ -17,7 +18,8 @@ const deleteLong = `Delete objects by their paths, or those that files describe.
 whole or not at all, as long as they fit: up to 1,000 objects.
 
 An object that has others below it is refused, unless --cascade deletes these as well. An object that does not exist
-is refused too, unless --ignore-absent says that this is no mistake.`
+is refused too, unless --ignore-absent says that this is no mistake. An object that only a rollout has so far can be
+deleted, too: the clusters that have it lose it at once.`
 
 func newDelete(conn *cli.Connection) *cobra.Command {
 	var files fileFlags
@@ -112,15 +114,19 @@ func (d *deleter) delete(ctx context.Context, paths []intent.Path) error {
 	return d.send(ctx, ops)
 }
 
-// existing keeps the paths that have an object.
+// existing keeps the paths that have an object, in the store or in a rollout.
 func (d *deleter) existing(ctx context.Context, paths []intent.Path) ([]intent.Path, error) {
+	pending, err := d.client.PendingWrites(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var out []intent.Path
 	for _, p := range paths {
 		exists, err := d.client.Exists(ctx, p)
 		if err != nil {
 			return nil, err
 		}
-		if exists {
+		if exists || slices.ContainsFunc(pending, func(c response.RolloutChange) bool { return c.Path == p }) {
 			out = append(out, p)
 		}
 	}

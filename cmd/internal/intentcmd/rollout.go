@@ -170,4 +170,5 @@ func writeRollout(w io.Writer, r *response.Rollout) {
 			cli.WriteRow(w, step.Wave, i+1, name, gets, r.Clusters[name].State, r.Clusters[name].Message)
 		}
 	}
+	cli.PrintGroupHint(w, r.ClusterGroups)
 }

@@ -3,6 +3,7 @@ package intentcmd
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -18,6 +19,7 @@ type sender struct {
 	rollout strategyFlag
 	dryRun  bool
 	show    func(preview *response.Preview) error // prints the answer to a dry run
+	running []string                              // the rollouts that showPreview has named
 }
 
 // addTo gives a command the flags that say how to send, and how to print.
@@ -68,6 +70,17 @@ func (s *sender) preview(ctx context.Context, t *client.Transaction) error {
 	preview, err := s.client.Preview(ctx, t)
 	if err != nil {
 		return err
+	}
+	return s.showPreview(preview)
+}
+
+// showPreview prints the answer to a dry run, and names each rollout once that the write repeats.
+func (s *sender) showPreview(preview *response.Preview) error {
+	for _, name := range preview.Running {
+		if !slices.Contains(s.running, name) {
+			s.running = append(s.running, name)
+			fmt.Fprintf(s.report.Stderr, "rollout %s is delivering a part of this, and goes on\n", name)
+		}
 	}
 	return s.show(preview)
 }

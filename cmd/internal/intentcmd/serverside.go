@@ -25,7 +25,7 @@ func (a *applier) applyFields(ctx context.Context, ops []client.Operation) (left
 			return nil, err
 		}
 		if a.dryRun {
-			if err := a.show(written.Preview); err != nil {
+			if err := a.showPreview(written.Preview); err != nil {
 				return nil, err
 			}
 			continue
@@ -38,7 +38,9 @@ func (a *applier) applyFields(ctx context.Context, ops []client.Operation) (left
 // otherManager returns who else has applied fields of an object, "" for nobody.
 func (a *applier) otherManager(ctx context.Context, path intent.Path) (string, error) {
 	object, err := a.client.GetObject(ctx, path)
-	if err != nil {
+	if client.IsNotFound(err) { // only a rollout has it
+		return "", nil
+	} else if err != nil {
 		return "", err
 	}
 	for _, m := range object.Metadata.ManagedFields {

@@ -1,7 +1,7 @@
 // The page Change: finds an object, edits it, shows the effect of the change, and applies it.
 
 import { get, Problem, request } from './api.js';
-import { failure, fill, h, icon, panel, sentence } from './dom.js';
+import { clusterGroup, failure, fill, h, icon, panel, sentence } from './dom.js';
 import { badge } from './fleet.js';
 import { onFleetChange } from './fleetstate.js';
 import { SchemaForm } from './form.js';
@@ -233,8 +233,12 @@ async function renderEditor({ main, signal, go }, path) {
   const showDelivery = async () => {
     if (!etag || schemaName === 'RoleBinding' || schemaName === 'Cluster') return;
     const status = await get(`${path}/status`, signal);
+    const link = (cluster) => {
+      const group = status.clusterGroups?.find(({ name }) => name === cluster);
+      return group ? clusterGroup(group, cluster) : h('a', { href: `/ui/edges/${cluster}` }, cluster);
+    };
     fill(delivery, panel('Delivery', status.message && h('p', status.message), h('ul.delivery', status.clusters.map(({ cluster, state, message, problems }) => h('li',
-      h('a', { href: `/ui/edges/${cluster}` }, cluster), badge(state), (message || problems.length > 0) && h('p.faint', message ?? problems[0].message))))));
+      link(cluster), badge(state), (message || problems.length > 0) && h('p.faint', message ?? problems[0].message))))));
   };
 
   const showChildren = async () => {

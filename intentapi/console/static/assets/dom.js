@@ -100,6 +100,14 @@ export function table(label, heads, rows) {
     h('table', h('thead', h('tr', heads.map((text) => h('th', { scope: 'col' }, text)))), h('tbody', rows)));
 }
 
+const mostMembers = 100;
+
+/** Returns a group of equal clusters, which opens to links to its first members. */
+export function clusterGroup({ clusters }, summary) {
+  return h('details.more', h('summary', summary), h('p.links.members', clusters.slice(0, mostMembers).map((name) => h('a', { href: `/ui/edges/${name}` }, name))),
+    clusters.length > mostMembers && h('p.faint', `and ${count(clusters.length - mostMembers)} others, which the page Fleet finds by their labels`));
+}
+
 /** Shows an error where the content would be. */
 export function failure(error) {
   return h('p.notice.refused', { role: 'alert' }, icon('warning'), h('span', sentence(error.message)));

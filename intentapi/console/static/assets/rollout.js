@@ -1,7 +1,7 @@
 // Rollouts: the form that starts one, the page that follows one, and their list.
 
 import { request } from './api.js';
-import { ago, count, failure, fill, h, icon, panel } from './dom.js';
+import { ago, clusterGroup, count, failure, fill, h, icon, panel } from './dom.js';
 import { states } from './fleetstate.js';
 import { SchemaForm } from './form.js';
 import { intentLink } from './intents.js';
@@ -18,12 +18,14 @@ const phases = {
   Superseded: { look: ['Rejected', 'cross', 'Superseded'], actions: [] },
 };
 const buttons = { pause: 'Pause', resume: 'Go on', promote: 'Skip this wait', abort: 'Abort and roll back' };
-const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', supersede: 'superseded' };
+const verbs = { start: 'started', pause: 'paused', resume: 'resumed', promote: 'promoted', abort: 'aborted', supersede: 'superseded', amend: 'amended' };
 
 const badge = ([color, sign, text]) => h(`span.badge.${color}`, icon(sign), text);
 const mostListed = 24; // clusters of a step, the worst ones first
 
-function stepItem(step, i, clusters) {
+function stepItem(step, i, clusters, groups) {
+  const groupOf = (name) => groups.find((group) => group.name === name);
+  const size = (names) => names.reduce((sum, name) => sum + (groupOf(name)?.clusters.length ?? 1), 0);
   const rank = (name) => Object.keys(states).indexOf(clusters[name]?.state);
   const byState = Map.groupBy(step.clusters.filter((name) => clusters[name]), (name) => clusters[name].state);
   const names = step.clusters.toSorted((a, b) => rank(a) - rank(b));
@@ -31,14 +33,15 @@ function stepItem(step, i, clusters) {
   const link = (name) => {
     const { state = 'Unknown', message } = clusters[name] ?? {};
     const { icon: sign, label } = clusters[name] ? states[state] : { icon: 'dot' };
+    if (groupOf(name)) return h('li', clusterGroup(groupOf(name), h(`span.badge.${state}`, { title: message }, icon(sign), label ? `${name}: ${label.toLowerCase()}` : name)));
     return h('li', h(`a.badge.${state}`, { href: `/ui/edges/${name}`, title: message, 'aria-label': label && `${name}, ${label.toLowerCase()}` }, icon(sign), name));
   };
   return h(`li.${color}`,
-    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(names.length, 'cluster'), gets, ...[...byState].map(([state, all]) => `${count(all.length)} ${states[state].label.toLowerCase()}`)].join(' · '))),
-    h('ul', names.slice(0, mostListed).map(link), names.length > mostListed && h('li.faint', `and ${count(names.length - mostListed)} others`)));
+    h('p', h('b', `Wave ${step.wave}`), h('span.faint', [` · step ${i + 1}`, count(size(names), 'cluster'), gets, ...[...byState].map(([state, all]) => `${count(size(all))} ${states[state].label.toLowerCase()}`)].join(' · '))),
+    h('ul', names.slice(0, mostListed).map(link), names.length > mostListed && h('li.faint', `and ${count(size(names.slice(mostListed)))} others`)));
 }
 
-const stepList = ({ steps, clusters = {} }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters)));
+const stepList = ({ steps, clusters = {}, clusterGroups = [] }) => h('ol.steps', steps.map((step, i) => stepItem(step, i, clusters, clusterGroups)));
 
 /** Lists the latest rollouts, and all that are active. */
 export const rolloutList = (all) => h('ul.delivery', all.filter(({ phase }, i) => i < 8 || phases[phase].actions.length).map(({ name, phase, strategy, createdAt, by }) => h('li',
@@ -63,7 +66,7 @@ export function strategyPanel(openapi, planned, go) {
       const { body, status } = await request(url, planned);
       if (!dryRun) return void go(status === 202 ? `/ui/rollouts/${body.name}` : '/ui/activity');
       build(form.read());
-      fill(result, stepList({ steps: body.steps ?? [] }), warningList(body.warnings), h('button.primary', { type: 'button', onclick: () => send(false) }, 'Start the rollout'));
+      fill(result, stepList({ steps: body.steps ?? [], clusterGroups: body.clusterGroups }), warningList(body.warnings), h('button.primary', { type: 'button', onclick: () => send(false) }, 'Start the rollout'));
       result.lastChild.focus();
     } catch (error) {
       build(form.read(), error.errors?.map(({ field, message }) => ({ field: field.replace('?rollout', ''), message })));

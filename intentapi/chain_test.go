@@ -1,0 +1,166 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+var (
+	chainGroup  = string(fleettest.ChainGroup)
+	chainCanary = string(fleettest.ChainInbound("central-0")) + "/routing-rules/canary"
+	inHalves    = withStrategy(`{"waves":[{"percent":50}]}`)
+)
+
+// startChain starts a server with a retail chain, and waits until all clusters are built.
+func startChain(t testing.TB, chain fleettest.Chain) *server {
+	s := start(t)
+	for ops := range slices.Chunk(chain.Ops(t), intent.MaxOps) {
+		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: ops}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.waitForSnapshots()
+	return s
+}
+
+func (s *server) waitForSnapshots() {
+	s.t.Helper()
+	wait.True(s.t, "the snapshots", func() bool {
+		return s.snapshots.Revision() >= s.store.Set().Revision() && s.snapshots.IsComplete()
+	})
+}
+
+// connectInSync connects a cluster, which acknowledges its current configuration.
+func (s *server) connectInSync(cluster intent.Path) {
+	edge, summary := s.tracker.Connect(cluster, response.Peer{Address: "192.0.2.50:1234", Protocol: "sotw"}), s.snapshots.Summary(cluster)
+	for _, typ := range resource.XDSTypes {
+		version, _ := summary.XDSVersion(typ.ID)
+		edge.Sent(typ.GroupKind(), version, summary.Revision)
+		edge.Acknowledged(typ.GroupKind(), version)
+	}
+}
+
+// TestChainStatus checks that the answers about a chain say the same whatever its size, and that a
+// further shop costs a small part of the work that its configuration takes.
+func TestChainStatus(t *testing.T) {
+	const small, large = 20, 100
+	variable := regexp.MustCompile(`[0-9][-0-9.T:Z]*`)
+	texts, allocations := map[int]map[string]string{}, map[int]map[string]float64{}
+	var build float64
+	for _, shops := range []int{small, large} {
+		s := startChain(t, fleettest.Chain{Shops: shops, HasTrustDomains: true})
+		texts[shops], allocations[shops] = map[string]string{}, map[string]float64{}
+		note := func(name string, r reply, members int) {
+			body := r.decoded(t).(map[string]any)
+			var answer struct{ ClusterGroups []response.ClusterGroup }
+			parseInto(t, r.body, &answer)
+			for _, group := range answer.ClusterGroups {
+				members -= len(group.Clusters)
+			}
+			diff(t, "shops that "+name+" does not list once", 0, members)
+			delete(body, "clusterGroups")
+			texts[shops][name] = variable.ReplaceAllString(encode(t, body), "N")
+		}
+		measure := func(name, path string) {
+			note(name, s.must(200, "GET", path, ""), shops)
+			allocations[shops][name] = testing.AllocsPerRun(2, func() { s.raw("GET", path, "") })
+		}
+		measure("the fleet", "/v2/status")
+		measure("the group", chainGroup+"/status")
+		started := s.must(202, "PUT", chainCanary+inHalves, canary)
+		note("the start", started, shops)
+		s.must(200, "POST", started.header.Get("Location")+"/promote", "")
+		measure("the rollout", started.header.Get("Location"))
+		texts[shops]["the list"] = variable.ReplaceAllString(s.must(200, "GET", "/v2/rollouts", "").body, "N")
+		build = testing.AllocsPerRun(1, func() { s.snapshots.Build(s.store.Set(), fleettest.ShopPath(0)) })
+	}
+	diff(t, "answers", texts[small], texts[large])
+	for name, n := range allocations[large] {
+		if perShop := (n - allocations[small][name]) / (large - small); perShop > build/20 {
+			t.Errorf("the status of %s takes %.0f allocations for each shop, and a shop's configuration takes %.0f", name, perShop, build)
+		}
+	}
+}
+
+// TestChainStatusGroups checks that a shop which differs is not hidden in the group of the others.
+func TestChainStatusGroups(t *testing.T) {
+	s := startChain(t, fleettest.Chain{Shops: 6})
+	s.connectInSync(fleettest.ShopPath(2))
+	const others = "5 clusters with tier=shop (not edge/shop-2)"
+	diff(t, "the intent", map[string]string{others: "Pending", "edge/shop-2": "InSync"}, s.states(string(fleettest.ChainInbound("local-0"))))
+	var fleet response.FleetStatus
+	parseInto(t, s.must(200, "GET", "/v2/status", "").body, &fleet)
+	var listed []string
+	for _, c := range fleet.NeedsAttention {
+		listed = append(listed, c.Cluster)
+	}
+	diff(t, "the fleet", []string{"edge/dc-0", "edge/dc-1", others}, listed)
+	diff(t, "members", []response.ClusterGroup{{Name: others, Clusters: []string{"edge/shop-0", "edge/shop-1", "edge/shop-3", "edge/shop-4", "edge/shop-5"}}}, fleet.ClusterGroups)
+
+	// All shops lose their way to the data centers, which is one problem for each of these.
+	for i := range fleettest.DataCenters {
+		op := fleettest.PutOp(t, fleettest.DataCenterPath(i), &intent.ClusterSpec{Network: fmt.Sprint("dc-", i)}, "tier", "dc")
+		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	states := s.states(string(fleettest.ChainInbound("central-0")))
+	diff(t, "a shared problem", []any{3, "Incomplete"}, []any{len(states), states["6 clusters with tier=shop"]})
+}
+
+// BenchmarkChain reports the CPU time of the process for statuses and rollouts in a chain whose
+// shops are all connected. A write includes the build that follows it.
+func BenchmarkChain(b *testing.B) {
+	for _, shops := range []int{100, 1000, 10000} {
+		b.Run(fmt.Sprint("shops=", shops), func(b *testing.B) {
+			chain := fleettest.Chain{Shops: shops, HasTrustDomains: true}
+			s := startChain(b, chain)
+			for i := range shops {
+				s.connectInSync(fleettest.ShopPath(i))
+			}
+			measure := func(name string, request func(i int) reply) {
+				b.Run(name, func(b *testing.B) {
+					before := metricstest.CPUTime(b)
+					for i := range b.N {
+						if r := request(i); r.status/100 != 2 {
+							b.Fatal(r.body)
+						}
+						s.waitForSnapshots()
+					}
+					b.ReportMetric((metricstest.CPUTime(b)-before).Seconds()*1000/float64(b.N), "CPU-ms/op")
+				})
+			}
+			get := func(path string) func(int) reply { return func(int) reply { return s.raw("GET", path, "") } }
+			measure("fleet-status", get("/v2/status"))
+			measure("group-status", get(chainGroup+"/status"))
+			measure("metrics", get("/metrics"))
+			measure("dry-run", func(int) reply { return s.raw("PUT", chainCanary+"?dryRun=true", canary) })
+			measure("dry-run-in-waves", func(int) reply { return s.raw("PUT", chainCanary+inHalves+"&dryRun=true", canary) })
+			writes := 0
+			write := func(int) reply {
+				writes++
+				p := fleettest.ShopPath(shops + writes)
+				return s.raw("PUT", string(p), fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"tier":"shop"}},"spec":{"network":%[1]q,"trustDomain":"%[1]s.shops.example"}}`, path.Base(string(p))))
+			}
+			measure("new-shop", write)
+			rollout := s.must(202, "PUT", chainCanary+inHalves, canary).header.Get("Location")
+			s.must(200, "POST", rollout+"/promote", "")
+			s.must(200, "POST", rollout+"/promote", "")
+			s.waitForSnapshots()
+			measure("rollout-status", get(rollout))
+			measure("new-shop-in-rollout", write)
+		})
+	}
+}

@@ -1,0 +1,123 @@
+package intentapi_test
+
+import (
+	"path"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/response"
+)
+
+const (
+	guestPath  = inboundPath + "/clients/guest"
+	guest      = `{"metadata":{"name":"guest"},"spec":{"app":"web","appLabel":"app=guest","serviceAccount":"guest","namespaces":[],"cidrs":[]}}`
+	widerRead  = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*","/admin/*"],"access":["GET"]}}`
+	storedRead = `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["GET"]}}`
+)
+
+func putOp(path, body string) string { return op("PUT", path, `,"body":`+body) }
+
+// pausedRollout starts a rollout that only the server's cluster gets, and returns its path.
+func (s *server) pausedRollout(ops ...string) string {
+	s.t.Helper()
+	rollout := s.must(202, "POST", "/v2/transactions"+serverFirst, tx(ops...)).header.Get("Location")
+	s.must(200, "POST", rollout+"/pause", "")
+	return rollout
+}
+
+// outline returns the phase of a rollout, and the names of its objects.
+func (s *server) outline(rollout string) string {
+	s.t.Helper()
+	var r response.Rollout
+	parseInto(s.t, s.must(200, "GET", rollout, "").body, &r)
+	words := []string{string(r.Phase)}
+	for _, c := range r.Changes {
+		words = append(words, c.Path.Name())
+	}
+	return strings.Join(words, " ")
+}
+
+// TestRepeatedWrite sends the content of a rollout again in each way that there is.
+func TestRepeatedWrite(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(201, "PUT", guestPath, strings.Replace(guest, `"app":"web"`, `"app":"basket"`, 1))
+	folder := []string{putOp(inboundPath, inboundBody), putOp(canaryPath, canary), putOp(accessPath, widerRead), op("DELETE", guestPath, `,"prune":true`)}
+	rollout := s.pausedRollout(folder...)
+	bundles, revision, running := s.bundles(""), s.currentRevision(), []any{path.Base(rollout)}
+	const apply = "Content-Type: application/apply-patch+yaml"
+	for name, reply := range map[string]reply{
+		"the folder":                  s.must(200, "POST", "/v2/transactions", tx(folder...)),
+		"the folder in waves":         s.must(202, "POST", "/v2/transactions"+serverFirst, tx(folder...)),
+		"a PUT":                       s.must(202, "PUT", canaryPath, canary),
+		"a POST":                      s.must(202, "POST", path.Dir(canaryPath), canary),
+		"a DELETE in waves":           s.must(202, "DELETE", guestPath+serverFirst, ""),
+		"server-side apply":           s.must(202, "PATCH", accessPath+"?fieldManager=a", widerRead, apply),
+		"the fields of another owner": s.must(202, "PATCH", accessPath+"?fieldManager=b", `{"metadata":{"name":"read"},"spec":{"access":["GET"]}}`, apply),
+	} {
+		diff(t, name, running, reply.member(t, "running"))
+	}
+	preview := s.must(200, "POST", "/v2/transactions?dryRun=true", tx(folder...))
+	diff(t, "the dry run", []any{running, []any{}, []any{}}, []any{preview.member(t, "running"), preview.member(t, "objects"), preview.member(t, "clusters")})
+	s.must(412, "PUT", canaryPath, canary, `If-Match: "1"`)
+	diff(t, "revision", revision, s.currentRevision())
+
+	s.must(200, "POST", "/v2/transactions", tx(append(folder, putOp(clustersPath+"/new", `{"metadata":{"name":"new"},"spec":{}}`))...))
+	s.must(200, "GET", clustersPath+"/new", "")
+	diff(t, "bundles", bundles, s.bundles(""))
+	diff(t, "rollout", "Paused canary read guest", s.outline(rollout))
+
+	// The content of a rollout that has failed must not reach all clusters by the next apply.
+	s.must(200, "POST", rollout+"/abort", "")
+	s.must(409, "POST", "/v2/transactions", tx(folder...))
+	s.must(200, "PUT", accessPath, storedRead)
+	diff(t, "rollback", "RollingBack canary read guest", s.outline(rollout))
+}
+
+// TestOverridingWrite changes one object of a rollout, which must not give the others to all clusters.
+func TestOverridingWrite(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	rollout := s.pausedRollout(putOp(canaryPath, canary), putOp(accessPath, widerRead), putOp(guestPath, guest))
+	second := s.bundles("")[1]
+	reverted := tx(putOp(canaryPath, canary), putOp(accessPath, storedRead), putOp(guestPath, guest))
+	var preview response.Preview
+	parseInto(t, s.must(200, "POST", "/v2/transactions?dryRun=true", reverted).body, &preview)
+	if len(preview.Objects) != 1 || !strings.Contains(encode(t, preview.Objects[0].Before), "/admin/*") || len(preview.Clusters) != 1 {
+		t.Errorf("the dry run should show that one cluster loses /admin/*: %s", encode(t, preview))
+	}
+	s.must(409, "POST", "/v2/transactions"+serverFirst, reverted)
+	s.must(200, "POST", "/v2/transactions", reverted)
+	diff(t, "rollout", "Paused canary guest", s.outline(rollout))
+	diff(t, "the bundle of the later wave", second, s.bundles("")[1])
+	if strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/admin/*") {
+		t.Error("the first wave keeps the path that the write has removed")
+	}
+	diff(t, "below an object of the rollout", "its parent, the client "+guestPath+", exists only in rollout "+path.Base(rollout)+": wait for it to end, or abort it",
+		s.must(409, "PUT", guestPath+"/access-points/read", storedRead).member(t, "detail"))
+}
+
+// TestRevocationDuringRollout deletes clients while a rollout is paused.
+func TestRevocationDuringRollout(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	admits := func(account string) bool {
+		return strings.Contains(s.must(200, "GET", edge1+"/bundle", "").body, "/sa/"+account)
+	}
+	rollout := s.pausedRollout(putOp(canaryPath, canary), putOp(guestPath, guest), putOp(guestPath+"/access-points/read", storedRead))
+	diff(t, "access before", true, admits("guest"))
+	s.must(409, "DELETE", guestPath, "")
+	s.must(204, "DELETE", guestPath+"/access-points/read", "")
+	diff(t, "access without the last access point", false, admits("guest"))
+	s.must(204, "DELETE", guestPath, "")
+	diff(t, "rollout", "Paused canary", s.outline(rollout))
+	s.must(404, "DELETE", guestPath, "")
+	s.must(204, "DELETE", canaryPath, "")
+	diff(t, "the empty rollout", "Superseded canary", s.outline(rollout))
+
+	// A DELETE that names an object does not wait for a rollout that deletes it, too.
+	rollout = s.must(202, "DELETE", clientPath+withStrategy(`{"waves":[{"percent":100}]}`)+"&cascade=true", "").header.Get("Location")
+	s.must(204, "DELETE", clientPath+"?cascade=true", "")
+	s.must(404, "GET", clientPath, "")
+	diff(t, "the overtaken rollout", "Superseded web", s.outline(rollout))
+}
