@@ -10,73 +10,138 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // An order gives each cluster a wave, and a step in it, that satisfy the dependencies.
 type order struct {
-	components   []*component // each comes before those that must follow it
-	byCluster    map[intent.Path]*component
-	dependencies []traffic.Dependency
+	components []*component // each comes before those that must follow it
+	parts      []*part
+	links      []link
 }
 
-// A component is a strongly connected component of the dependencies: one cluster, or several that
-// must each come before the others and so get the change together.
+// A part is clusters with the same dependencies and the same chosen wave. They end up in one step, so
+// the work follows the number of parts, and not that of pairs of clusters.
+type part struct {
+	node       simple.Node
+	clusters   []string // in path order
+	chosenWave int
+	isCircle   bool // its clusters depend on each other
+	component  *component
+}
+
+// A link is a dependency between two parts.
+type link struct {
+	*traffic.Dependency
+	client, server *part
+}
+
+// A component is a strongly connected component of the links: one part, or several that must each
+// come before the others and so get the change together.
 type component struct {
 	clusters []string
+	isCircle bool
 	after    map[*component]bool // those that must follow it, and whether they are its clients
-	before   int                 // how many it must follow
+
+	// These count the clusters that it must follow, and that must follow it. A circle counts as one.
+	predecessors, successors int
 
 	chosenWave, wave int
 	depth            int // its step within the wave
 }
 
-// inOrder returns the two clusters in the order in which they must get the change.
-func inOrder(d traffic.Dependency) (first, second intent.Path) {
-	if d.IsAdded {
-		return d.Server, d.Client
+func (c *component) size() int {
+	if c.isCircle {
+		return 1
 	}
-	return d.Client, d.Server
+	return len(c.clusters)
+}
+
+// inOrder returns the two sides of a dependency in the order in which they must get the change.
+func inOrder[T any](d *traffic.Dependency, client, server T) (first, second T) {
+	if d.IsAdded {
+		return server, client
+	}
+	return client, server
 }
 
 // newOrder orders clusters, which are in path order, as close to the chosen waves as it can. It
 // fails if clusters of different waves depend on each other in a circle.
 func newOrder(set *state.Set, clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) (*order, error) {
-	o := &order{byCluster: map[intent.Path]*component{}, dependencies: dependencies}
-	o.findComponents(clusters, chosen)
-	for _, d := range dependencies {
-		first, second := inOrder(d)
-		a, b := o.byCluster[first], o.byCluster[second]
-		if a == b && chosen[first] != chosen[second] {
+	o := &order{}
+	o.findParts(clusters, chosen, dependencies)
+	o.findComponents()
+	for _, e := range o.links {
+		first, second := inOrder(e.Dependency, e.client, e.server)
+		a, b := first.component, second.component
+		if a == b && first.chosenWave != second.chosenWave {
 			return nil, intent.Errorf(intent.Invalid, "%s and %s are in different waves, and calls to %s would fail whichever gets the change first: "+
-				"roll out its additions and then its removals, or put %s into one wave", d.Client.ClusterName(), d.Server.ClusterName(), d.Host, listClusters(set, a.clusters))
+				"roll out its additions and then its removals, or put %s into one wave", e.client.clusters[0], e.server.clusters[0], e.Host, listClusters(set, a.clusters))
 		}
 		if _, isKnown := a.after[b]; a != b && !isKnown {
-			a.after[b] = d.IsAdded
-			b.before++
+			a.after[b] = e.IsAdded
+			a.successors += b.size()
+			b.predecessors += a.size()
 		}
 	}
 	o.moveComponents()
 	return o, nil
 }
 
-func (o *order) findComponents(clusters []intent.Path, chosen map[intent.Path]int) {
-	g, nodes := simple.NewDirectedGraph(), map[intent.Path]simple.Node{}
-	for i, cluster := range clusters {
-		nodes[cluster] = simple.Node(i)
-		g.AddNode(nodes[cluster])
+// findParts divides the groups of the dependencies, and all other clusters, by their chosen waves.
+func (o *order) findParts(clusters []intent.Path, chosen map[intent.Path]int, dependencies []traffic.Dependency) {
+	partsOf := map[intent.Path][]*part{} // for each cluster, the parts of its group
+	divide := func(group []intent.Path) []*part {
+		if partsOf[group[0]] != nil {
+			return partsOf[group[0]]
+		}
+		var parts []*part
+		for _, cluster := range group {
+			i := slices.IndexFunc(parts, func(p *part) bool { return p.chosenWave == chosen[cluster] })
+			if i < 0 {
+				i, parts = len(parts), append(parts, &part{node: simple.Node(len(o.parts) + len(parts)), chosenWave: chosen[cluster]})
+			}
+			parts[i].clusters = append(parts[i].clusters, cluster.ClusterName())
+		}
+		for _, cluster := range group {
+			partsOf[cluster] = parts
+		}
+		o.parts = append(o.parts, parts...)
+		return parts
 	}
-	for _, d := range o.dependencies {
-		first, second := inOrder(d)
-		g.SetEdge(simple.Edge{F: nodes[first], T: nodes[second]})
+	for i, d := range dependencies {
+		for _, client := range divide(d.Clients) {
+			for _, server := range divide(d.Servers) {
+				if client == server {
+					client.isCircle = len(client.clusters) > 1
+				} else {
+					o.links = append(o.links, link{&dependencies[i], client, server})
+				}
+			}
+		}
+	}
+	if others := slices.DeleteFunc(slices.Clone(clusters), func(p intent.Path) bool { return partsOf[p] != nil }); len(others) > 0 {
+		divide(others)
+	}
+}
+
+func (o *order) findComponents() {
+	g := simple.NewDirectedGraph()
+	for _, p := range o.parts {
+		g.AddNode(p.node)
+	}
+	for _, e := range o.links {
+		first, second := inOrder(e.Dependency, e.client, e.server)
+		g.SetEdge(simple.Edge{F: first.node, T: second.node})
 	}
 	for _, members := range slices.Backward(topo.TarjanSCC(g)) { // it finds the last ones first
 		c := &component{after: map[*component]bool{}}
 		for _, node := range members {
-			cluster := clusters[node.ID()]
-			c.clusters, c.chosenWave, c.wave = append(c.clusters, cluster.ClusterName()), chosen[cluster], chosen[cluster]
-			o.byCluster[cluster] = c
+			p := o.parts[node.ID()]
+			c.clusters, c.chosenWave, c.wave = append(c.clusters, p.clusters...), p.chosenWave, p.chosenWave
+			c.isCircle, p.component = len(members) > 1 || p.isCircle, c
 		}
 		slices.Sort(c.clusters)
 		o.components = append(o.components, c)
@@ -88,7 +153,7 @@ func (o *order) findComponents(clusters []intent.Path, chosen map[intent.Path]in
 func (o *order) moveComponents() {
 	for _, c := range slices.Backward(o.components) {
 		for next, isClient := range c.after {
-			if len(c.after) > next.before || len(c.after) == next.before && isClient {
+			if c.successors > next.predecessors || c.successors == next.predecessors && isClient {
 				c.wave = min(c.wave, next.wave)
 			}
 		}
@@ -114,21 +179,23 @@ func (o *order) steps() []waves.Step {
 	for _, c := range o.components {
 		stepOf(c).Clusters = append(stepOf(c).Clusters, c.clusters...)
 	}
-	for _, d := range o.dependencies {
+	required := map[*part][]waves.Phase{}
+	for _, e := range o.links {
 		phase := waves.RollingBack
-		if d.IsAdded {
+		if e.IsAdded {
 			phase = waves.Progressing
 		}
-		if step := stepOf(o.byCluster[d.Server]); step != stepOf(o.byCluster[d.Client]) {
-			step.Required[phase] = append(step.Required[phase], d.Server.ClusterName())
+		if step := stepOf(e.server.component); step != stepOf(e.client.component) && !slices.Contains(required[e.server], phase) {
+			step.Required[phase] = append(step.Required[phase], e.server.clusters...)
+			required[e.server] = append(required[e.server], phase)
 		}
 	}
 	var out []waves.Step
 	for _, place := range slices.SortedFunc(maps.Keys(byPlace), func(a, b [2]int) int { return slices.Compare(a[:], b[:]) }) {
 		step := byPlace[place]
 		slices.Sort(step.Clusters)
-		for phase, servers := range step.Required {
-			step.Required[phase] = slices.Compact(slices.Sorted(slices.Values(servers)))
+		for _, servers := range step.Required {
+			slices.Sort(servers)
 		}
 		out = append(out, *step)
 	}
@@ -138,12 +205,21 @@ func (o *order) steps() []waves.Step {
 // warnings says which clusters are not in the wave that was chosen, and which have no safe order.
 func (o *order) warnings(set *state.Set) (out []string) {
 	moved := map[int][]string{} // by their new wave
+	var circles [][]string
 	for _, c := range o.components {
 		if c.wave != c.chosenWave {
 			moved[c.wave] = append(moved[c.wave], c.clusters...)
 		}
-		if len(c.clusters) > 1 {
-			out = append(out, listClusters(set, c.clusters)+" depend on each other and get the change together: calls between them may fail until all have it")
+		if c.isCircle {
+			circles = append(circles, c.clusters)
+		}
+	}
+	const risk = " and get the change together: calls between them may fail until all have it"
+	if len(circles) > response.MaxNamedClusters {
+		out = append(out, fmt.Sprintf("%s depend on each other in %d groups,%s", listClusters(set, slices.Concat(circles...)), len(circles), risk))
+	} else {
+		for _, names := range circles {
+			out = append(out, listClusters(set, names)+" depend on each other"+risk)
 		}
 	}
 	for wave, names := range moved {

@@ -27,15 +27,24 @@ type impact struct {
 
 func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
 	var out impact
-	var err error
 	out.units, _ = affected.Units(old, next, changes)
 	out.clusters = snapshot.ChangedClusters(old, next, changes)
-	if out.dependencies, err = traffic.Dependencies(old, next, out.units); err != nil {
+	all, err := traffic.Dependencies(old, next, out.units)
+	if err != nil {
 		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
 	}
-	out.dependencies = slices.DeleteFunc(out.dependencies, func(d traffic.Dependency) bool {
-		return !hasPath(out.clusters, d.Client) || !hasPath(out.clusters, d.Server)
-	})
+	changed := map[intent.Path][]intent.Path{} // by the first cluster of their group
+	changedOf := func(group []intent.Path) []intent.Path {
+		if changed[group[0]] == nil {
+			changed[group[0]] = slices.DeleteFunc(slices.Clone(group), func(p intent.Path) bool { return !hasPath(out.clusters, p) })
+		}
+		return changed[group[0]]
+	}
+	for _, d := range all {
+		if d.Clients, d.Servers = changedOf(d.Clients), changedOf(d.Servers); len(d.Clients) > 0 && len(d.Servers) > 0 {
+			out.dependencies = append(out.dependencies, d)
+		}
+	}
 	return &out, nil
 }
 
@@ -120,17 +129,34 @@ func (i *impact) chooseWaves(set *state.Set, all []waves.Wave) (map[intent.Path]
 // candidates returns the clusters in the order in which shares take them: those that few others
 // depend on first, and then by a hash, which spreads a share over regions and is always the same.
 func (i *impact) candidates() []intent.Path {
-	partners, hashes := map[intent.Path]int{}, map[intent.Path]uint32{}
+	partners, groups := map[intent.Path]int{}, map[intent.Path][]intent.Path{} // by the first cluster of a group
 	for _, d := range i.dependencies {
-		partners[d.Client]++
-		partners[d.Server]++
+		partners[d.Clients[0]] += len(d.Servers)
+		partners[d.Servers[0]] += len(d.Clients)
+		groups[d.Clients[0]], groups[d.Servers[0]] = d.Clients, d.Servers
 	}
-	for _, cluster := range i.clusters {
-		hashes[cluster] = crc32.ChecksumIEEE([]byte(cluster))
+	for first, group := range groups {
+		for _, cluster := range group {
+			partners[cluster] = partners[first]
+		}
 	}
-	return slices.SortedStableFunc(slices.Values(i.clusters), func(a, b intent.Path) int {
-		return cmp.Or(cmp.Compare(partners[a], partners[b]), cmp.Compare(hashes[a], hashes[b]))
+	type candidate struct {
+		path     intent.Path
+		partners int
+		hash     uint32
+	}
+	all := make([]candidate, len(i.clusters))
+	for n, cluster := range i.clusters {
+		all[n] = candidate{cluster, partners[cluster], crc32.ChecksumIEEE([]byte(cluster))}
+	}
+	slices.SortFunc(all, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(a.partners, b.partners), cmp.Compare(a.hash, b.hash), cmp.Compare(a.path, b.path))
 	})
+	out := make([]intent.Path, len(all))
+	for n, c := range all {
+		out[n] = c.path
+	}
+	return out
 }
 
 // namedClusters returns the clusters that a wave lists or selects, in path order. A misspelled
@@ -173,8 +199,17 @@ func Verify(set *state.Set, rollout *intent.Object) error {
 		}
 		return len(steps)
 	}
+	spans := map[intent.Path][2]intent.Path{} // the earliest and the latest cluster of each group
+	spanOf := func(group []intent.Path) [2]intent.Path {
+		if _, isKnown := spans[group[0]]; !isKnown {
+			byStep := func(a, b intent.Path) int { return stepOf(a) - stepOf(b) }
+			spans[group[0]] = [2]intent.Path{slices.MinFunc(group, byStep), slices.MaxFunc(group, byStep)}
+		}
+		return spans[group[0]]
+	}
 	for _, d := range withoutFailover(change.dependencies) {
-		if first, second := inOrder(d); stepOf(first) > stepOf(second) {
+		firsts, seconds := inOrder(&d, d.Clients, d.Servers)
+		if first, second := spanOf(firsts)[1], spanOf(seconds)[0]; stepOf(first) > stepOf(second) {
 			return fmt.Errorf("%s now has to get the change before %s, because of calls to %s", first.ClusterName(), second.ClusterName(), d.Host)
 		}
 	}

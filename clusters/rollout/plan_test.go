@@ -134,3 +134,40 @@ func TestVerify(t *testing.T) {
 		}
 	}
 }
+
+// TestPlanOfChain checks that a plan says the same for any number of shops, and that a further shop
+// costs less than its configuration would.
+func TestPlanOfChain(t *testing.T) {
+	const small, large, maxPerShop = 20, 100, 300
+	rule := func(app string) intent.Op {
+		return fleettest.PutOp(t, fleettest.ChainInbound(app)+"/routing-rules/split", split(t, "v1", "v2").Object.Spec)
+	}
+	for name, tc := range map[string]struct {
+		change  intent.Op
+		percent int
+		want    string
+	}{
+		"a central service": {rule("central-0"), 49, "[1: 2 1: 50 2: 50] [wave 1 also has edge/dc-0, edge/dc-1, so that no client gets ahead of its server]"},
+		"a local service":   {rule("local-0"), 50, "[1: 50 2: 50] []"},
+	} {
+		var got string
+		allocations := func(shops int) float64 {
+			set := fleettest.Shops(t, fleettest.Chain{Shops: shops, HasGateways: true}).Set()
+			return testing.AllocsPerRun(1, func() {
+				c, warnings, err := startCommand(set, waves.Strategy{Waves: []waves.Wave{{Percent: tc.percent}}}, tc.change)
+				if err != nil {
+					t.Fatal(err)
+				}
+				var steps []string
+				for _, step := range c.Rollout.Steps {
+					steps = append(steps, fmt.Sprint(step.Wave, ": ", len(step.Clusters)))
+				}
+				got = fmt.Sprint(steps, warnings)
+			})
+		}
+		base := allocations(small)
+		if perShop := (allocations(large) - base) / (large - small); perShop > maxPerShop || got != tc.want {
+			t.Errorf("%s: %.0f allocations for each shop, and the plan %s, want %s", name, perShop, got, tc.want)
+		}
+	}
+}
