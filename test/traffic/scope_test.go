@@ -52,9 +52,9 @@ func TestShops(t *testing.T) {
 	awaitServers(t, callsFrom(t, office.Host, nameOfA), printerA)
 	awaitServers(t, callsFrom(t, office.Host, nameOfC), printerC)
 	tillA.Expect(t, http.StatusForbidden, "GET", forged)
-	printerA.SetReady(t, false)
+	printerA.Delete(t) // behind a gateway, a pod that is not ready keeps its connections
 	awaitUnavailable(t, callsFrom(t, office.Host, nameOfA))
-	printerA.SetReady(t, true)
+	printerA = a.Pod(t, mesh.PodConfig{App: "printer"})
 
 	// A region fails over within itself, and no further.
 	printerB := startPrinter(b)
@@ -65,7 +65,7 @@ func TestShops(t *testing.T) {
 	awaitServers(t, fromA, printerA)
 	printerA.SetReady(t, false)
 	awaitServers(t, fromA, printerB)
-	printerB.SetReady(t, false)
+	printerB.Delete(t)
 	awaitUnavailable(t, fromA)
 
 	if out := m.Apply(t, place("a b", "")); !strings.Contains(out, "on edge/c: its calls fail, because the scope is region") {
