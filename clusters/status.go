@@ -54,7 +54,7 @@ func (h *connectionHistory) hasRelay() bool {
 // caller holds the Tracker's mu.
 func (h *connectionHistory) status(member string) response.XDSStatus {
 	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaRelay: h.hasRelay(), Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
-	types := map[string]*response.TypeStatus{}
+	types := make(map[string]*response.TypeStatus, len(h.acknowledged))
 	get := func(name string) *response.TypeStatus {
 		if types[name] == nil {
 			types[name] = &response.TypeStatus{Type: name}
@@ -65,7 +65,7 @@ func (h *connectionHistory) status(member string) response.XDSStatus {
 		get(name).Acknowledged = &version
 	}
 	for c := range h.connections {
-		connection := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: []response.TypeStatus{}}
+		connection := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: make([]response.TypeStatus, 0, len(c.types))}
 		for _, state := range c.types {
 			t := state.status()
 			updateSent(get(state.name), t.Sent)

@@ -84,6 +84,7 @@ type view struct {
 	now     time.Time
 	reports []clusters.MemberReport
 	silent  []string // nodes that did not answer
+	wanted  map[wantedKey][]wantedVersion
 }
 
 // maxDetailedReports is the number of clusters up to which the other nodes are asked for their
@@ -93,7 +94,7 @@ const maxDetailedReports = 200
 // newView asks the other nodes about some clusters. Without any, or with many, it asks about all
 // clusters, in less detail.
 func (o *Observer) newView(ctx context.Context, set *state.Set, only ...intent.Path) *view {
-	v := &view{Observer: o, set: set, now: o.Now()}
+	v := &view{Observer: o, set: set, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
 	if len(only) > maxDetailedReports {
 		only = nil
 	}
@@ -126,7 +127,7 @@ type evidence struct {
 
 func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	xds := v.xdsStatus(summary.Cluster)
-	xds.Types = withWantedVersions(xds.Types, summary)
+	xds.Types = withWantedVersions(xds.Types, v.wantedVersions(summary))
 	return &evidence{
 		set: v.set, now: v.now, summary: summary, xds: xds,
 		installer: newInstallerReport(v.set, summary), relay: newRelayReport(v.set, summary.Cluster),

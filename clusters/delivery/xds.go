@@ -4,20 +4,44 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
+// A wantedVersion is the current version of a type in a view.
+type wantedVersion struct {
+	typeName, version string
+	hasObjects        bool
+}
+
+// wantedKey holds everything that wanted versions depend on.
+type wantedKey struct {
+	view     snapshot.ViewID
+	delivery intent.Delivery
+}
+
+// wantedVersions returns the version of each type. Equal clusters share the result.
+func (v *view) wantedVersions(summary *snapshot.Summary) []wantedVersion {
+	key := wantedKey{summary.View(), summary.Delivery}
+	if v.wanted[key] == nil {
+		for _, t := range resource.XDSTypes {
+			version, objects := summary.XDSVersion(t.ID)
+			v.wanted[key] = append(v.wanted[key], wantedVersion{t.GroupKind(), version, objects > 0})
+		}
+	}
+	return v.wanted[key]
+}
+
 // withWantedVersions sets the current version of each type, and adds the types that have objects
 // but were never sent.
-func withWantedVersions(types []response.TypeStatus, summary *snapshot.Summary) []response.TypeStatus {
-	for _, t := range resource.XDSTypes {
-		wanted, objects := summary.XDSVersion(t.ID)
-		if i := indexOfType(types, t.GroupKind()); i >= 0 {
-			types[i].Wanted = wanted
-		} else if objects > 0 {
-			types = append(types, response.TypeStatus{Type: t.GroupKind(), Wanted: wanted})
+func withWantedVersions(types []response.TypeStatus, wanted []wantedVersion) []response.TypeStatus {
+	for _, w := range wanted {
+		if i := indexOfType(types, w.typeName); i >= 0 {
+			types[i].Wanted = w.version
+		} else if w.hasObjects {
+			types = append(types, response.TypeStatus{Type: w.typeName, Wanted: w.version})
 		}
 	}
 	slices.SortFunc(types, func(a, b response.TypeStatus) int { return cmp.Compare(a.Type, b.Type) })

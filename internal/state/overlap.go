@@ -127,12 +127,17 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 	if len(taken) == 0 {
 		return nil
 	}
-	rest := r
-	var err error
-	if rest.Ops, err = tx.base.opsAfterWithdrawal(o, c.Ops); err != nil {
-		return err
+	staged := tx.base.WithRollout(o.Rollout)
+	check := begin(staged, staged.at)
+	var deletions []intent.Op
+	for _, i := range o.Withdrawing {
+		if _, _, err := check.applyOp(c.Ops[i]); err != nil {
+			return withOp(err, i, c.Ops[i].Path)
+		}
+		deletions = append(deletions, c.Ops[i])
 	}
-	rest.Ops = slices.DeleteFunc(rest.Ops, func(own intent.Op) bool {
+	rest := r
+	rest.Ops = slices.DeleteFunc(staged.opsAfterDeletions(r.Ops, deletions), func(own intent.Op) bool {
 		return slices.ContainsFunc(o.Overriding, func(i int) bool { return covers(c.Ops[i], own.Path) })
 	})
 	first := c.Ops[taken[0]].Path
@@ -144,21 +149,12 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 	return tx.supersede(p, r, c.By, fmt.Errorf("both write the %s %s", first.Kind().Noun(), first))
 }
 
-// opsAfterWithdrawal returns the operations of a rollout without the objects that a write withdraws.
-// The deletions have their usual side effects, so that they admit no further caller.
-func (s *Set) opsAfterWithdrawal(o Overlap, ops []intent.Op) ([]intent.Op, error) {
-	out := slices.Clone(o.Rollout.Spec.(*intent.RolloutSpec).Ops)
-	staged := s.WithRollout(o.Rollout)
-	check, trial := begin(staged, s.at), begin(staged, s.at)
-	var deletions []intent.Op
-	for _, i := range o.Withdrawing {
-		if _, _, err := check.applyOp(ops[i]); err != nil {
-			return nil, withOp(err, i, ops[i].Path)
-		}
-		deletions = append(deletions, ops[i])
-	}
+// opsAfterDeletions returns the operations of a rollout without some objects that they create. s has
+// the rollout's change. The deletions have their usual side effects, so that they admit no further caller.
+func (s *Set) opsAfterDeletions(ops, deletions []intent.Op) []intent.Op {
+	out, trial := slices.Clone(ops), begin(s, s.at)
 	if trial.transact(deletions, &Result{}) != nil {
-		return nil, nil // the rest needs these objects, and a revocation must not fail for that
+		return nil // the rest needs these objects, and a revocation must not fail for that
 	}
 	for _, c := range trial.changes() {
 		hasPath := func(op intent.Op) bool { return op.Path == c.Path }
@@ -168,7 +164,7 @@ func (s *Set) opsAfterWithdrawal(o Overlap, ops []intent.Op) ([]intent.Op, error
 			out = append(out, intent.Op{Method: intent.Put, Path: c.Path, Object: c.New})
 		}
 	}
-	return out, nil
+	return out
 }
 
 // amendRollouts updates the active rollouts after the operations of a command.
