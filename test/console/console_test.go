@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -65,6 +66,23 @@ func TestMendEdge(t *testing.T) {
 	p.checkAccessibility("activity")
 	p.setColors("dark")
 	p.checkAccessibility("activity in the dark")
+}
+
+// TestClusterGroups opens the group that stands for equal edges in a rollout.
+func TestClusterGroups(t *testing.T) {
+	node := startExample(t)
+	for i := range 4 {
+		node.Put(t, fmt.Sprint("/v2/cluster-providers/edge/clusters/kiosk-", i), fmt.Sprintf("{metadata: {name: kiosk-%d, labels: {tier: kiosk}}, spec: {}}", i))
+	}
+	rollout := node.StartRollout(t, http.MethodPut, path.Join(catalog, "../../istio-resources/logs"),
+		"{metadata: {name: logs}, spec: {clusters: {selector: {matchLabels: {tier: kiosk}}}, resource: {apiVersion: telemetry.istio.io/v1, kind: Telemetry, metadata: {name: logs}, spec: {}}}}",
+		`{"waves":[{"percent":100}]}`)
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
+	p.see("4 disconnected")
+	p.click("4 clusters with tier=kiosk: disconnected")
+	p.see("edge/kiosk-3")
+	p.checkAccessibility("a group of clusters")
 }
 
 // TestRollout rolls a change out, steers it, looks at its effect on an edge, and goes back in time.
