@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -101,6 +102,7 @@ type API struct {
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
 	fleet        fleetFeed
+	writing      sync.RWMutex // see [request.commitJudged]
 }
 
 // New returns an API.

@@ -74,7 +74,7 @@ func TestRolesAreConfined(t *testing.T) {
 		"a change to another's namespace":           {editor, "PUT", bankGroups + "/production", group("production", "shop"), "/spec/namespace"},
 		"a namespace that an admin lets it share":   {editor, "PUT", bankGroups + "/shared", strings.Replace(group("shared", "shop"), "ledger", "books", 1), ""},
 
-		"a resource in its own namespace":                  {editor, "PUT", bankResources + "/x", istioResource("AuthorizationPolicy", "bank", `{"action":"DENY","rules":[{}]}`), ""},
+		"a resource in its own namespace":                  {editor, "PUT", bankResources + "/z", strings.ReplaceAll(istioResource("AuthorizationPolicy", "bank", `{"action":"DENY","rules":[{}]}`), `"x"`, `"z"`), ""},
 		"a resource in another namespace":                  {editor, "PUT", bankResources + "/x", istioResource("AuthorizationPolicy", "elsewhere", `{}`), "/spec/resource"},
 		"a resource that is exported to all":               {editor, "PUT", bankResources + "/x", istioResource("ServiceEntry", "bank", entry("")), "/spec/resource"},
 		"a resource that is not exported":                  {editor, "PUT", bankResources + "/x", istioResource("ServiceEntry", "bank", entry(`,"exportTo":["."]`)), ""},

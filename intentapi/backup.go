@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // Backups writes and restores backups of the store.
@@ -57,6 +58,10 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	isConfirmed, err := r.BoolParameter("confirm")
+	if err != nil {
+		return nil, err
+	}
 	switch id := r.Set.StoreID(); r.Gin.Query("store") {
 	case id:
 	case "":
@@ -73,17 +78,28 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	var done state.Result
-	if dryRun {
-		_, done, err = r.Store.Set().Restore(backup, r.Now())
-	} else {
+	if err := r.catchUp(); err != nil {
+		return nil, err
+	}
+	next, done, err := r.Set.Restore(backup, r.Now())
+	if err != nil {
+		return nil, err
+	}
+	var losses []string
+	if !isConfirmed {
+		losses = traffic.Losses(r.Set, next, done.Changes, r.CanSee)
+	}
+	if !dryRun {
+		if len(losses) > 0 {
+			return nil, problem.Unconfirmed(losses)
+		}
 		done, err = r.Backups.Restore(r.Context, backup, r.Caller.Name, r.Authorization())
 		err = r.RecordOutcome(nil, done.Revision, err)
 	}
 	if err != nil {
 		return nil, err
 	}
-	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}}
+	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}, NeedsConfirmation: losses}
 	for _, c := range done.Changes {
 		switch {
 		case c.Old == nil:

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -30,7 +31,7 @@ func (r *request) commit(command state.Command) (commitResult, error) {
 		if err != nil {
 			return err
 		}
-		if done, err = r.commitOnce(managed); isConditional {
+		if done, err = r.commitJudged(managed); isConditional {
 			return err
 		}
 		refusal = err
@@ -74,16 +75,24 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err := r.planRollout(&command, next, &done); err != nil {
 		return done, err
 	}
+	losses, err := r.guardCommand(&command, next, &done)
+	if err != nil {
+		return done, err
+	}
 	if dryRun {
 		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err != nil {
 			return done, err
 		}
+		done.preview.NeedsConfirmation = losses
 		if command.Rollout != nil {
 			done.preview.Steps, _ = groupSteps(r.Set, command.Rollout.Steps, nil, &done.preview.ClusterGroups)
 		}
 		r.compareWithRollouts(done.preview, next, command.Ops)
 		r.noteRunningRollouts(r.Set, command.Ops, &done)
 		return done, nil
+	}
+	if len(losses) > 0 {
+		return done, problem.Unconfirmed(losses)
 	}
 	if done.Result, err = r.Propose(command); err != nil {
 		return done, err

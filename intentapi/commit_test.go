@@ -81,7 +81,7 @@ func TestWarnings(t *testing.T) {
 	said := []any{"access point web/read: " + text}
 	open := strings.Replace(inboundBody, `"port"`, `"authorization":"open","port"`, 1)
 	diff(t, "dry run", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
-	diff(t, "replaced", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
+	diff(t, "replaced", any(said), s.must(200, "PUT", inboundPath+"?confirm=true", open, "Idempotency-Key: one").warnings(t))
 	diff(t, "sent again", any(said), s.must(200, "PUT", inboundPath, open, "Idempotency-Key: one").warnings(t))
 	diff(t, "unchanged", any(said), s.must(200, "PUT", inboundPath, open).warnings(t))
 	diff(t, "dry run of the stored object", any(said), s.must(200, "PUT", inboundPath+"?dryRun=true", open).warnings(t))
@@ -218,6 +218,7 @@ func TestDeletionWarnings(t *testing.T) {
 	}, r.header.Values("Warning"))
 	r = s.must(204, "DELETE", inboundPath+"?cascade=true", "")
 	diff(t, "warnings", []string{
-		`299 - "inbound intent basket: it is deleted, and the policies that limited its callers with it: from now on everybody inside the mesh may call the service"`,
+		`299 - "on acme/edge-1, acme/edge-2: no intent would be left"`,
+		`299 - "` + basketOpen + `"`,
 	}, r.header.Values("Warning"))
 }

@@ -26,6 +26,7 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.isExempt = true
 	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, func(old *intent.Object) (*intent.Object, error) {
 		return setKeyValues(p, old, pairs, fields)
 	})

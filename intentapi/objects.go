@@ -88,6 +88,7 @@ func deleteObject(r *request) (*rest.Response, error) {
 	if op.Cascade, err = r.BoolParameter("cascade"); err != nil {
 		return nil, err
 	}
+	r.isExempt = true
 	done, err := r.commitOperation(op)
 	if err != nil || !done.isStored() {
 		return done.pendingResponse(), err

@@ -198,6 +198,7 @@ func writePart(r *request) (*rest.Response, error) {
 // commitUpdate commits an update. IsNew reports whether the object did not have the part.
 func (r *request) commitUpdate(u *update, content []any) (done commitResult, isNew bool, err error) {
 	var warnings []string
+	r.isExempt = true
 	done, err = r.updateObject(u.part.Owner, content, func(old *intent.Object) (*intent.Object, error) {
 		isNew = removePart(old, u.part) == nil
 		var next *intent.Object

@@ -28,7 +28,7 @@ func TestAliases(t *testing.T) {
 		{`"management":{"sidecarProxy":true}`, `{"sidecarProxy":"yes"}`},
 	} {
 		body := `{"metadata":{"name":"pay"},"spec":{"app":"basket","appLabel":"app=pay","serviceName":"pay","port":8081,"protocol":"GRPC",` + c.member + `}}`
-		spec := s.must(200, "PUT", inboundsPath+"/pay", body).member(t, "spec").(map[string]any)
+		spec := s.must(200, "PUT", inboundsPath+"/pay?confirm=true", body).member(t, "spec").(map[string]any)
 		diff(t, c.member, parse(t, c.want), spec["management"])
 	}
 

@@ -16,6 +16,7 @@ type request struct {
 	*rest.Request
 	*API
 	knowsManagers bool // the objects say who manages their fields
+	isExempt      bool // the write needs no confirmation, see guard.go
 }
 
 // handler answers one request. Its error becomes a problem.

@@ -105,7 +105,7 @@ func TestRestoreGroup(t *testing.T) {
 		for to, want := range moments {
 			s.must(200, "POST", groupPath+"/restore", `{"to":`+from+`}`)
 			diff(t, "bundles at "+from, bundles[from], s.bundles(""))
-			s.must(200, "POST", groupPath+"/restore", `{"to":`+to+`}`)
+			s.must(200, "POST", groupPath+"/restore?confirm=true", `{"to":`+to+`}`)
 			diff(t, "calls from "+from+" to "+to, want, calls())
 			s.must(204, "DELETE", groupPath+"?cascade=true", "")
 		}

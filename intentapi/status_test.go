@@ -127,7 +127,7 @@ func TestIntentStatus(t *testing.T) {
 
 	// A gateway without an address is a problem.
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
-	s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
+	s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}],"serviceAccounts":{"web":"web"}}}`)
 	report = s.must(200, "GET", inboundPath+"/status", "").decoded(t).(map[string]any)
@@ -453,7 +453,7 @@ func TestClusterStates(t *testing.T) {
 	}
 	withoutGateway := func(s *server) { // the client on edge-1 can't reach its service
 		s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
-		s.must(200, "PUT", groupPath, `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
+		s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
 			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]},
 			{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}],"serviceAccounts":{"web":"web"}}}`)
 	}

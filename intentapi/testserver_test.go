@@ -49,7 +49,11 @@ func (f *faultyStore) Propose(ctx context.Context, c state.Command) (state.Resul
 	if f.propose != nil {
 		return state.Result{}, f.propose()
 	}
-	return f.Store.Propose(ctx, c)
+	result, err := f.Store.Propose(ctx, c)
+	if errors.Is(err, state.ErrOutdated) {
+		f.paused.Store(nil) // a node has applied everything up to its own proposal
+	}
+	return result, err
 }
 
 func (f *faultyStore) Set() *state.Set {

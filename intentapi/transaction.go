@@ -33,6 +33,7 @@ func postTransaction(r *request) (*rest.Response, error) {
 			ops[i].State = nil // it counts only for a new object, and takes the role admin
 		}
 	}
+	r.isExempt = !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete || op.Prune })
 	var done commitResult
 	if len(updates) > 0 {
 		done, ops, err = r.commitUpdates(body, ops, updates)

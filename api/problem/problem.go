@@ -63,6 +63,20 @@ func Unavailable(retryAfter int, detail string, violations ...field.Violation) *
 	return p
 }
 
+// UnconfirmedType is the type of the problem that [Unconfirmed] returns.
+const UnconfirmedType = "urn:meshwright:problem:unconfirmed"
+
+// Unconfirmed returns the problem of status 409 for a write that needs confirmation. Each loss is
+// a sentence about one of its effects.
+func Unconfirmed(losses []string) *Problem {
+	p := New(http.StatusConflict, "the write takes protection from pods or empties a cluster: correct it, or confirm it with --confirm or ?confirm=true")
+	p.Type = UnconfirmedType
+	for _, loss := range losses {
+		p.Errors = append(p.Errors, field.Violation{Message: loss})
+	}
+	return p
+}
+
 // Malformed returns a problem of status 400 with all the violations of a request.
 func Malformed(violations ...field.Violation) *Problem {
 	return New(http.StatusBadRequest, "the request is not well-formed", violations...)

@@ -19,6 +19,8 @@ type Preview struct {
 	Steps    []waves.Step    `json:"steps,omitempty"`   // of a rollout
 	Running  []string        `json:"running,omitempty"` // rollouts that are delivering some of the operations already
 
+	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // the effects for which the write is refused without confirm=true
+
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 }
 

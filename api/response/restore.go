@@ -9,6 +9,8 @@ type Restore struct {
 	Created  int             `json:"created"` // number of objects
 	Replaced int             `json:"replaced"`
 	Deleted  int             `json:"deleted"`
+
+	NeedsConfirmation []string `json:"needsConfirmation,omitempty"` // of a dry run, as in a Preview
 }
 
 // BackupOrigin is the store and the revision from which a backup was taken.

@@ -56,6 +56,7 @@ var symptoms = []symptom{
 
 	{section: "A write is refused", row: "404", provoke: provokeMissingParent},
 	{section: "A write is refused", row: "409", provoke: provokeConflict},
+	{section: "A write is refused", row: "409 that asks for `--confirm`", provokedBy: "intentapi TestGuardedWrites"},
 	{section: "A write is refused", row: "412", provoke: provokeStaleWrite},
 	{section: "A write is refused", row: "422", provoke: provokeInvalidResource},
 	{section: "A write is refused", row: "503 with `\"outcome\": \"unknown\"`", provokedBy: "intentapi TestStoreErrors"},

@@ -15,6 +15,7 @@ import (
 // WriteOptions are the options that all writes have.
 type WriteOptions struct {
 	DryRun  bool
+	Confirm bool   // write even if that takes protection from pods or empties a cluster
 	Rollout string // the strategy in JSON, if clusters get the change in waves
 }
 
@@ -37,7 +38,7 @@ func (c *Client) Preview(ctx context.Context, t *Transaction) (*response.Preview
 }
 
 func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (WriteResult, error) {
-	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()}, WriteOptions{dryRun, t.Rollout})
+	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()}, WriteOptions{DryRun: dryRun, Confirm: t.Confirm, Rollout: t.Rollout})
 	return result, withPlaces(err, t.locate)
 }
 
@@ -66,6 +67,9 @@ func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result W
 	query := newQuery(map[string]string{"rollout": o.Rollout})
 	maps.Copy(query, r.Query)
 	r.Query = query
+	if o.Confirm {
+		query.Set("confirm", "true")
+	}
 	var answer any = &result
 	if o.DryRun {
 		query.Set("dryRun", "true")

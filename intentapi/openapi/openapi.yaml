@@ -171,6 +171,14 @@ components:
       in: query
       description: 'Validate the request and return a Preview, but change nothing.'
       schema: { type: boolean, default: false }
+    confirm:
+      name: confirm
+      in: query
+      description: >-
+        Carry out the write even if it takes protection from pods or empties a cluster. Without it, such a write gets a 409
+        of the type urn:meshwright:problem:unconfirmed, whose errors say who could then call what. A request that only
+        deletes objects which it names needs no confirmation, and neither do the resources of EMCO's orchestrator.
+      schema: { type: boolean, default: false }
     cascade:
       name: cascade
       in: query
@@ -1308,9 +1316,7 @@ components:
               type: array
               items: { type: string }
               description: >-
-                The namespaces from which the client calls. An empty list means the namespace of its group. A list
-                that has namespaces can't be emptied, because that could allow another namespace (409): write the
-                namespace of the group instead.
+                The namespaces from which the client calls. An empty list means the namespace of its group.
             cidrs:
               type: array
               items: { type: string }
@@ -1356,9 +1362,8 @@ components:
               description: >-
                 The paths: exact, with a * at one end, or with the segments {*} and {**}. DENY also denies everything
                 below a path, and the path with a slash or parameters at its end (`/admin/`, `/admin;x=1`). An empty
-                list means every path. So the list of an ALLOW access point can't be emptied, because that would allow
-                more (409): write * for all paths.
-            access: { type: array, items: { type: string }, description: 'Methods in full, or *. DENY of GET denies HEAD too. Emptied, as url.' }
+                list means every path.
+            access: { type: array, items: { type: string }, description: 'Methods in full, or *. DENY of GET denies HEAD too. An empty list means every method.' }
             ports: { type: array, items: { $ref: '#/components/schemas/Port' } }
             users:
               type: array
@@ -2160,6 +2165,7 @@ components:
           type: array
           description: 'The effects of the write on calls. It is empty if nobody calls differently.'
           items: { $ref: '#/components/schemas/TrafficChange' }
+        needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'The effects for which the write is refused unless it has confirm=true.' }
         notes: { $ref: '#/components/schemas/Strings', description: 'The effects that belong to no declared call: other ports of the pods that close or open, and services whose identity other clusters do not check.' }
         drains:
           type: array
@@ -2718,6 +2724,7 @@ components:
         created: { type: integer, description: 'The number of objects that only the backup had.' }
         replaced: { type: integer, description: 'The number of objects that were different in the backup.' }
         deleted: { type: integer, description: 'The number of objects that the backup did not have.' }
+        needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'In a dry run, the effects for which the restore is refused unless it has confirm=true.' }
     FleetStatus:
       type: object
       required: [member, revision, builtRevision, objects, clusters, needsAttention]

@@ -100,6 +100,9 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 		if err = s.checkLease(c.Lease); err == nil {
 			err = tx.transact(c.Ops, &r)
 		}
+		if err == nil {
+			err = tx.checkBasis(c.Basis)
+		}
 		if err == nil && s.isConfined(c) {
 			err = tx.checkRoleScope(c.By, c.Ops)
 		}

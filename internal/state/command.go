@@ -51,6 +51,10 @@ type Command struct {
 	Part            *RestorePart            `json:"part,omitempty"`
 	Lease           *intent.Lease           `json:"lease,omitempty"` // in a transaction: the lease that it depends on
 
+	// Basis is the revision at which the proposer has judged the effect of a transaction. If later
+	// changes may alter the effect, the transaction is refused with [ErrOutdated].
+	Basis *intent.Revision `json:"basis,omitempty"`
+
 	Rollout *RolloutPlan    `json:"rollout,omitempty"` // in a transaction: clusters get its changes in waves
 	Control *RolloutControl `json:"control,omitempty"`
 

@@ -90,10 +90,7 @@ func (tx *txn) checkGroup(c Change, spec *intent.GroupSpec) error {
 		return err
 	}
 	tx.checkLogicalCloud(c.New, &v)
-	if err := conflictError(&v, "it contradicts the logical cloud"); err != nil {
-		return err
-	}
-	return tx.checkLostAccounts(c)
+	return conflictError(&v, "it contradicts the logical cloud")
 }
 
 // samePlacement reports whether two versions of a group have the same

@@ -49,8 +49,8 @@ const (
 // and the previous older one is dropped. So adding an entry takes the same time
 // however many there are, and changes nothing that another Set shares.
 //
-// No command depends on the content, so nodes whose releases keep different
-// amounts still have the same objects.
+// Commands depend on the newest entries only (see [txn.checkBasis]), so nodes whose
+// releases keep different amounts still have the same objects.
 type history struct {
 	newer, older  *HistoryEntry // the last entry of each list; older links to the one before
 	number, bytes int           // in the newer list
@@ -65,9 +65,13 @@ func (h history) add(e HistoryEntry) history {
 	h.newer = &e
 	h.number++
 	if e.Before != nil {
-		h.bytes += sizeOf(reflect.ValueOf(e.Before.Metadata.Labels)) + sizeOf(reflect.ValueOf(e.Before.Spec))
+		h.bytes += sizeOfObject(e.Before)
 	}
 	return h
+}
+
+func sizeOfObject(o *intent.Object) int {
+	return sizeOf(reflect.ValueOf(o.Metadata.Labels)) + sizeOf(reflect.ValueOf(o.Spec))
 }
 
 // sizeOf estimates how many bytes a value refers to, besides its own.

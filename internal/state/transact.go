@@ -70,9 +70,6 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 			return nil, "", err
 		}
 	}
-	if err := tx.checkEmptied(old, op.Object); err != nil {
-		return nil, "", err
-	}
 	var err error
 	if op.Object, err = tx.takeNamespace(op.Object); err != nil {
 		return nil, "", err

@@ -2,7 +2,6 @@ package admission
 
 import (
 	"net/netip"
-	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -18,26 +17,6 @@ func unplacedServiceWarnings(set *state.Set, inbound *intent.Object) []plan.Prob
 	}
 	app := inbound.Spec.(*intent.InboundSpec).App
 	return []plan.Problem{plan.NewProblem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", app)}
-}
-
-// liftedRestrictionWarnings warns of a change that lets everybody call a service although its
-// author did not set authorization to open.
-func liftedRestrictionWarnings(old, next *state.Set, path intent.Path) []plan.Problem {
-	was, unit := old.Get(path), next.Get(path)
-	if was == nil || was.Kind() != intent.KindInbound || !old.RestrictsCallers(was) {
-		return nil
-	}
-	if unit == nil && slices.ContainsFunc(old.InboundsOfService(was), func(o *intent.Object) bool { return next.Get(o.Path) != nil }) {
-		return nil // the others still restrict the callers
-	}
-	if unit == nil {
-		return []plan.Problem{{Intent: path, Message: "it is deleted, and the policies that limited its callers with it: from now on everybody inside the mesh may call the service"}}
-	}
-	spec := unit.Spec.(*intent.InboundSpec)
-	if !spec.EnforcesAccess() || next.RestrictsCallers(unit) {
-		return nil
-	}
-	return []plan.Problem{{Intent: path, Message: "no access point is declared, so from now on everybody may call it: set its authorization to clients to let in only declared clients"}}
 }
 
 // overlappingSelectorWarnings finds inbounds whose policies affect each other, because they

@@ -41,12 +41,12 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 	})
 	for _, path := range units {
 		unit := next.Get(path)
-		unitWarnings := liftedRestrictionWarnings(old, next, path)
-		if unit != nil {
-			unitWarnings = append(warnings.fleet.warnings(unit, clustersOf), unitWarnings...)
-			if err := warnings.validateUnit(next, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
-				return nil, err
-			}
+		if unit == nil {
+			continue
+		}
+		unitWarnings := warnings.fleet.warnings(unit, clustersOf)
+		if err := warnings.validateUnit(next, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
+			return nil, err
 		}
 		warnings.add(unitWarnings)
 	}

@@ -69,36 +69,6 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 	}
 }
 
-// TestLiftedRestrictionWarnings checks the warning about a change that opens a service to
-// everybody without authorization "open".
-func TestLiftedRestrictionWarnings(t *testing.T) {
-	change := func(authorization string) intent.Op {
-		spec := fleettest.InboundSpec(0)
-		spec.Authorization = authorization
-		return fleettest.PutOp(t, fleettest.InboundPath(0, 0), spec)
-	}
-	for name, test := range map[string]struct {
-		op   intent.Op
-		want bool
-	}{
-		"clients":       {change(intent.AuthorizeClients), false},
-		"access-points": {change(intent.AuthorizeAccessPoints), true},
-		"open":          {change(intent.AuthorizeOpen), false},
-		"deleted":       {fleettest.RemoveOp(fleettest.InboundPath(0, 0)), true},
-	} {
-		m := fleettest.Clusters(t, 1)
-		m.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 0, 0))...)
-		m.MustApply(t, fleettest.ServiceOps(t, 0, 0)[:2]...)
-		warnings, err := validateWrite(t, m, nil, test.op)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := strings.Contains(strings.Join(warnings, "\n"), "from now on everybody"); got != test.want {
-			t.Errorf("%s: warned: %t, want %t: %q", name, got, test.want, warnings)
-		}
-	}
-}
-
 // TestFieldsUnknownToRelease checks that an Istio resource is refused if the Istio release
 // of a cluster does not know one of its fields. The error names the field, the first
 // release with it, and the cluster's release.

@@ -185,8 +185,8 @@ func atGatewayPort(p *service, port string, all []Operation) (out []Operation) {
 	return out
 }
 
-// isOutsideRule reports whether a rule judges the address of the gateway's caller, which ztunnel can't see.
-func isOutsideRule(r AccessRule) bool {
+// IsOutsideRule reports whether a rule judges the address of the gateway's caller, which ztunnel can't see.
+func IsOutsideRule(r AccessRule) bool {
 	return slices.ContainsFunc(r.Scopes[0].Conditions, func(c intent.Condition) bool { return c.Key == remoteIPKey })
 }
 

@@ -261,7 +261,7 @@ func directPolicies(p *service, policies []Policy, out *report) []Policy {
 	}
 	for i, policy := range policies {
 		if policy.Action == intent.Allow {
-			policies[i].Rules = slices.DeleteFunc(policy.Rules, isOutsideRule)
+			policies[i].Rules = slices.DeleteFunc(policy.Rules, IsOutsideRule)
 		}
 	}
 	return slices.DeleteFunc(policies, func(policy Policy) bool {

@@ -16,5 +16,7 @@
 //	unevaluated.go         raw objects that route calls or extend proxies
 //	comparison.go          finds the units and clusters that a write concerns; change.go has its
 //	                       effect on calls, drain.go on open connections, and note.go the rest
+//	loss.go                the protection that a write takes from pods; inspection.go finds the pods,
+//	                       and protection.go compares their policies
 //	sentence.go            all this in words; clustergroup.go names the clusters
 package traffic

@@ -130,6 +130,20 @@ func TestRollout(t *testing.T) {
 	node.Run(t, "", "diff", "--from", "1") // fails if anything differs
 }
 
+// TestConfirmation checks that a change which opens pods says so, and is stored once it is confirmed.
+func TestConfirmation(t *testing.T) {
+	node := startExample(t)
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/change?path=" + catalog)
+	p.click("YAML")
+	p.fill("YAML", "metadata: {name: catalog}\nspec: {app: catalog, appLabel: app=catalgo, serviceName: catalog, port: 8080, protocol: HTTP}\n")
+	p.click("Show the plan")
+	p.see("anybody could call the pods with app=catalog in shop")
+	p.checkAccessibility("a plan that needs confirmation")
+	p.click("Confirm and apply")
+	p.see("Stored at revision")
+}
+
 // TestYAML checks that an intent can be edited as YAML, and that errors have their line.
 func TestYAML(t *testing.T) {
 	node := startExample(t)

@@ -95,11 +95,11 @@ const refusedIntent = "/v2/projects/shop/composite-apps/store/v1/deployment-inte
 func (c *goldenCase) store(t *testing.T, node *meshwright.Node) {
 	t.Helper()
 	for _, w := range c.writes {
-		method := http.MethodPut
+		method, query := http.MethodPut, "?confirm=true" // a case replaces the clusters of the one before, and may open its own pods
 		if w.body == "" {
-			method = http.MethodDelete
+			method, query = http.MethodDelete, ""
 		}
-		status, answer, err := node.Send(method, w.path, w.body)
+		status, answer, err := node.Send(method, w.path+query, w.body)
 		if isRefused := status == http.StatusUnprocessableEntity; err != nil || status >= 300 && !(isRefused && w.path == refusedIntent) {
 			t.Fatalf("%s: %s %s: %d %s (%v)", c.name, method, w.path, status, answer, err)
 		}

@@ -116,18 +116,19 @@ func Namespace(t testing.TB) string {
 // Expand replaces ${NS} with the test's [Namespace].
 func Expand(t testing.TB, text string) string { return strings.ReplaceAll(text, "${NS}", Namespace(t)) }
 
-// Apply runs meshwright apply with documents, in which it [Expand]s the namespace. It returns the
-// output with the warnings, and does not wait for the clusters.
+// Apply runs meshwright apply with documents, in which it [Expand]s the namespace. It confirms the
+// write, because tests move apps and open services on purpose. It returns the output with the warnings,
+// and does not wait for the clusters.
 func (m *Mesh) Apply(t testing.TB, documents string, flags ...string) string {
 	t.Helper()
-	out, err := m.TryApply(t, documents, flags...)
+	out, err := m.TryApply(t, documents, append(flags, "--confirm")...)
 	if err != nil {
 		t.Fatalf("meshwright apply: %v\n%s", err, out)
 	}
 	return out
 }
 
-// TryApply is [Mesh.Apply] for documents that may be refused.
+// TryApply is [Mesh.Apply] for documents that may be refused. It confirms nothing.
 func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string, error) {
 	t.Helper()
 	cmd := exec.Command(meshwright.Binary(t), append([]string{"apply", "-f", "-", "--server", m.Hub.URL()}, flags...)...)

@@ -51,10 +51,11 @@ func (node *Node) Do(ctx context.Context, method, path, body string, header http
 	return resp.StatusCode, resp.Header, answer, err
 }
 
-// Put stores an object. It fails the test if that is refused.
+// Put stores an object. It confirms the write, because tests move apps and open services on purpose.
+// It fails the test if the write is refused.
 func (node *Node) Put(t testing.TB, path, body string) {
 	t.Helper()
-	node.must(t, http.MethodPut, path, body, http.StatusOK, http.StatusCreated)
+	node.must(t, http.MethodPut, path+"?confirm=true", body, http.StatusOK, http.StatusCreated)
 }
 
 // Delete deletes an object. It fails the test if there is none.

@@ -27,11 +27,13 @@ func PrintPreview(out, stderr io.Writer, f Format, p *response.Preview) error {
 	for i, step := range p.Steps {
 		fmt.Fprintf(out, "wave %d, step %d: %s\n", step.Wave, i+1, strings.Join(step.Clusters, ", "))
 	}
-	if err := PrintEffects(out, p); err != nil || len(p.Clusters) > 0 {
-		PrintGroupHint(out, p.ClusterGroups)
+	err := PrintEffects(out, p)
+	PrintGroupHint(out, p.ClusterGroups)
+	PrintLosses(out, p.NeedsConfirmation)
+	if err != nil || len(p.Clusters) > 0 {
 		return err
 	}
-	_, err := fmt.Fprintln(out, "No cluster's configuration would change.")
+	_, err = fmt.Fprintln(out, "No cluster's configuration would change.")
 	return err
 }
 

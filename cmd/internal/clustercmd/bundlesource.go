@@ -33,6 +33,7 @@ type bundleSource struct {
 	query         url.Values
 	configuration string // the file with the cluster's record, "" for none
 	verifyKey     string // the file with the public key that bundles must be signed with, "" for none
+	confirm       bool   // send the record even if it takes protection from pods
 
 	client *client.Client // nil before the first request and after a failure
 	sent   string         // the record that the server has
@@ -50,7 +51,7 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 		return nil, err
 	}
 	provider, name, _ := strings.Cut(cluster, "/")
-	s := &bundleSource{config: config, path: string(intent.ClusterPath(provider, name)), query: url.Values{}, verifyKey: o.verifyKey}
+	s := &bundleSource{config: config, path: string(intent.ClusterPath(provider, name)), query: url.Values{}, verifyKey: o.verifyKey, confirm: o.confirm}
 	if s.verifyKey != "" {
 		if _, err := readVerifyKey(s.verifyKey); err != nil {
 			return nil, cli.Usagef("%w", err)
@@ -103,6 +104,9 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	switch {
 	case configuration != s.sent:
 		r.Method, r.Body = http.MethodPost, []byte(configuration)
+		if s.confirm {
+			r.Query.Set("confirm", "true")
+		}
 	case etag != "":
 		r.Query.Set("etag", etag)
 		r.Query.Set("watch", "true")

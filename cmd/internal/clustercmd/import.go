@@ -64,6 +64,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 	kubernetes.addTo(cmd)
 	cmd.Flags().StringVar(&i.intents, "intents", "", "Write intents to this `file` for objects that they would generate all the same, and leave these objects out. Apply the file instead.")
 	cmd.Flags().BoolVar(&i.dryRun, "dry-run", false, "Change nothing, and show the decision for each object.")
+	cli.AddConfirmFlag(cmd.Flags(), &i.confirm)
 	cli.AddOutputFlag(cmd, &i.format, "The output format of the decisions.")
 	cmd.AddCommand(newHandOver(conn), newTakeBack(conn))
 	return conn.AddTo(cmd)
@@ -73,6 +74,7 @@ func newImport(conn *cli.Connection) *cobra.Command {
 type importCommand struct {
 	client      *client.Client
 	out, stderr io.Writer
+	confirm     bool
 	format      cli.Format
 	dryRun      bool
 	intents     string // file
@@ -206,6 +208,7 @@ func (i *importCommand) store(ctx context.Context, parents []client.Operation, i
 			ops = append(ops, client.Operation{Method: intent.Put, Path: string(item.Intent), Body: i.cluster.Body(*item), State: state})
 		}
 		t := client.Transactions(ops)[0]
+		t.Confirm = i.confirm
 		preview, err := i.client.Preview(ctx, t)
 		if refused := refusedItem(err, len(parents)); refused >= 0 {
 			var problem *client.Problem
@@ -223,6 +226,7 @@ func (i *importCommand) store(ctx context.Context, parents []client.Operation, i
 				fmt.Fprintf(i.stderr, "The server has checked the first %d objects. The others need transactions of their own.\n", t.Len()-len(parents))
 			}
 			cli.PrintWarnings(i.stderr, preview.Warnings)
+			cli.PrintLosses(i.stderr, preview.NeedsConfirmation)
 			return nil
 		}
 		report := cli.ChangeReport{Out: io.Discard, Stderr: i.stderr}

@@ -45,6 +45,7 @@ type installOptions struct {
 
 	forceConflicts  bool
 	acceptNewSource bool
+	confirm         bool
 }
 
 func newInstall(conn *cli.Connection) *cobra.Command {
@@ -105,6 +106,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
 	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Take over fields that others have set to something else.")
 	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Replace the bundle of another cluster, or of a store that was lost. Without it, nothing is deleted then.")
+	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster's record even if it takes protection from pods or empties the cluster.")
 	cli.AddVariables(flags)
 	return flags
 }

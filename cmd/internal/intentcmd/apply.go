@@ -23,6 +23,8 @@ Clusters are applied first, then the rest from the top of the tree down. All obj
 transaction, which is applied whole or not at all. If there are more than 1,000 objects, or more than 1 MiB, they
 need several transactions, and apply says so. Warnings of the server go to standard error.
 
+A change that takes protection from pods or empties a cluster is refused, unless --confirm lets it pass.
+
 With --set, the objects get the label ` + setLabel + `. With --prune, those of the set that no document
 describes any more are deleted in the same transaction. An object leaves the set when somebody writes it without the
 label. A prune is refused if it would miss documents: in a subdirectory without -R, in a file with another extension,
@@ -52,6 +54,7 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	}
 	a.addTo(cmd)
 	a.sender.addTo(cmd)
+	cli.AddConfirmFlag(cmd.Flags(), &a.confirm)
 	cmd.MarkFlagsMutuallyExclusive("rollout", "server-side")
 	return conn.AddTo(cmd)
 }

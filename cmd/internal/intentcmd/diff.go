@@ -42,6 +42,7 @@ func newDiff(conn *cli.Connection) *cobra.Command {
 			a.show = func(preview *response.Preview) error {
 				d, err := printDifferences(cmd.OutOrStdout(), preview, "stored", "given")
 				differs = differs || d
+				cli.PrintLosses(cmd.ErrOrStderr(), preview.NeedsConfirmation) // standard output is a patch
 				return err
 			}
 			if err := a.run(cmd, conn); err != nil {

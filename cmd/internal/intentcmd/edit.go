@@ -51,6 +51,7 @@ func newEdit(conn *cli.Connection) *cobra.Command {
 			return e.edit(cmd.Context())
 		},
 	}
+	cli.AddConfirmFlag(cmd.Flags(), &e.confirm)
 	return conn.AddTo(cmd)
 }
 
@@ -59,6 +60,7 @@ type editor struct {
 	client  *client.Client
 	path    intent.Path
 	command string
+	confirm bool
 	stdin   io.Reader
 	stdout  io.Writer
 	stderr  io.Writer
@@ -149,6 +151,7 @@ func (e *editor) write(ctx context.Context, text string) error {
 		Method: intent.Put, Path: string(e.path), Body: docs.Objects[0].Body, IfMatch: strconv.Quote(e.version),
 		Locate: func(field string) (place, name string) { return "", field },
 	}})[0]
+	t.Confirm = e.confirm
 	report := cli.ChangeReport{Out: e.stdout, Stderr: e.stderr, Format: cli.FormatTable}
 	return report.Apply(ctx, e.client, t)
 }

@@ -18,7 +18,7 @@ With --cascade, a deployment intent group and everything below it return to thei
 transaction. Objects that were added since are deleted.`
 
 func newRollback(conn *cli.Connection) *cobra.Command {
-	f, dryRun, cascade := cli.FormatTable, false, false
+	f, dryRun, cascade, confirm := cli.FormatTable, false, false, false
 	var rollout strategyFlag
 	cmd := &cobra.Command{
 		Use:   "rollback PATH VERSION",
@@ -44,7 +44,7 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			result, err := write(c, cmd.Context(), path, args[1], client.WriteOptions{DryRun: dryRun, Rollout: string(rollout)})
+			result, err := write(c, cmd.Context(), path, args[1], client.WriteOptions{DryRun: dryRun, Confirm: confirm, Rollout: string(rollout)})
 			if err != nil {
 				return err
 			}
@@ -59,6 +59,7 @@ func newRollback(conn *cli.Connection) *cobra.Command {
 	rollout.addTo(cmd)
 	cmd.Flags().BoolVar(&cascade, "cascade", false, "Bring back a whole group. VERSION is then any revision, or a time such as 2026-03-01T14:00:00Z.")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
+	cli.AddConfirmFlag(cmd.Flags(), &confirm)
 	cli.AddOutputFlag(cmd, &f, "The output format of the changes.")
 	return conn.AddTo(cmd)
 }

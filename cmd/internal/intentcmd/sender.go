@@ -18,6 +18,7 @@ type sender struct {
 	report  cli.ChangeReport
 	rollout strategyFlag
 	dryRun  bool
+	confirm bool
 	show    func(preview *response.Preview) error // prints the answer to a dry run
 	running []string                              // the rollouts that showPreview has named
 }
@@ -54,7 +55,7 @@ func (s *sender) send(ctx context.Context, ops []client.Operation) error {
 		fmt.Fprintf(s.report.Stderr, "The %d objects need %d transactions. %s\n", len(ops), len(transactions), consequence)
 	}
 	for _, t := range transactions {
-		if s.dryRun {
+		if t.Confirm = s.confirm; s.dryRun {
 			err = s.preview(ctx, t)
 		} else {
 			err = s.report.Apply(ctx, s.client, t)

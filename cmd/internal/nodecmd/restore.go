@@ -25,7 +25,7 @@ id of the server's store.`
 
 func newRestore(conn *cli.Connection) *cobra.Command {
 	var store string
-	var dryRun bool
+	var options client.WriteOptions
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Restore the store from a backup",
@@ -39,11 +39,12 @@ func newRestore(conn *cli.Connection) *cobra.Command {
 				return cli.Usagef("%w", err)
 			}
 			defer file.Close()
-			return restore(cmd.Context(), c, file, store, dryRun, cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return restore(cmd.Context(), c, file, store, options, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		}),
 	}
 	cmd.Flags().StringVar(&store, "store", "", "The `id` of the store to replace.")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "Change nothing. The server verifies the backup and says how many objects would change.")
+	cmd.Flags().BoolVar(&options.DryRun, "dry-run", false, "Change nothing. The server verifies the backup and says how many objects would change.")
+	cli.AddConfirmFlag(cmd.Flags(), &options.Confirm)
 	return conn.AddTo(cmd)
 }
 
@@ -64,14 +65,14 @@ func openBackup(path string) (*os.File, error) {
 }
 
 // restore uploads a backup to the server whose store has this id.
-func restore(ctx context.Context, c *client.Client, file *os.File, store string, dryRun bool, stdout, stderr io.Writer) error {
+func restore(ctx context.Context, c *client.Client, file *os.File, store string, o client.WriteOptions, stdout, stderr io.Writer) error {
 	resp, err := c.Send(ctx, client.Request{Method: http.MethodHead, Path: "/v2/backup", Accept: backupMediaType})
 	if err != nil {
 		return err
 	}
 	resp.Body.Close()
 	id := resp.Header.Get("Meshwright-Store")
-	if store != id && !(dryRun && store == "") {
+	if store != id && !(o.DryRun && store == "") {
 		return cli.Usagef("--store %q: %s has the store %s, at revision %s. To replace its content, give --store %s",
 			store, c.URL(), id, resp.Header.Get("Meshwright-Revision"), id)
 	}
@@ -87,15 +88,18 @@ func restore(ctx context.Context, c *client.Client, file *os.File, store string,
 		Method: http.MethodPost, Path: "/v2/backup", Query: url.Values{"store": {id}},
 		Upload: &client.Upload{Body: data, Size: info.Size(), MediaType: backupMediaType},
 	}
-	if dryRun {
+	if o.DryRun {
 		r.Query.Set("dryRun", "true")
+	}
+	if o.Confirm {
+		r.Query.Set("confirm", "true")
 	}
 	body, err := transfer.Do(r)
 	if err != nil {
 		return err
 	}
 	finish()
-	return printRestored(stdout, body, dryRun)
+	return printRestored(stdout, body, o.DryRun)
 }
 
 func printRestored(w io.Writer, body []byte, dryRun bool) error {
@@ -109,5 +113,6 @@ func printRestored(w io.Writer, body []byte, dryRun bool) error {
 	}
 	_, err := fmt.Fprintf(w, "%s revision %d of store %s as revision %d: %d objects created, %d replaced, %d deleted\n",
 		verb, result.Backup.Revision, result.Backup.Store, result.Revision, result.Created, result.Replaced, result.Deleted)
+	cli.PrintLosses(w, result.NeedsConfirmation)
 	return err
 }

@@ -192,6 +192,11 @@ async function renderEditor({ main, signal, go }, path) {
   };
 
   const showPlan = (answer, apply, operation) => {
+    if (answer.needsConfirmation) { // the plan shows the reasons above the button
+      planned.url += '?confirm=true';
+      apply.classList.add('danger');
+      apply.textContent = `Confirm and ${apply.textContent.toLowerCase()}`;
+    }
     const inWaves = h('button', { type: 'button' }, 'Roll out in waves…');
     inWaves.addEventListener('click', () => {
       inWaves.parentElement.remove();

@@ -24,6 +24,8 @@ export function describePlan(preview, path) {
     clusters.slice(0, 50).map((diff) => clusterPlan(diff, membersOf(diff))),
     clusters.length > 50 && h('p.faint', `and ${count(clusters.length - 50)} others`),
     warningList(preview.warnings),
+    preview.needsConfirmation && h('div.notice.refused', { role: 'alert' }, icon('warning'),
+      h('div', h('strong', 'This change needs confirmation'), h('ul', preview.needsConfirmation.map((loss) => h('li', loss))))),
   ];
 }
 

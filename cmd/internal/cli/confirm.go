@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/pflag"
+)
+
+// AddConfirmFlag gives a command that writes the flag --confirm.
+func AddConfirmFlag(flags *pflag.FlagSet, confirm *bool) {
+	flags.BoolVar(confirm, "confirm", false, "Write even if that takes protection from pods or empties a cluster.")
+}
+
+// PrintLosses prints the effects for which a write needs --confirm, if it has any.
+func PrintLosses(w io.Writer, losses []string) {
+	if len(losses) > 0 {
+		fmt.Fprintln(w, "needs --confirm")
+	}
+	for _, loss := range losses {
+		fmt.Fprintf(w, "  ! %s\n", loss)
+	}
+}

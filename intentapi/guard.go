@@ -1,0 +1,59 @@
+package intentapi
+
+import (
+	"errors"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/traffic"
+)
+
+// The guard refuses a write that takes protection from pods or empties a cluster, unless the request
+// has confirm=true. Two kinds of requests are exempt: those that only delete objects which they name,
+// and those for the resources of EMCO's orchestrator, whose clients can't confirm.
+
+// guardCommand returns the losses for which a command needs confirmation. next and done are its outcome
+// as a plain write. An exempt command gets warnings instead.
+func (r *request) guardCommand(command *state.Command, next *state.Set, done *commitResult) (losses []string, err error) {
+	isConfirmed, err := r.BoolParameter("confirm")
+	if err != nil || isConfirmed || done.Repeated {
+		return nil, err
+	}
+	losses = traffic.Losses(r.Set, next, done.Changes, r.CanSee)
+	if r.isExempt {
+		done.warnings = append(done.warnings, losses...)
+		return nil, nil
+	}
+	command.Basis = new(r.Set.Revision())
+	return losses, nil
+}
+
+// maxJudgments bounds how often the effect of one write is judged.
+const maxJudgments = 50
+
+// commitJudged commits a command, and judges it again if the verdict was about an outdated Set. The
+// other writes of this node wait for such an attempt, because a steady stream of them could make each
+// verdict outdated.
+func (r *request) commitJudged(command state.Command) (commitResult, error) {
+	done, err := r.commitLocked(r.writing.RLocker(), command)
+	if p, ok := errors.AsType[*problem.Problem](err); ok && p.Type == problem.UnconfirmedType {
+		if err := r.Barrier(); err != nil { // the client may have written to another node just before
+			return done, err
+		}
+		if r.Store.Set().Revision() != r.Set.Revision() {
+			err = state.ErrOutdated
+		}
+	}
+	for attempt := 1; errors.Is(err, state.ErrOutdated) && attempt < maxJudgments; attempt++ {
+		done, err = r.commitLocked(&r.writing, command)
+	}
+	return done, err
+}
+
+func (r *request) commitLocked(lock sync.Locker, command state.Command) (commitResult, error) {
+	lock.Lock()
+	defer lock.Unlock()
+	r.Set = r.Store.Set()
+	return r.commitOnce(command)
+}

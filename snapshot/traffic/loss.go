@@ -1,0 +1,204 @@
+package traffic
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/affected"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// maxLosses is the largest number of sentences that [Losses] returns, apart from the one that counts the rest.
+const maxLosses = 20
+
+// Losses returns a sentence for each way in which the changes between two Sets take protection from pods,
+// or leave clusters without intents. Pods are taken to keep running wherever policies have selected them.
+// Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
+// only the intents and clusters that canSee allows; nil allows all.
+func Losses(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) []string {
+	if !slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() != intent.KindCluster || c.Old != nil }) {
+		return nil // a new cluster has nothing to lose
+	}
+	if canSee == nil {
+		canSee = func(intent.Path, ...intent.Path) bool { return true }
+	}
+	found := &losses{canSee: canSee, clusters: map[loss][]intent.Path{}}
+	found.add(old, next, changes, func(intent.Path) bool { return true })
+	for _, o := range old.ActiveRollouts() {
+		found.addRollout(old, next, changes, o)
+	}
+	return found.sentences(old)
+}
+
+// A loss is a sentence without its clusters. One about pods has them between its two parts.
+type loss struct {
+	opening   string
+	namespace string // of the pods; "" if the loss is not about pods
+	selector  string // of the pods; "" for all
+	closing   string
+}
+
+// hiddenLoss stands for all losses that the reader may not know.
+var hiddenLoss = loss{opening: "intents that you may not read lose their effect"}
+
+// losses collects the clusters of each loss.
+type losses struct {
+	canSee   func(cluster intent.Path, intents ...intent.Path) bool
+	clusters map[loss][]intent.Path // in path order
+}
+
+// record adds a loss that concerns some intents on some clusters, which are in path order.
+func (l *losses) record(found loss, origins, clusters []intent.Path) {
+	if !l.canSee("", origins...) && slices.ContainsFunc(clusters, func(cluster intent.Path) bool { return !l.canSee(cluster, origins...) }) {
+		found = hiddenLoss
+	}
+	l.clusters[found] = state.UniteClusters(l.clusters[found], clusters)
+}
+
+// addRollout adds the losses that show only together with the change of a rollout.
+func (l *losses) addRollout(old, next *state.Set, changes []state.Change, o *intent.Object) {
+	was := o.Spec.(*intent.RolloutSpec)
+	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
+	if now := next.Get(o.Path); slices.Contains(next.ActiveRollouts(), now) {
+		if next = next.WithRollout(now); len(now.Spec.(*intent.RolloutSpec).Ops) == len(was.Ops) {
+			counts = func(intent.Path) bool { return true }
+		}
+	}
+	old = old.WithRollout(o)
+	paths := slices.Concat(old.StagedPaths()[o.Path], next.StagedPaths()[o.Path])
+	for _, c := range changes {
+		paths = append(paths, c.Path)
+	}
+	l.add(old, next, old.ChangesTo(next, paths), counts)
+}
+
+// add adds the losses between two Sets on those clusters that count.
+func (l *losses) add(old, next *state.Set, changes []state.Change, counts func(cluster intent.Path) bool) {
+	var touched []intent.Path
+	hasIntents := false
+	for _, c := range changes {
+		switch c.Path.Kind() {
+		case intent.KindCluster:
+			touched = append(touched, c.Path)
+		case intent.KindRollout:
+		default:
+			hasIntents = true
+		}
+	}
+	slices.Sort(touched)
+	units, _ := affected.Units(old, next, changes)
+	c := newInspection(old, next)
+	if !hasIntents { // the record of one cluster takes no protection from the pods of another
+		c.only = touched
+		for _, cluster := range touched {
+			units = append(units, plan.ClusterUnits(old, cluster)...)
+		}
+		units = sorted.Unique(units)
+	}
+	keep := func(clusters []intent.Path) []intent.Path {
+		return slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return !counts(cluster) })
+	}
+	for _, t := range c.targets(units) {
+		for _, class := range c.classesOf(t) {
+			if found, origins := c.compare(t, class[0]); len(found) > 0 {
+				class = keep(class)
+				for _, one := range found {
+					l.record(one, origins, class)
+				}
+			}
+		}
+	}
+	for witness, clusters := range c.emptiedClusters(units) {
+		l.record(loss{opening: "no intent would be left"}, []intent.Path{witness}, keep(clusters))
+	}
+}
+
+// emptiedClusters returns the clusters that lose all their units, by one of the affected units that each
+// had. Groups don't count, because a namespace alone configures nothing.
+func (c *inspection) emptiedClusters(units []intent.Path) map[intent.Path][]intent.Path {
+	out, isJudged := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
+	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
+	for _, unit := range units {
+		if unit.Kind() == intent.KindGroup {
+			continue
+		}
+		for _, cluster := range withoutClusters(c.clustersOf(c.old, unit), c.clustersOf(c.next, unit)) {
+			if isJudged[cluster] {
+				continue
+			}
+			if isJudged[cluster] = true; remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) {
+				continue
+			}
+			left := plan.ClusterUnits(c.next, cluster)
+			if i := slices.IndexFunc(left, func(p intent.Path) bool { return p.Kind() != intent.KindGroup }); i >= 0 {
+				remaining = c.next.Get(left[i])
+			} else {
+				out[unit] = append(out[unit], cluster)
+			}
+		}
+	}
+	return out
+}
+
+// withoutClusters returns the clusters that are not among others. Both lists are in path order.
+func withoutClusters(clusters, others []intent.Path) (out []intent.Path) {
+	if slices.Equal(clusters, others) {
+		return nil
+	}
+	for _, cluster := range clusters {
+		for len(others) > 0 && others[0] < cluster {
+			others = others[1:]
+		}
+		if len(others) == 0 || others[0] != cluster {
+			out = append(out, cluster)
+		}
+	}
+	return out
+}
+
+// sentences returns the losses in words. Pods that lose the same on the same clusters share a sentence.
+func (l *losses) sentences(old *state.Set) (out []string) {
+	order := slices.SortedFunc(maps.Keys(l.clusters), func(a, b loss) int {
+		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.opening, b.opening), cmp.Compare(a.closing, b.closing), cmp.Compare(a.selector, b.selector))
+	})
+	for len(order) > 0 {
+		first, clusters := order[0], l.clusters[order[0]]
+		var selectors []string
+		order = slices.DeleteFunc(order, func(other loss) bool {
+			isSame := other.opening == first.opening && other.namespace == first.namespace && other.closing == first.closing && slices.Equal(l.clusters[other], clusters)
+			if isSame {
+				selectors = append(selectors, other.selector)
+			}
+			return isSame
+		})
+		switch {
+		case len(clusters) == 0:
+		case len(out) == maxLosses:
+			return append(out, "there are more such effects, which the plan of a dry run shows")
+		case first == hiddenLoss:
+			out = append(out, first.opening)
+		case first.namespace == "":
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening)
+		default:
+			out = append(out, "on "+old.DescribeClusters(clusters)+": "+first.opening+" "+describePods(first.namespace, selectors)+first.closing)
+		}
+	}
+	return out
+}
+
+// describePods names the pods that some selectors, which are in order, choose in a namespace.
+func describePods(namespace string, selectors []string) string {
+	const most = 4
+	if selectors[0] == "" {
+		return "the pods in " + namespace
+	}
+	if len(selectors) > most {
+		selectors = append(selectors[:most-1:most-1], fmt.Sprint(len(selectors)-most+1, " other labels"))
+	}
+	return "the pods with " + joinWith(selectors, " or ") + " in " + namespace
+}

@@ -1,0 +1,369 @@
+package traffic
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	security "istio.io/api/security/v1beta1"
+	"pgregory.net/rapid"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// rawPolicySpec returns an Istio resource with a policy for the clusters that have a tier.
+func rawPolicySpec(kind, namespace, spec, tier string) *intent.IstioResourceSpec {
+	out := &intent.IstioResourceSpec{Resource: intent.KubernetesObject{
+		APIVersion: "security.istio.io/v1", Kind: kind, Metadata: intent.KubernetesMetadata{Name: "own", Namespace: namespace}, Spec: json.RawMessage(spec),
+	}}
+	if kind == "NetworkPolicy" {
+		out.Resource.APIVersion = "networking.k8s.io/v1"
+	}
+	out.Clusters.Selector = tierSelector(tier)
+	return out
+}
+
+func tierSelector(tier string) *intent.Selector {
+	return &intent.Selector{MatchLabels: map[string]string{"tier": tier}}
+}
+
+func tierGroup(namespace, server, client string) *intent.GroupSpec {
+	return &intent.GroupSpec{Namespace: namespace, Placements: []intent.Placement{{App: "server", Selector: tierSelector(server)}, {App: "client", Selector: tierSelector(client)}}}
+}
+
+func edited[S any](spec *S, edit func(*S)) *S {
+	edit(spec)
+	return spec
+}
+
+// TestLosses makes one change to a service on two shops, which a client on a third cluster calls.
+func TestLosses(t *testing.T) {
+	type ops = []intent.Op
+	in := fleettest.InboundPath(0, 0)
+	client, raw := in+"/clients/c", fleettest.IstioResourcePath(0, 0)
+	point := client + "/access-points/ap"
+	put := func(path intent.Path, spec intent.Spec) ops { return ops{fleettest.PutOp(t, path, spec)} }
+	remove := func(path intent.Path) ops { return ops{fleettest.RemoveOp(path)} }
+	label := func(i int, tier string) ops {
+		spec := fleettest.ClusterSpec(i)
+		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingress", Role: intent.Ingress, Addresses: []string{fmt.Sprint("192.0.2.", i+1)}})
+		return ops{fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", tier)}
+	}
+	group := func(spec *intent.GroupSpec) ops { return put(fleettest.GroupPath(0), spec) }
+	inbound := func(edit func(*intent.InboundSpec)) ops { return put(in, edited(fleettest.InboundSpec(0), edit)) }
+	caller := func(edit func(*intent.ClientSpec)) ops { return put(client, edited(fleettest.ClientSpec(), edit)) }
+	deny := func(paths ...string) ops {
+		return put(client+"/access-points/no", &intent.AccessPointSpec{Action: intent.Deny, URL: paths, Access: []string{"*"}})
+	}
+	policy := func(kind, namespace, spec, tier string) ops {
+		return put(raw, rawPolicySpec(kind, namespace, spec, tier))
+	}
+	second := put(fleettest.InboundPath(0, 1), edited(fleettest.InboundSpec(1), func(s *intent.InboundSpec) { s.AppLabel, s.Port = "app=server0", 9090 }))
+	withoutMesh := inbound(func(s *intent.InboundSpec) { s.ServiceMesh = "none" })
+	exposed := inbound(func(s *intent.InboundSpec) { s.ExternalSupport, s.ExternalName = true, "shop.example.com" })
+	const (
+		shops, pods = "on edge/c0, edge/c1: ", " the pods with app=server0 in shop"
+		open        = "anybody could call" + pods + ", which lose authorization and mutual TLS"
+		strict      = `{"mtls":{"mode":"STRICT"}}`
+		denyAdmin   = `{"selector":{"matchLabels":{"app":"db"}},"action":"DENY","rules":[{"to":[{"operation":{"paths":["/admin"]}}]}]}`
+	)
+	for name, test := range map[string]struct {
+		before, write ops
+		want          []string
+	}{
+		"a mistyped label":    {nil, label(1, "shpo"), []string{"on edge/c1: no intent would be left", "on edge/c1: " + open}},
+		"a mistyped selector": {nil, group(tierGroup("shop", "shpo", "dc")), []string{shops + "no intent would be left", shops + open}},
+		"a client leaves":     {nil, group(tierGroup("shop", "shop", "shop")), []string{"on edge/c2: no intent would be left"}},
+		"another namespace":   {nil, group(tierGroup("shpo", "shop", "dc")), []string{shops + open}},
+		"a cluster goes":      {nil, remove(fleettest.ClusterPath(0)), []string{"on edge/c0: no intent would be left", "on edge/c0: " + open}},
+		"a new shop":          {nil, label(3, "shop"), nil},
+		"a cluster joins":     {label(3, "spare"), label(3, "shop"), nil},
+		"another appLabel":    {nil, inbound(func(s *intent.InboundSpec) { s.AppLabel = "app=sever0" }), []string{shops + open}},
+		"another port":        {nil, inbound(func(s *intent.InboundSpec) { s.Port, s.OpenPorts = 80, []int{9090} }), nil},
+		"another name":        {nil, slices.Concat(remove(in), put(in+"-2", fleettest.InboundSpec(0)), put(in+"-2/clients/c", fleettest.ClientSpec())), nil},
+		"authorization open": {
+			nil, inbound(func(s *intent.InboundSpec) { s.Authorization = intent.AuthorizeOpen }),
+			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization"},
+		},
+		"no mutual TLS": {
+			nil, inbound(func(s *intent.InboundSpec) { s.Management = &intent.Management{TLSType: intent.TLSNone} }),
+			[]string{shops + "callers without mutual TLS could connect to" + pods + ", which lose mutual TLS"},
+		},
+		"one of two services goes": {second, remove(fleettest.InboundPath(0, 1)), nil},
+		"one of two services opens": {
+			slices.Concat(second, put(fleettest.InboundPath(0, 1)+"/clients/c", fleettest.ClientSpec())), inbound(func(s *intent.InboundSpec) { s.Authorization = intent.AuthorizeOpen }),
+			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization at port 8080"},
+		},
+		"a NetworkPolicy goes": {
+			withoutMesh, inbound(func(s *intent.InboundSpec) { s.ServiceMesh, s.AppLabel = "none", "app=other" }),
+			[]string{shops + "anybody could call" + pods + ", which lose their NetworkPolicy"},
+		},
+		"sidecars replace a NetworkPolicy": {withoutMesh, put(in, fleettest.InboundSpec(0)), nil},
+		"tokens go": {
+			inbound(func(s *intent.InboundSpec) {
+				s.JWT = []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+			}), put(in, fleettest.InboundSpec(0)),
+			[]string{shops + "the jwt of inbound intent in0 would no longer check the tokens of calls to" + pods},
+		},
+
+		"another method": {nil, put(point, fleettest.AccessPointSpec("POST")), nil},
+		"a wider grant":  {nil, put(point+"2", &intent.AccessPointSpec{Action: intent.Allow, URL: []string{"*"}, Access: []string{"*"}}), nil},
+		"an emptied list": {
+			nil, put(point, edited(fleettest.AccessPointSpec("GET"), func(s *intent.AccessPointSpec) { s.URL = []string{} })),
+			[]string{shops + "client c could call" + pods + " without a limit on paths"},
+		},
+		"the last access point is pruned": {
+			nil, slices.Concat(remove(point), put(client, fleettest.ClientSpec())),
+			[]string{shops + "client c could make every call to" + pods + " (access: listed keeps it to its access points)"},
+		},
+		"the last access point is deleted": {nil, remove(point), nil},
+		"a DENY grows":                     {deny("/admin"), deny("/admin*", "/debug"), nil},
+		"a DENY shrinks":                   {deny("/admin", "/debug"), deny("/admin"), []string{shops + "the DENY access points of client c would no longer refuse some calls to" + pods}},
+		"a client goes with its DENY":      {slices.Concat(deny("/admin"), put(client+"2", fleettest.ClientSpec())), remove(client), nil},
+		"a lost account":                   {nil, caller(func(s *intent.ClientSpec) { s.ServiceAccount = "" }), []string{shops + "every workload in namespace shop could pass for client c and call" + pods}},
+		"a named namespace":                {nil, caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), nil},
+		"emptied namespaces": {
+			caller(func(s *intent.ClientSpec) { s.Namespaces = []string{"jobs"} }), put(client, fleettest.ClientSpec()),
+			[]string{shops + "workloads in namespace shop could pass for client c and call" + pods},
+		},
+		"an exposed service loses its tokens": {inbound(func(s *intent.InboundSpec) {
+			s.ExternalSupport, s.ExternalName, s.JWT = true, "shop.example.com", []intent.JWTRule{{Issuer: "i", JWKSURI: "https://i.example/keys"}}
+		}), exposed, []string{
+			shops + "callers outside the mesh could call" + pods + " without a token",
+			shops + "the jwt of inbound intent in0 would no longer check the tokens of calls to" + pods,
+		}},
+		"an exposure": {nil, exposed, nil},
+		"the last cidrs are pruned": {
+			slices.Concat(exposed, caller(func(s *intent.ClientSpec) { s.CIDRs = []string{"198.51.100.0/24"} })), slices.Concat(exposed, put(client, fleettest.ClientSpec())),
+			[]string{shops + "every address outside the mesh could call" + pods + " (external.clientsOnly keeps it to the cidrs of clients)"},
+		},
+
+		"a raw DENY leaves": {
+			policy("AuthorizationPolicy", "shop", denyAdmin, "shop"), policy("AuthorizationPolicy", "shop", denyAdmin, "shpo"),
+			[]string{shops + "AuthorizationPolicy shop/own would no longer refuse some calls to the pods with app=db in shop"},
+		},
+		"a raw DENY passes to another intent": {policy("AuthorizationPolicy", "shop", denyAdmin, "shop"), slices.Concat(remove(raw), put(raw+"2", rawPolicySpec("AuthorizationPolicy", "shop", denyAdmin, "shop"))), nil},
+		"a raw policy admits everybody": {
+			nil, policy("AuthorizationPolicy", "shop", `{"rules":[{}]}`, "shop"),
+			[]string{shops + "every workload of the mesh could call" + pods + ", which lose authorization"},
+		},
+		"a raw policy overrules one of the mesh": {
+			put(raw+"2", rawPolicySpec("AuthorizationPolicy", "istio-system", `{"selector":{"matchLabels":{"app":"db"}}}`, "shop")), policy("AuthorizationPolicy", "bank", `{"rules":[{}]}`, "shop"),
+			[]string{shops + "anybody could call the pods with app=db in bank, which lose authorization"},
+		},
+		"the mesh loses mutual TLS": {
+			policy("PeerAuthentication", "istio-system", strict, "dc"), remove(raw),
+			[]string{"on edge/c2: anybody could call the pods in all namespaces, which lose mutual TLS"},
+		},
+		"an inbound overrules a raw policy": {
+			policy("PeerAuthentication", "shop", strict, "shop"),
+			put(fleettest.InboundPath(0, 1), edited(fleettest.InboundSpec(1), func(s *intent.InboundSpec) {
+				s.Management, s.Authorization = &intent.Management{TLSType: intent.TLSNone}, intent.AuthorizeOpen
+			})),
+			[]string{shops + "anybody could call the pods with app=server1 in shop, which lose mutual TLS"},
+		},
+		"a raw NetworkPolicy goes": {policy("NetworkPolicy", "bank", `{"podSelector":{},"policyTypes":["Ingress","Egress"]}`, "shop"), remove(raw), []string{
+			shops + "NetworkPolicy bank/own would no longer limit the connections from the pods in bank",
+			shops + "anybody could call the pods in bank, which lose their NetworkPolicy",
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			store := fleettest.NewMemoryStore()
+			store.MustApply(t, slices.Concat(label(0, "shop"), label(1, "shop"), label(2, "dc"), fleettest.GroupOps(t, 0, tierGroup("shop", "shop", "dc")), fleettest.ServiceOps(t, 0, 0))...)
+			store.MustApply(t, test.before...)
+			old, next, changes := store.MustChange(t, test.write...)
+			if diff := cmp.Diff(test.want, Losses(old, next, changes, nil)); diff != "" {
+				t.Errorf("-want +got:\n%s", diff)
+			}
+			hidden := Losses(old, next, changes, func(intent.Path, ...intent.Path) bool { return false })
+			if len(test.want) > 0 && !slices.Equal(hidden, []string{hiddenLoss.opening}) {
+				t.Errorf("a stranger is told %q", hidden)
+			}
+		})
+	}
+}
+
+// chainGroup returns the operation that changes the group of a chain.
+func chainGroup(t testing.TB, set *state.Set, edit func(*intent.GroupSpec)) intent.Op {
+	return fleettest.PutOp(t, fleettest.ChainGroup, edited(fleettest.CopySpec(fleettest.ChainGroup, set.Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)), edit))
+}
+
+func TestLossesOfAChainAreShort(t *testing.T) {
+	store := fleettest.Shops(t, fleettest.Chain{Shops: 300, HasTrustDomains: true})
+	old, next, changes := store.MustChange(t, chainGroup(t, store.Set(), func(s *intent.GroupSpec) {
+		for i := range fleettest.LocalServices {
+			s.Placements[i].Selector = tierSelector("shpo")
+		}
+	}))
+	want := []string{
+		"on 300 clusters with tier=shop: no intent would be left",
+		"on 300 clusters with tier=shop: anybody could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which lose authorization and mutual TLS",
+	}
+	if diff := cmp.Diff(want, Losses(old, next, changes, nil)); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func BenchmarkLosses(b *testing.B) {
+	chain := fleettest.Chain{Shops: 10_000, HasGateways: true, HasTrustDomains: true}
+	old := fleettest.Shops(b, chain).Set()
+	mistyped := chain.ShopOp(b, 7)
+	mistyped.Object.Metadata.Labels["tier"] = "shpo"
+	for name, op := range map[string]intent.Op{
+		"new shop":       chain.ShopOp(b, chain.Shops),
+		"mistyped label": mistyped,
+		"access point":   fleettest.PutOp(b, fleettest.ChainInbound("local-0")+"/clients/local-1/access-points/read", fleettest.AccessPointSpec("GET")),
+		"placement":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Placements[0].Selector = tierSelector("shpo") }),
+		"namespace":      chainGroup(b, old, func(s *intent.GroupSpec) { s.Namespace = "shpo" }),
+	} {
+		b.Run(name, func(b *testing.B) {
+			next, result, err := old.Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{op}})
+			if err != nil {
+				b.Fatal(err)
+			}
+			for b.Loop() {
+				Losses(old, next, result.Changes, nil)
+			}
+		})
+	}
+}
+
+// TestUnconfirmedWritesOpenNothing commits each random write that has no losses, as the REST API does, and
+// checks all objects of all clusters. Some writes are judged at an earlier revision, like those on a
+// node that is behind.
+func TestUnconfirmedWritesOpenNothing(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		store := fleettest.NewMemoryStore()
+		for i := range 3 {
+			store.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "tier", []string{"a", "a", "b"}[i]))
+		}
+		store.MustApply(t, slices.Concat(fleettest.GroupOps(t, 0, tierGroup("shop", "a", "b")), fleettest.GroupOps(t, 1, tierGroup("shop", "a", "a")), fleettest.ServiceOps(t, 0, 0))...)
+		sets := []*state.Set{store.Set()}
+		for range 12 {
+			old, basis := store.Set(), sets[max(0, len(sets)-rapid.SampledFrom([]int{1, 1, 2, 3}).Draw(rt, "age"))]
+			command := state.Command{Kind: state.Transact, At: fleettest.Epoch, Ops: rapid.SliceOfN(rapid.Custom(func(rt *rapid.T) intent.Op { return randomWrite(t, rt) }), 1, 2).Draw(rt, "write")}
+			next, result, err := basis.Apply(command)
+			if err != nil {
+				continue
+			}
+			losses := Losses(basis, next, result.Changes, nil)
+			if len(losses) == 0 {
+				command.Basis = new(basis.Revision())
+			}
+			if store.Run(command) != nil {
+				continue
+			}
+			sets = append(sets, store.Set())
+			if lost := without(defensesOf(old), defensesOf(store.Set())); len(losses) == 0 && len(lost) > 0 {
+				rt.Fatalf("the write needs no confirmation, and takes away %q", lost)
+			}
+		}
+	})
+}
+
+func without(all, others []string) []string {
+	return slices.DeleteFunc(all, func(s string) bool {
+		return slices.Contains(others, s) || strings.HasSuffix(s, "NetworkPolicy") && slices.Contains(others, strings.TrimSuffix(s, "NetworkPolicy")+"authorization")
+	})
+}
+
+func randomWrite(t *testing.T, rt *rapid.T) intent.Op {
+	one := func(label string, of ...string) string { return rapid.SampledFrom(of).Draw(rt, label) }
+	g, i := rapid.IntRange(0, 1).Draw(rt, "group"), rapid.IntRange(0, 2).Draw(rt, "number")
+	in, raw := fleettest.InboundPath(g, i%2), fleettest.IstioResourcePath(g, i%2)
+	switch one("kind", "cluster", "group", "inbound", "inbound", "client", "access point", "raw", "deletion") {
+	case "cluster":
+		spec := fleettest.ClusterSpec(i)
+		spec.Istio = &intent.IstioInstall{RootNamespace: one("root namespace", "", "", "", "bank")}
+		return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", one("tier", "a", "b", "c"))
+	case "group":
+		return fleettest.PutOp(t, fleettest.GroupPath(g), tierGroup(one("namespace", "shop", "shop", "bank"), one("server", "a", "b"), one("client", "a", "b", "c")))
+	case "inbound":
+		spec := fleettest.InboundSpec(2*g + i%2)
+		spec.AppLabel = one("appLabel", "app=server0", "app=server1")
+		spec.Authorization = one("authorization", "", intent.AuthorizeAccessPoints, intent.AuthorizeOpen, intent.AuthorizeAudit)
+		switch one("mesh", "", "", "plain", "none") {
+		case "plain":
+			spec.Management = &intent.Management{TLSType: intent.TLSNone}
+		case "none":
+			spec.ServiceMesh, spec.Authorization = "none", ""
+		}
+		return fleettest.PutOp(t, in, spec)
+	case "client":
+		return fleettest.PutOp(t, in+"/clients/c", fleettest.ClientSpec())
+	case "access point":
+		return fleettest.PutOp(t, in+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET"))
+	case "raw":
+		kind, spec, _ := strings.Cut(one("policy",
+			`AuthorizationPolicy {}`, `AuthorizationPolicy {"rules":[{}]}`, `AuthorizationPolicy {"selector":{"matchLabels":{"app":"server1"}}}`,
+			`PeerAuthentication {"mtls":{"mode":"STRICT"}}`, `NetworkPolicy {"podSelector":{}}`), " ")
+		return fleettest.PutOp(t, raw, rawPolicySpec(kind, one("raw namespace", "", "shop", "istio-system"), spec, one("raw tier", "a", "b")))
+	}
+	return fleettest.RemoveOp(rapid.SampledFrom([]intent.Path{in, in + "/clients/c", in + "/clients/c/access-points/ap", raw, fleettest.ClusterPath(i)}).Draw(rt, "deleted"))
+}
+
+// defensesOf lists the defenses of some pods on every cluster, and the clusters that have objects. It
+// generates everything, and knows only the policies that randomWrite leads to.
+func defensesOf(set *state.Set) (out []string) {
+	for cluster := range set.List(intent.KindCluster, "") {
+		var objects []object
+		for _, unit := range plan.ClusterUnits(set, cluster.Path) {
+			if unit.Kind() == intent.KindGroup {
+				continue
+			}
+			out = append(out, cluster.Path.Name()+" has intents")
+			configs, _ := generate.Configs(plan.Build(set, set.Get(unit), cluster))
+			for i := range configs {
+				objects = append(objects, object{Config: &configs[i]})
+			}
+		}
+		for _, namespace := range []string{"shop", "bank"} {
+			for _, app := range []string{"server0", "server1", "other"} {
+				for _, defense := range defensesOfPods(objects, rootOf(cluster), namespace, app) {
+					out = append(out, fmt.Sprint(cluster.Path.Name(), " ", namespace, " ", app, " ", defense))
+				}
+			}
+		}
+	}
+	return out
+}
+
+func defensesOfPods(objects []object, root, namespace, app string) (out []string) {
+	var authentications []object
+	isClosed, isOpened := false, false
+	for _, o := range objects {
+		labels := selectorOf(o)
+		if o.Type.ID == resource.NetworkPolicy {
+			labels = networkPolicyOf(o).PodSelector.MatchLabels
+		}
+		if len(labels) > 0 && labels["app"] != app || o.Namespace != namespace && (o.Namespace != root || o.Type.ID == resource.NetworkPolicy) {
+			continue
+		}
+		switch o.Type.ID {
+		case resource.PeerAuthentication:
+			authentications = append(authentications, o)
+		case resource.NetworkPolicy:
+			out = append(out, "NetworkPolicy")
+		case resource.AuthorizationPolicy:
+			if !isDryRun(o) {
+				isClosed = true
+				isOpened = isOpened || slices.ContainsFunc(o.Spec.(*security.AuthorizationPolicy).Rules, func(r *security.Rule) bool { return len(r.From) == 0 })
+			}
+		}
+	}
+	if isClosed && !isOpened {
+		out = append(out, "authorization")
+	}
+	if mode, _ := tlsModeAt(authentications, root, 8080); mode == modeStrict {
+		out = append(out, "mutual TLS")
+	}
+	return out
+}

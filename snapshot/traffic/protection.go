@@ -1,0 +1,435 @@
+package traffic
+
+import (
+	"cmp"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
+	security "istio.io/api/security/v1beta1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// A protection has all policies of some pods on one cluster.
+type protection struct {
+	set      *state.Set
+	cluster  *intent.ClusterSpec // nil if the Set does not have it
+	inbounds []*intent.Object
+	policies []object                    // generated and raw
+	grants   map[intent.Path]plan.Policy // the enforced ALLOW policy of each client
+}
+
+// addInbound adds the policies of an inbound, as sidecars enforce them. Other data planes enforce the same.
+func (p *protection) addInbound(inbound, cluster *intent.Object) {
+	u := plan.SidecarAccess(p.set, inbound, cluster)
+	if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+		u = plan.Build(p.set, inbound, cluster)
+	}
+	p.inbounds = append(p.inbounds, inbound)
+	configs := generate.SidecarPolicies(u)
+	for i := range configs {
+		if slices.Contains(protectionTypes, configs[i].Type.ID) {
+			p.policies = append(p.policies, object{Config: &configs[i]})
+		}
+	}
+	if p.grants == nil {
+		p.grants = map[intent.Path]plan.Policy{}
+	}
+	for _, policy := range u.Inbound.Access.Policies {
+		if policy.Kind == plan.ClientPolicy && policy.Action == intent.Allow && p.set.RestrictsCallers(inbound) {
+			p.grants[policy.Owner] = policy
+		}
+	}
+}
+
+// lossesIn returns the protection that the pods have in p, and lack in next. The losses don't name the pods.
+func (p *protection) lossesIn(next *protection) []loss {
+	next.cluster = cmp.Or(next.cluster, p.cluster)
+	ports := p.ports()
+	out, isWideOpen := p.portLosses(next, ports)
+	if !isWideOpen { // otherwise these are no news
+		out = slices.Concat(out, p.clientLosses(next), p.outsideLosses(next))
+	}
+	for _, o := range p.policies {
+		if effect := p.lostEffect(o, next, ports); effect != "" && (o.isRaw() || !isWideOpen) {
+			out = append(out, loss{opening: describePolicy(o) + " would no longer " + effect})
+		}
+	}
+	return out
+}
+
+// otherPort stands for the ports that no policy names.
+const otherPort = 0
+
+// ports returns the ports that the pods are known to serve, and otherPort, in order. A port that a change
+// adds to a service or to its openPorts is not among them: nobody has relied on its protection.
+func (p *protection) ports() []int {
+	ports := append(portsWithOwnMode(ofType(p.policies, resource.PeerAuthentication)), otherPort)
+	for _, inbound := range p.inbounds {
+		for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
+			ports = append(ports, port.PodPort())
+		}
+	}
+	for _, o := range p.withAction(security.AuthorizationPolicy_DENY, security.AuthorizationPolicy_CUSTOM) {
+		for _, rule := range o.Spec.(*security.AuthorizationPolicy).GetRules() {
+			for _, to := range rule.GetTo() {
+				for _, text := range to.GetOperation().GetPorts() {
+					port, _ := strconv.Atoi(text) // Istio has validated it
+					ports = append(ports, port)
+				}
+			}
+		}
+	}
+	slices.Sort(ports)
+	return slices.Compact(ports)
+}
+
+// withAction returns the AuthorizationPolicies that have one of some actions.
+func (p *protection) withAction(actions ...security.AuthorizationPolicy_Action) []object {
+	return slices.DeleteFunc(ofType(p.policies, resource.AuthorizationPolicy), func(o object) bool { return !slices.Contains(actions, actionOf(o)) })
+}
+
+// A portState says how one port treats callers that no policy names.
+type portState struct {
+	requiresMutualTLS             bool
+	refusesMesh, refusesPlaintext bool // AuthorizationPolicies refuse some of the calls of such a caller
+	hasNetworkPolicy              bool // it admits only some pods
+}
+
+func (p *protection) stateAt(port int) portState {
+	authorizations := p.withAction(security.AuthorizationPolicy_ALLOW)
+	refuses := func(id identity) bool {
+		e := evaluation{id: id, cluster: p.cluster, port: port, isHTTP: true}
+		return !slices.ContainsFunc(e.evaluate(authorizations).Allow, func(allowed response.Permission) bool { return isEverything(&allowed) })
+	}
+	mode, _ := tlsModeAt(ofType(p.policies, resource.PeerAuthentication), plan.RootNamespace(p.cluster), port)
+	s := portState{requiresMutualTLS: mode == modeStrict, refusesMesh: refuses(identity{trustDomain: "stranger.invalid"}), refusesPlaintext: refuses(identity{})}
+	for _, o := range ofType(p.policies, resource.NetworkPolicy) {
+		spec := networkPolicyOf(o)
+		if len(spec.PolicyTypes) > 0 && !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
+			continue
+		}
+		if s.hasNetworkPolicy = !slices.ContainsFunc(spec.Ingress, func(r networkingv1.NetworkPolicyIngressRule) bool { return admitsEveryPod(&r, port) }); !s.hasNetworkPolicy {
+			break
+		}
+	}
+	return s
+}
+
+func networkPolicyOf(o object) networkingv1.NetworkPolicySpec {
+	var policy networkingv1.NetworkPolicy
+	text, _ := o.Spec.(*structpb.Struct).MarshalJSON() // it was decoded from JSON
+	_ = json.Unmarshal(text, &policy)                  // its fields were checked when it was written
+	return policy.Spec
+}
+
+func admitsEveryPod(rule *networkingv1.NetworkPolicyIngressRule, port int) bool {
+	isEveryPod := func(peer networkingv1.NetworkPolicyPeer) bool {
+		return peer.NamespaceSelector != nil && peer.NamespaceSelector.Size()+peer.PodSelector.Size() == 0
+	}
+	hasPort := func(p networkingv1.NetworkPolicyPort) bool {
+		return p.Port == nil || p.Port.Type == intstr.Int && p.Port.IntValue() <= port && port <= int(*cmp.Or(p.EndPort, &p.Port.IntVal))
+	}
+	return (len(rule.From) == 0 || slices.ContainsFunc(rule.From, isEveryPod)) && (len(rule.Ports) == 0 || slices.ContainsFunc(rule.Ports, hasPort))
+}
+
+// portLosses returns the ways in which ports open to callers that no policy names. isWideOpen reports
+// whether every port loses its authorization.
+func (p *protection) portLosses(next *protection, ports []int) (out []loss, isWideOpen bool) {
+	portsOf := map[loss][]int{}
+	isWideOpen = true
+	for _, port := range ports {
+		was, is := p.stateAt(port), next.stateAt(port)
+		var lost []string
+		losesAuthorization := was.refusesMesh && !is.refusesMesh || was.refusesPlaintext && !is.refusesPlaintext
+		if isWideOpen = isWideOpen && losesAuthorization; losesAuthorization {
+			lost = append(lost, "authorization")
+		}
+		if was.requiresMutualTLS && !is.requiresMutualTLS {
+			lost = append(lost, "mutual TLS")
+		}
+		if isReplaced := !was.refusesMesh && is.refusesMesh; was.hasNetworkPolicy && !is.hasNetworkPolicy && !isReplaced {
+			lost = append(lost, "their NetworkPolicy")
+		}
+		if len(lost) > 0 {
+			l := loss{opening: is.describeCallers(), closing: ", which lose " + joinWith(lost, " and ")}
+			portsOf[l] = append(portsOf[l], port)
+		}
+	}
+	for l, numbers := range portsOf {
+		if len(numbers) < len(ports) {
+			l.closing += " at " + describePorts(numbers)
+		}
+		out = append(out, l)
+	}
+	return out, isWideOpen
+}
+
+func describePorts(ports []int) string {
+	var words []string
+	for _, port := range ports {
+		if port == otherPort {
+			words = append(words, "the ports of no service")
+		} else {
+			words = append(words, "port "+strconv.Itoa(port))
+		}
+	}
+	return joinWith(words, " and ")
+}
+
+// describeCallers begins a sentence about the callers that get through to some pods.
+func (s portState) describeCallers() string {
+	switch {
+	case s.hasNetworkPolicy:
+		return "every caller that a NetworkPolicy admits could connect to"
+	case !s.requiresMutualTLS && !s.refusesPlaintext:
+		return "anybody could call"
+	case !s.refusesMesh:
+		return "every workload of the mesh could call"
+	case !s.requiresMutualTLS:
+		return "callers without mutual TLS could connect to"
+	}
+	return "every pod could connect to"
+}
+
+func describePolicy(o object) string {
+	if o.isRaw() {
+		return o.title()
+	}
+	if client := clientOf(o); client != "" {
+		return "the DENY access points of client " + client.Name()
+	}
+	return "the jwt of inbound intent " + o.Origins[0].Name()
+}
+
+// clientOf returns the client that a generated AuthorizationPolicy belongs to, or "".
+func clientOf(o object) intent.Path {
+	if i := slices.IndexFunc(o.Origins, func(p intent.Path) bool { return p.Kind() == intent.KindClient }); i >= 0 {
+		return o.Origins[i]
+	}
+	return ""
+}
+
+// lostEffect says what a policy does to the pods that none does in next, or returns "". It is for the
+// policies that [protection.portLosses] does not judge.
+func (p *protection) lostEffect(o object, next *protection, ports []int) string {
+	others := ofType(next.policies, o.Type.ID)
+	switch o.Type.ID {
+	case resource.RequestAuthentication:
+		if len(others) == 0 {
+			return "check the tokens of calls to"
+		}
+	case resource.NetworkPolicy:
+		if limitsEgress(o) && !slices.ContainsFunc(others, limitsEgress) {
+			return "limit the connections from"
+		}
+	case resource.AuthorizationPolicy:
+		action := actionOf(o)
+		if _, mayCall := next.grants[clientOf(o)]; action != security.AuthorizationPolicy_DENY && action != security.AuthorizationPolicy_CUSTOM || !o.isRaw() && !mayCall {
+			return ""
+		}
+		isSuccessor := func(other object) bool {
+			return actionOf(other) == action && (proto.Equal(o.Spec, other.Spec) || other.Namespace == o.Namespace && other.Name == o.Name && refusesAll(other, o, ports))
+		}
+		if !slices.ContainsFunc(others, isSuccessor) {
+			return "refuse some calls to"
+		}
+	}
+	return ""
+}
+
+func limitsEgress(o object) bool {
+	spec := networkPolicyOf(o)
+	return slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeEgress) || len(spec.PolicyTypes) == 0 && len(spec.Egress) > 0
+}
+
+// refusesAll reports whether a policy matches all requests that its earlier version does. The callers don't
+// count, because they follow the placement of a client.
+func refusesAll(o, earlier object, ports []int) bool {
+	for _, port := range ports {
+		now := requestsOf(o, port)
+		for _, was := range requestsOf(earlier, port) {
+			if !slices.ContainsFunc(now, func(is response.Permission) bool {
+				if len(is.Paths) > 0 && len(was.Paths) > 0 && matchesPattern(is.Paths[0], was.Paths[0]) {
+					is.Paths = nil
+				}
+				return includes(&is, &was)
+			}) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// requestsOf returns the requests to a port that an AuthorizationPolicy matches for any caller, each with at most one path.
+func requestsOf(o object, port int) (out []response.Permission) {
+	e := evaluation{port: port}
+	for _, rule := range o.Spec.(*security.AuthorizationPolicy).GetRules() {
+		rule = proto.CloneOf(rule)
+		for _, from := range rule.GetFrom() {
+			from.Source = &security.Source{RequestPrincipals: from.GetSource().GetRequestPrincipals()}
+		}
+		rule.When = slices.DeleteFunc(rule.When, func(c *security.Condition) bool { return isAboutCaller(c.GetKey()) })
+		for _, requests := range e.rule(o, rule) {
+			if len(requests.Paths) == 0 {
+				out = append(out, requests)
+			}
+			for path := range slices.Chunk(requests.Paths, 1) {
+				requests.Paths = path
+				out = append(out, requests)
+			}
+		}
+	}
+	return out
+}
+
+// isAboutCaller reports whether conditions with a key recognize the caller, and not its request.
+func isAboutCaller(key string) bool {
+	return strings.HasPrefix(key, "source.") || key == "remote.ip" || key == "connection.sni"
+}
+
+// clientLosses returns the limits that declared clients lose. A new ALLOW access point is no loss, because
+// it says what it allows.
+func (p *protection) clientLosses(next *protection) (out []loss) {
+	for path, is := range next.grants {
+		was, hadGrant := p.grants[path]
+		client, name := p.set.Get(path), "client "+path.Name()
+		if client == nil || hadGrant && reflect.DeepEqual(was, is) || !slices.Contains(p.inbounds, p.set.Get(path.Inbound())) {
+			continue
+		}
+		isNew := func(origin intent.Path) bool { return p.set.Get(origin) == nil }
+		isNewGrant := func(origin intent.Path) bool {
+			spec, ok := next.set.Get(origin).Spec.(*intent.AccessPointSpec)
+			return ok && spec.Action == intent.Allow && !slices.Contains(was.Origins, origin)
+		}
+		switch {
+		case !hadGrant && slices.ContainsFunc(is.Origins, isNew):
+		case p.set.RestrictsCallers(p.set.Get(path.Inbound())) && p.set.RestrictsClient(client) && !next.set.RestrictsClient(next.set.Get(path)):
+			out = append(out, loss{opening: name + " could make every call to", closing: " (access: listed keeps it to its access points)"})
+		case hadGrant && !slices.ContainsFunc(is.Origins, isNewGrant):
+			if lost := lostLimits(&was, &is); len(lost) > 0 {
+				out = append(out, loss{opening: name + " could call", closing: " without a limit on " + joinWith(lost, " and ")})
+			}
+		}
+		if callers := newCallers(&was, &is, next.set.Get(path)); callers != "" {
+			out = append(out, loss{opening: callers + " could pass for " + name + " and call"})
+		}
+	}
+	return out
+}
+
+// limitsOf lists, for each kind of call that a policy allows, the parts of a request that it limits.
+func limitsOf(policy *plan.Policy) (out [][]string) {
+	for _, rule := range policy.Rules {
+		for _, scope := range rule.Scopes {
+			var common []string
+			if len(scope.Users) > 0 {
+				common = append(common, "users")
+			}
+			if slices.ContainsFunc(scope.Conditions, func(c intent.Condition) bool { return !isAboutCaller(c.Key) }) {
+				common = append(common, "conditions")
+			}
+			if len(scope.Operations) == 0 {
+				out = append(out, common)
+			}
+			for _, op := range scope.Operations {
+				limits := slices.Clone(common)
+				if len(op.Methods) > 0 {
+					limits = append(limits, "methods")
+				}
+				if len(op.Paths) > 0 {
+					limits = append(limits, "paths")
+				}
+				out = append(out, limits)
+			}
+		}
+	}
+	return out
+}
+
+// lostLimits returns the limits that a policy lacks for some calls, if it had no calls with as few limits before.
+func lostLimits(was, is *plan.Policy) (lost []string) {
+	earlier := limitsOf(was)
+	for _, limits := range limitsOf(is) {
+		for _, before := range earlier {
+			if lost = slices.DeleteFunc(slices.Clone(before), func(limit string) bool { return slices.Contains(limits, limit) }); len(lost) == 0 {
+				break
+			}
+		}
+		if len(lost) > 0 {
+			return lost
+		}
+	}
+	return nil
+}
+
+// newCallers describes the workloads that a client's policy newly admits although the client does not name
+// them, or returns "".
+func newCallers(was, is *plan.Policy, client *intent.Object) string {
+	before, named := workloadsOf(was), client.Spec.(*intent.ClientSpec).Namespaces
+	if len(before) == 0 {
+		return ""
+	}
+	for _, id := range workloadsOf(is) {
+		switch {
+		case id.ServiceAccount == plan.AnyAccount && before[0].ServiceAccount != plan.AnyAccount:
+			return "every workload in namespace " + id.Namespace
+		case !slices.Contains(named, id.Namespace) && !slices.ContainsFunc(before, func(b plan.Identity) bool { return b.Namespace == id.Namespace }):
+			return "workloads in namespace " + id.Namespace
+		}
+	}
+	return ""
+}
+
+// workloadsOf returns the identities of a client's own workloads in its policy, and not those of ingress gateways.
+func workloadsOf(policy *plan.Policy) []plan.Identity {
+	if len(policy.Rules) == 0 || plan.IsOutsideRule(policy.Rules[0]) {
+		return nil
+	}
+	return policy.Rules[0].Callers.Identities
+}
+
+// outsideLosses returns the limits on callers outside the mesh that a port loses while it stays exposed.
+func (p *protection) outsideLosses(next *protection) (out []loss) {
+	for _, port := range p.ports() {
+		was, is := p.exposureAt(port), next.exposureAt(port)
+		if !was.isExposed || !is.isExposed {
+			continue
+		}
+		if was.limitsAddresses && !is.limitsAddresses {
+			out = append(out, loss{opening: "every address outside the mesh could call", closing: " (external.clientsOnly keeps it to the cidrs of clients)"})
+		}
+		if was.needsToken && !is.needsToken {
+			out = append(out, loss{opening: "callers outside the mesh could call", closing: " without a token"})
+		}
+	}
+	return out
+}
+
+// An exposure says how ingress gateways offer a port of some pods.
+type exposure struct{ isExposed, limitsAddresses, needsToken bool }
+
+func (p *protection) exposureAt(port int) (e exposure) {
+	for _, inbound := range p.inbounds {
+		spec := inbound.Spec.(*intent.InboundSpec)
+		if slices.ContainsFunc(spec.AllPorts(), func(p intent.ServicePort) bool { return p.PodPort() == port }) {
+			e.isExposed = e.isExposed || spec.ExternalSupport
+			e.limitsAddresses = e.limitsAddresses || p.set.RestrictsAddresses(inbound)
+			e.needsToken = e.needsToken || spec.NeedsOutsideToken()
+		}
+	}
+	return e
+}
