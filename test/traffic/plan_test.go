@@ -138,6 +138,10 @@ func makeCalls(calls []*plannedCall, mostWrong int) (wrong []*plannedCall) {
 }
 
 func (c *plannedCall) make(client *http.Client) {
+	if (c.way == nil || len(c.way.Routes) == 0) && strings.HasSuffix(c.host, ".mesh.internal") {
+		// The caller may still know the address. Its sidecar then tries to connect to it for 10 seconds.
+		client = &http.Client{Transport: client.Transport, CheckRedirect: client.CheckRedirect, Timeout: time.Second}
+	}
 	c.response = mesh.Call(client, c.method, fmt.Sprintf("http://%s:%d%s", c.host, c.port, c.path))
 	switch server, isService := strings.CutPrefix(c.response.Echo.Server, c.service+"-"); {
 	case isService:
@@ -163,6 +167,9 @@ func planCalls(t *testing.T, graph *response.Traffic, fleet *randomFleet, pod *m
 			methods, paths := []string{"GET", "POST", "PUT", "DELETE"}, []string{"/", "/items", "/items/1", "/items/1/photo", "/admin", "/admin/users", "/old", "/metrics"}
 			if way == nil || port == 9090 { // more calls would show nothing more
 				methods, paths = methods[:2], paths[:2]
+			}
+			if way != nil && len(way.Routes) == 0 { // each takes long, see [plannedCall.make]
+				methods, paths = methods[:1], paths[:1]
 			}
 			for _, method := range methods {
 				for _, path := range paths {
