@@ -117,7 +117,7 @@ func TestRollout(t *testing.T) {
 	p.click("Show the impact of losing this edge")
 	p.see("catalog.shop.mesh.internal runs nowhere else, and is lost")
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
-	p.see("http-8081")
+	p.see("gateway-8081")
 	p.checkAccessibility("edge with its history")
 
 	group, _, _ := strings.Cut(catalog, "/traffic-group-intents")
