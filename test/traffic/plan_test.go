@@ -165,8 +165,7 @@ func planCalls(t *testing.T, graph *response.Traffic, fleet *randomFleet, pod *m
 				out = append(out, planCallsByName(t, byName, plannedCall{from: pod, service: service, host: host, port: port})...)
 			}
 			methods, paths := []string{"GET", "POST", "PUT", "DELETE"}, []string{"/", "/items", "/items/1", "/items/1/photo", "/admin", "/admin/users", "/old", "/metrics"}
-			// More calls would show nothing more. Without a route, each may also wait for an address that has just gone.
-			if way == nil || len(way.Routes) == 0 || port == 9090 {
+			if way == nil || port == 9090 { // more calls would show nothing more
 				methods, paths = methods[:2], paths[:2]
 			}
 			if way != nil && len(way.Routes) == 0 { // each takes long, see [plannedCall.make]
