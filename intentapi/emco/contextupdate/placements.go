@@ -108,7 +108,8 @@ func (a *api) commit(ctx context.Context, changes []*placementChange) error {
 		body.Operations = append(body.Operations, operation{http.MethodPut, c.path, c.group, c.group.Metadata.ResourceVersion})
 	}
 	var done response.Transaction
-	if err := a.call(ctx, http.MethodPost, "/v2/transactions", body, &done); err != nil {
+	// The orchestrator has moved the apps itself, and has no way to confirm that.
+	if err := a.call(ctx, http.MethodPost, "/v2/transactions?confirm=true", body, &done); err != nil {
 		return err
 	}
 	for i, c := range changes {
