@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/resource"
+	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
 // Objects of the fleet that TestDeletions changes.
@@ -35,11 +36,12 @@ type write func(*testing.T, *fleettest.MemoryStore) intent.Op
 
 // TestDeletions checks for every deletion, and for every list of the intent language that
 // can become empty, that nobody may call a service who could not before. A write that
-// would admit more callers is refused. The few exceptions are marked as wider.
+// would admit more callers is refused, or needs confirmation. The few exceptions are marked as wider.
 func TestDeletions(t *testing.T) {
 	const (
 		narrower = "" // it is accepted, and admits no new caller
 		wider    = "it admits new callers"
+		guarded  = "it needs confirmation"
 	)
 	edit := func(path intent.Path, change func(intent.Spec)) write {
 		return func(t *testing.T, m *fleettest.MemoryStore) intent.Op {
@@ -99,8 +101,8 @@ func TestDeletions(t *testing.T) {
 			s.AppLabel, s.ServiceName = "app=other", "other"
 		})), narrower},
 
-		{"url", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.URL = []string{} })), "/spec/url"},
-		{"access", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.Access = []string{} })), "/spec/access"},
+		{"url", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.URL = []string{} })), guarded},
+		{"access", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.Access = []string{} })), guarded},
 		{"ports", one(point(teller+"/access-points/read", func(a *intent.AccessPointSpec) { a.Ports = []int{} })), "/spec/ports"},
 		{"users", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.Users = []intent.User{} })), "/spec/users"},
 		{"subjects", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.Users[0].Subjects = []string{} })), "/spec/users/0/subjects"},
@@ -108,9 +110,9 @@ func TestDeletions(t *testing.T) {
 		{"when", one(point(teller+"/access-points/staff", func(a *intent.AccessPointSpec) { a.When = []intent.Condition{} })), "/spec/when"},
 		{"url of a DENY", one(point(teller+"/access-points/no-admin", func(a *intent.AccessPointSpec) { a.URL = []string{} })), narrower},
 
-		{"namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = []string{} })), "/spec/namespaces"},
+		{"namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = []string{} })), guarded},
 		{"one of the namespaces", one(client(auditor, func(s *intent.ClientSpec) { s.Namespaces = s.Namespaces[:1] })), narrower},
-		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), "/spec/cidrs"},
+		{"cidrs of a client without namespaces", one(client(office, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 		{"the last client with cidrs", remove(auditor, office), narrower},
 		{"the last cidrs", append(remove(office), client(auditor, func(s *intent.ClientSpec) { s.CIDRs = []string{} })), narrower},
 		{"the inbound with the cidrs, while another exposes its service", append(one(alsoDescribed(vault, func(s *intent.InboundSpec) { s.ExternalSupport = true })), remove(ledger)...), narrower},
@@ -118,12 +120,12 @@ func TestDeletions(t *testing.T) {
 
 		{"jwt as an empty list", one(inbound(func(s *intent.InboundSpec) { s.JWT = []intent.JWTRule{} })), "/spec/jwt"},
 		{"the issuer of an access point's users", one(inbound(func(s *intent.InboundSpec) { s.JWT = s.JWT[1:] })), "/spec/jwt"},
-		{"the last issuer, whose tokens external callers need", append(remove(teller+"/access-points/staff"), inbound(func(s *intent.InboundSpec) { s.JWT = nil })), "/spec/jwt"},
+		{"the last issuer, whose tokens external callers need", append(remove(teller+"/access-points/staff"), inbound(func(s *intent.InboundSpec) { s.JWT = nil })), guarded},
 		{"audiences", one(inbound(func(s *intent.InboundSpec) { s.JWT[0].Audiences = []string{} })), "/spec/jwt/0/audiences"},
 
 		{"the placement of a client's app", one(group(func(s *intent.GroupSpec) { s.Placements = s.Placements[:1] })), narrower},
 		{"all placements: the service runs nowhere", one(group(func(s *intent.GroupSpec) { s.Placements = nil })), wider},
-		{"the service account of a client's app", one(group(func(s *intent.GroupSpec) { s.ServiceAccounts = nil })), "/spec/serviceAccounts"},
+		{"the service account of a client's app", one(group(func(s *intent.GroupSpec) { s.ServiceAccounts = nil })), guarded},
 		{"the client's group", remove(branch), "has an app of this group as its client"},
 	} {
 		for _, mode := range []string{intent.AuthorizeClients, intent.AuthorizeAccessPoints} {
@@ -131,8 +133,9 @@ func TestDeletions(t *testing.T) {
 				m := bankFleet(t, mode)
 				before := admittedCalls(t, m.Set())
 				var err error
+				var losses []string // of the last step
 				for _, step := range c.steps {
-					op := step(t, m)
+					op, old := step(t, m), m.Set()
 					if op.Object != nil {
 						op.Object.Normalize()
 						err = op.Object.Validate()
@@ -140,12 +143,17 @@ func TestDeletions(t *testing.T) {
 					if err == nil {
 						err = m.Apply(op)
 					}
+					losses = traffic.Losses(old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil)
 				}
 				var refusal *intent.Error
 				switch {
 				case errors.As(err, &refusal):
 					if c.want == narrower || c.want == wider || !strings.Contains(err.Error(), c.want) {
 						t.Errorf("refused: %v; want %q", err, c.want)
+					}
+				case c.want == guarded:
+					if len(losses) == 0 {
+						t.Error("it needs no confirmation")
 					}
 				case c.want != narrower && c.want != wider:
 					t.Errorf("it was accepted, want it refused for %s", c.want)
