@@ -129,6 +129,9 @@ func (r Reach) clustersWithoutInstance(choice intent.ClusterChoice) []intent.Pat
 	}
 	return SummarizeClusters(r.set, choice, key(serversKey), func(clusters []*intent.Object) (out []intent.Path) {
 		servers := r.set.SelectClusters(r.servers)
+		if all := r.set.SelectClusters(choice); !HaveCommonCluster(all, servers) {
+			return all
+		}
 		for _, c := range clusters {
 			if !contains(servers, c.Path) {
 				out = append(out, c.Path)

@@ -10,8 +10,33 @@ import (
 
 // A selection holds the clusters of one choice, and the summaries that callers have made of them.
 type selection struct {
-	paths     []intent.Path
+	members
 	summaries sync.Map // by the key of [SummarizeClusters]
+}
+
+// members are some clusters in path order.
+type members struct {
+	paths   []intent.Path
+	records []*intent.Object
+}
+
+// with returns a copy in which a cluster has a record, or is missing if that is nil.
+func (m members) with(cluster intent.Path, record *intent.Object) members {
+	i, isMember := slices.BinarySearch(m.paths, cluster)
+	rest := i
+	if isMember {
+		rest++
+	} else if record == nil {
+		return m
+	}
+	var added members
+	if record != nil {
+		added = members{[]intent.Path{cluster}, []*intent.Object{record}}
+	}
+	return members{
+		slices.Clip(slices.Concat(m.paths[:i], added.paths, m.paths[rest:])),
+		slices.Clip(slices.Concat(m.records[:i], added.records, m.records[rest:])),
+	}
 }
 
 // selections is a cache of selections. Sets share it for as long as their clusters are the same, so
@@ -19,6 +44,21 @@ type selection struct {
 type selections struct {
 	mu    sync.Mutex
 	byKey map[selectionKey]*selection
+
+	// After the change of a single cluster, the earlier members save a pass over the fleet.
+	earlier map[selectionKey]members
+	changed intent.Path
+}
+
+// after returns the cache for a Set in which one cluster has changed.
+func (c *selections) after(cluster intent.Path) *selections {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	next := &selections{earlier: make(map[selectionKey]members, len(c.byKey)), changed: cluster}
+	for key, selected := range c.byKey {
+		next.earlier[key] = selected.members
+	}
+	return next
 }
 
 // maxSelections limits the cache, which would else keep the choices of all replaced groups.
@@ -61,20 +101,14 @@ func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summ
 	selected := s.selectionOf(choice)
 	summary, ok := selected.summaries.Load(key)
 	if !ok {
-		summary, _ = selected.summaries.LoadOrStore(key, summarize(s.ClusterRecords(choice)))
+		summary, _ = selected.summaries.LoadOrStore(key, summarize(selected.records))
 	}
 	return summary.(T)
 }
 
 // ClusterRecords is like [Set.SelectClusters], but returns the records.
 func (s *Set) ClusterRecords(choice intent.ClusterChoice) []*intent.Object {
-	type recordsKey struct{}
-	selected := s.selectionOf(choice)
-	records, ok := selected.summaries.Load(recordsKey{})
-	if !ok {
-		records, _ = selected.summaries.LoadOrStore(recordsKey{}, s.RecordsOf(selected.paths))
-	}
-	return records.([]*intent.Object)
+	return s.selectionOf(choice).records
 }
 
 // RecordsOf returns the result of [Set.Get] for each of some clusters, which are in path order.
@@ -116,10 +150,24 @@ func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
 			cache.byKey = map[selectionKey]*selection{}
 		}
-		selected = &selection{paths: s.findClusters(choice)}
+		selected = &selection{members: s.findMembers(choice, key)}
 		cache.byKey[key] = selected
 	}
 	return selected
+}
+
+// findMembers returns the members of a choice that is not in the cache. The caller holds its lock.
+func (s *Set) findMembers(choice intent.ClusterChoice, key selectionKey) members {
+	earlier, ok := s.selections.earlier[key]
+	if !ok {
+		paths := s.findClusters(choice)
+		return members{paths, s.RecordsOf(paths)}
+	}
+	record := s.Get(s.selections.changed)
+	if record != nil && !choice.Includes(record) {
+		record = nil
+	}
+	return earlier.with(s.selections.changed, record)
 }
 
 // findClusters is [Set.SelectClusters] without the cache.

@@ -99,12 +99,7 @@ func (s *Set) domainsOf(choice intent.ClusterChoice, clusters []intent.Path, all
 
 // describeDomains returns the trust domains of some clusters. A pattern replaces one label, the first.
 func (s *Set) describeDomains(clusters []*intent.Object, allowsPatterns bool) (out CallerDomains) {
-	children := map[string][]string{} // by their parent's suffix, once for each cluster
-	for _, cluster := range clusters {
-		domain := trustDomainOf(cluster)
-		parent := parentSuffix(domain)
-		children[parent] = append(children[parent], domain)
-	}
+	children := domainsByParent(clusters)
 	admitted := sync.OnceValue(func() map[string]bool {
 		all := make(map[string]bool, len(clusters))
 		for _, cluster := range clusters {
@@ -136,6 +131,31 @@ func (s *Set) describeDomains(clusters []*intent.Object, allowsPatterns bool) (o
 	}
 	out.Listed = distinct(out.Listed)
 	return out
+}
+
+// domainsByParent returns the trust domain of each cluster under its [parentSuffix].
+func domainsByParent(clusters []*intent.Object) map[string][]string {
+	domains := make([]string, len(clusters))
+	for i, cluster := range clusters {
+		domains[i] = trustDomainOf(cluster)
+	}
+	children := map[string][]string{}
+	for len(domains) > 0 { // Like clusters are neighbors, so they are added in runs.
+		parent, n := parentSuffix(domains[0]), 1
+		for n < len(domains) && parentSuffix(domains[n]) == parent {
+			n++
+		}
+		children[parent], domains = appendRun(children[parent], domains[:n]), domains[n:]
+	}
+	return children
+}
+
+// appendRun is like append, but does not copy the first run.
+func appendRun(list, run []string) []string {
+	if list == nil {
+		return slices.Clip(run)
+	}
+	return append(list, run...)
 }
 
 // areEnoughForPattern reports whether a list has minPatternDomains different trust domains.
@@ -182,7 +202,7 @@ func parentSuffix(domain string) string {
 
 // registeredDomains are the trust domains with one suffix.
 type registeredDomains struct {
-	ofClusters []string        // once for each cluster
+	ofClusters []string        // once for each cluster, in any order
 	distinct   func() []string // each once, in order
 }
 
@@ -192,15 +212,15 @@ func (s *Set) domainsBySuffix() map[string]*registeredDomains {
 	// No choice has all clusters. The summaries of the empty one are dropped when any cluster changes, too.
 	return SummarizeClusters(s, intent.ClusterChoice{}, key{}, func([]*intent.Object) map[string]*registeredDomains {
 		bySuffix := map[string]*registeredDomains{}
-		for cluster := range s.List(intent.KindCluster, "") {
-			domain := trustDomainOf(cluster)
-			for suffix := parentSuffix(domain); suffix != ""; suffix = parentSuffix(suffix) {
+		all := slices.AppendSeq(make([]*intent.Object, 0, s.Len(intent.KindCluster)), s.List(intent.KindCluster, ""))
+		for parent, domains := range domainsByParent(all) {
+			for suffix := parent; suffix != ""; suffix = parentSuffix(suffix) {
 				r := bySuffix[suffix]
 				if r == nil {
 					r = &registeredDomains{}
 					r.distinct, bySuffix[suffix] = sync.OnceValue(func() []string { return distinct(r.ofClusters) }), r
 				}
-				r.ofClusters = append(r.ofClusters, domain)
+				r.ofClusters = appendRun(r.ofClusters, domains)
 			}
 		}
 		return bySuffix

@@ -94,6 +94,7 @@ func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
 		moved = tx.next.namespacedObjects(p)
 	}
 	was := tx.next.keysOfAll(append(moved, old))
+	isFirstCluster := p.Kind() == intent.KindCluster && tx.next.selections == tx.base.selections
 	if o == nil {
 		tx.tree(p.Kind()).Delete(p)
 		if p.Kind() == intent.KindCluster {
@@ -101,6 +102,9 @@ func (tx *txn) replace(p intent.Path, old, o *intent.Object) {
 		}
 	} else {
 		tx.tree(p.Kind()).Set(p, o)
+	}
+	if isFirstCluster {
+		tx.next.selections = tx.base.selections.after(p)
 	}
 	tx.reindex(was, tx.next.keysOfAll(append(moved, o)))
 	if !tx.seen[p] {
