@@ -5,6 +5,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -162,5 +163,56 @@ func BenchmarkChain(b *testing.B) {
 			measure("rollout-status", get(rollout))
 			measure("new-shop-in-rollout", write)
 		})
+	}
+}
+
+// TestChainWithFleetScope lets each shop fail over to all others, so that the objects together grow with the
+// square of the fleet. The answers must not, with or without the gateways that such calls need.
+func TestChainWithFleetScope(t *testing.T) {
+	const small, large = 80, 160
+	inbound := fleettest.ChainInbound("local-0")
+	spec := fleettest.ChainInboundSpec("local-0")
+	spec.Scope = intent.ScopeFleet
+	body := encode(t, map[string]any{"metadata": map[string]any{"name": inbound.Name()}, "spec": spec})
+	for _, hasGateways := range []bool{true, false} {
+		sizes := map[int][]int{}
+		for _, shops := range []int{small, large} {
+			s := startChain(t, fleettest.Chain{Shops: shops, HasGateways: hasGateways})
+			preview := s.must(200, "PUT", string(inbound)+"?dryRun=true", body).body
+			if strings.Contains(preview, "are listed without their content") != hasGateways {
+				t.Errorf("with gateways: %t, the preview of %d shops has %d bytes, and the wrong warnings", hasGateways, shops, len(preview))
+			}
+			written := s.must(200, "PUT", string(inbound), body).body
+			if want := fmt.Sprintf("add one to its gateways (and the same for %d more)", shops-4); !hasGateways && !strings.Contains(written, want) {
+				t.Errorf("the warnings lack %q:\n%.2000s", want, written)
+			}
+			sizes[shops] = []int{len(preview), len(written), len(s.must(200, "GET", string(inbound)+"/status", "").body)}
+		}
+		for i, name := range []string{"dry run", "write", "status"} {
+			if was, is := sizes[small][i], sizes[large][i]; is > was*22/10 {
+				t.Errorf("with gateways: %t, twice the shops make the answer to the %s grow from %d to %d bytes", hasGateways, name, was, is)
+			}
+		}
+	}
+}
+
+// TestChainFindings checks that a write's warning and the analysis state a finding of all shops once.
+func TestChainFindings(t *testing.T) {
+	s := startChain(t, fleettest.Chain{Shops: 6})
+	written := s.must(201, "PUT", chainGroup+"/traffic-group-intents/web/istio-resources/lost", `{"metadata": {"name": "lost"}, "spec": {
+		"clusters": {"selector": {"matchLabels": {"tier": "shop"}}},
+		"resource": {"apiVersion": "networking.istio.io/v1", "kind": "VirtualService", "metadata": {"name": "lost", "namespace": "shop"},
+			"spec": {"hosts": ["lost.example"], "gateways": ["nowhere"], "http": [{"directResponse": {"status": 410}}]}}}}`).body
+	const shops = "6 clusters with tier=shop"
+	if !strings.Contains(written, "lost on "+shops+": IST0101") || strings.Contains(written, "edge/shop-") {
+		t.Errorf("the warnings must name the shops as a group:\n%s", written)
+	}
+	var analysis response.Analysis
+	parseInto(t, s.must(200, "GET", "/v2/analysis", "").body, &analysis)
+	if len(analysis.Findings) == 0 || len(analysis.ClusterGroups) != 1 || len(analysis.ClusterGroups[0].Clusters) != 6 {
+		t.Fatalf("the analysis is %+v", analysis)
+	}
+	for _, f := range analysis.Findings {
+		diff(t, "clusters", []string{shops}, f.Clusters)
 	}
 }

@@ -20,31 +20,44 @@ import (
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
+// maxPreviewBytes limits the content of objects in a preview. If each cluster lists all others as
+// endpoints, that content grows with the square of the fleet.
+const maxPreviewBytes = 512 << 10
+
 // Preview returns the effect of a change on each cluster. More than three clusters with the same effect are one
 // group. It compares the objects of all affected units together, because an object may move from one unit to
 // another. It leaves out an object unless canShow returns true for the intents that it comes from and
 // for its cluster, or for the cluster "", which stands for all. A nil canShow means all objects.
+// Once it has [maxPreviewBytes], it only names the objects of further clusters, and warns of that.
 func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
 	type effect struct {
 		diff     response.ClusterDiff
 		clusters []intent.Path
 	}
 	effects := map[string]*effect{} // by the encoded diff
+	var parts []*sharedChange
 	for _, c := range sharedChanges(transitions(old, next, changes)) {
-		for _, visible := range c.visibleParts(canShow) {
-			diff, err := compareObjects(visible.objects)
-			if err != nil {
-				return nil, err
-			}
-			key, err := json.Marshal(diff)
-			if err != nil {
-				return nil, fmt.Errorf("compare the changes of %s: %w", visible.clusters[0].ClusterName(), err)
-			}
-			if effects[string(key)] == nil {
-				effects[string(key)] = &effect{diff: diff}
-			}
-			effects[string(key)].clusters = append(effects[string(key)].clusters, visible.clusters...)
+		slices.Sort(c.clusters)
+		parts = append(parts, c.visibleParts(canShow)...)
+	}
+	slices.SortFunc(parts, func(a, b *sharedChange) int { return cmp.Compare(a.clusters[0], b.clusters[0]) })
+	size, abridged := 0, 0
+	for _, part := range parts {
+		diff, err := compareObjects(part.objects, size < maxPreviewBytes)
+		if err != nil {
+			return nil, err
 		}
+		if size >= maxPreviewBytes {
+			abridged += len(part.clusters)
+		}
+		key, err := json.Marshal(diff)
+		if err != nil {
+			return nil, fmt.Errorf("compare the changes of %s: %w", part.clusters[0].ClusterName(), err)
+		}
+		if effects[string(key)] == nil {
+			effects[string(key)], size = &effect{diff: diff}, size+len(key)
+		}
+		effects[string(key)].clusters = append(effects[string(key)].clusters, part.clusters...)
 	}
 	byFirstCluster := map[intent.Path]*effect{}
 	for _, e := range effects {
@@ -57,6 +70,9 @@ func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster 
 		}
 	}
 	p := &response.Preview{Revision: old.Revision(), Clusters: []response.ClusterDiff{}, Warnings: []string{}}
+	if abridged > 0 {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("so many objects differ that those of %d clusters are listed without their content", abridged))
+	}
 	for _, first := range slices.Sorted(maps.Keys(byFirstCluster)) {
 		e, set := byFirstCluster[first], next
 		if next.Get(first) == nil {
@@ -164,8 +180,9 @@ func withoutObjects(changes []objectChange, hidden map[*resource.Resource]bool) 
 	return out
 }
 
-// compareObjects describes changes in the order of the objects' kinds, namespaces and names.
-func compareObjects(changes []objectChange) (response.ClusterDiff, error) {
+// compareObjects describes changes in the order of the objects' kinds, namespaces and names. Without
+// content, a manifest only names its object, and there are no patches.
+func compareObjects(changes []objectChange, hasContent bool) (response.ClusterDiff, error) {
 	diff := response.ClusterDiff{Added: []map[string]any{}, Changed: []response.ObjectPatch{}, Removed: []response.ObjectRef{}}
 	slices.SortFunc(changes, func(x, y objectChange) int {
 		a, b := x.ref(), y.ref()
@@ -175,6 +192,11 @@ func compareObjects(changes []objectChange) (response.ClusterDiff, error) {
 		switch {
 		case c.new == nil:
 			diff.Removed = append(diff.Removed, c.ref())
+		case c.old == nil && !hasContent:
+			metadata := map[string]any{"namespace": c.new.Namespace, "name": c.new.Name}
+			diff.Added = append(diff.Added, map[string]any{"apiVersion": c.new.Type.APIVersion(), "kind": c.new.Type.Kind, "metadata": metadata})
+		case !hasContent:
+			diff.Changed = append(diff.Changed, response.ObjectPatch{ObjectRef: c.ref()})
 		case c.old == nil:
 			manifest, err := redactedManifest(c.new)
 			if err != nil {

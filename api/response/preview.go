@@ -43,5 +43,5 @@ type ClusterDiff struct {
 // ObjectPatch is the change of a generated object as a JSON merge patch (RFC 7396).
 type ObjectPatch struct {
 	ObjectRef
-	Patch json.RawMessage `json:"patch"`
+	Patch json.RawMessage `json:"patch,omitempty"` // nil in the later clusters of a very large preview
 }

@@ -2195,13 +2195,13 @@ components:
                 type: array
                 items:
                   type: object
-                  required: [kind, namespace, name, patch]
+                  required: [kind, namespace, name]
                   additionalProperties: false
                   properties:
                     kind: { type: string }
                     namespace: { type: string }
                     name: { type: string }
-                    patch: { type: object, description: A JSON merge patch (RFC 7396). }
+                    patch: { type: object, description: 'A JSON merge patch (RFC 7396). After 512 KiB of a preview it is left out, added objects have only their names, and a warning says so.' }
               removed: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings that the write would return.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }

@@ -154,7 +154,7 @@ func findAmbientEndpoints(p *service, out *report) {
 	}
 	for _, path := range p.servers {
 		if obstacle := ambientObstacle(p, p.set.Get(path)); obstacle != "" {
-			out.problem(p.inbound.Path, "ambient clients can't reach its instances on cluster %s: %s", path.ClusterName(), obstacle)
+			out.clusterProblem(p.inbound.Path, "ambient clients can't reach its instances on cluster %s: %s", path.ClusterName(), obstacle)
 		} else if s, ok := remoteEndpoint(p, path, intent.AmbientEastWest, out); ok {
 			s.Network = naming.Cluster(path.ClusterName()) // ztunnel has one gateway for a network, and clusters may share theirs
 			a.Endpoints = append(a.Endpoints, s)

@@ -58,9 +58,9 @@ func findEndpoints(p *service, out *report) {
 		if path == p.cluster.Path {
 			p.Endpoints = append([]Endpoint{p.localEndpoint()}, p.Endpoints...)
 		} else if !p.spec.HasSidecar() {
-			out.problem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
+			out.clusterProblem(p.inbound.Path, "instances on cluster %s can't be reached from here: calls between clusters use mutual TLS, and with management.sidecarProxy no nothing terminates it there", path.ClusterName())
 		} else if !p.set.DataPlane(p.inbound.Path.Group(), p.spec.App, p.set.Get(path)).HasSidecars() {
-			out.problem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: move the clients to ambient first, and keep app %s on sidecars until then", path.ClusterName(), p.spec.App)
+			out.clusterProblem(p.inbound.Path, "clients with sidecars can't reach its ambient instances on cluster %s, where nothing would terminate their mutual TLS: move the clients to ambient first, and keep app %s on sidecars until then", path.ClusterName(), p.spec.App)
 		} else if s, ok := remoteEndpoint(p, path, intent.EastWest, out); ok {
 			p.Endpoints = append(p.Endpoints, s)
 		}
@@ -136,7 +136,7 @@ func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *repo
 			return g
 		}
 	}
-	out.problem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
+	out.clusterProblem(p.inbound.Path, "cluster %s has no %s gateway address, so its instances can't be reached from here: add one to its gateways", path.ClusterName(), noun)
 	return nil
 }
 
@@ -157,7 +157,7 @@ func checkLocalityOrder(p *service, out *report) {
 			out.problem(p.inbound.Path, "this cluster has no region, so local instances can't come first: add region and zone to its record")
 			return
 		case p.clusterSpec.Zone == "" && other.Region == p.clusterSpec.Region:
-			out.problem(p.inbound.Path, "this cluster and %s are both in region %s, so local instances can't come first: add zones to their records", s.Cluster.ClusterName(), other.Region)
+			out.clusterProblem(p.inbound.Path, "this cluster and %s are both in region %s, so local instances can't come first: add zones to their records", s.Cluster.ClusterName(), other.Region)
 		}
 	}
 }
@@ -202,7 +202,7 @@ func findIngressGateways(p *service, out *report) {
 			addr, err := netip.ParseAddr(a)
 			refused := err == nil && (addr.IsLoopback() || addr.IsLinkLocalUnicast())
 			if refused {
-				out.problem(p.inbound.Path, "address %s of cluster %s's ingress gateway is left out: Kubernetes takes no loopback or link-local address into an EndpointSlice", a, path.ClusterName())
+				out.clusterProblem(p.inbound.Path, "address %s of cluster %s's ingress gateway is left out: Kubernetes takes no loopback or link-local address into an EndpointSlice", a, path.ClusterName())
 			}
 			return refused
 		})
@@ -212,7 +212,7 @@ func findIngressGateways(p *service, out *report) {
 	}
 	keepOneAddressKind(p, out)
 	for _, s := range p.Endpoints {
-		out.problem(p.inbound.Path, "without a mesh, the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
+		out.clusterProblem(p.inbound.Path, "without a mesh, the route into cluster %s is not generated: forward the traffic that arrives there at %s on %s to service %s/%s", s.Cluster.ClusterName(), strings.Join(s.Addresses, " and "), describePorts(p.Ports), p.Namespace, p.spec.ServiceName)
 	}
 	if len(p.Endpoints) > 0 && p.spec.Headless {
 		out.problem(p.inbound.Path, "clients can't call a particular instance on another cluster: the service's name leads to any of them")
@@ -229,7 +229,7 @@ func keepOneAddressKind(p *service, out *report) {
 			kept = append(kept, s)
 			continue
 		}
-		out.problem(p.inbound.Path, "cluster %s is left out: one Kubernetes Service can't stand for the host name of its ingress gateway and the addresses of others too: give that gateway IP addresses", s.Cluster.ClusterName())
+		out.clusterProblem(p.inbound.Path, "cluster %s is left out: one Kubernetes Service can't stand for the host name of its ingress gateway and the addresses of others too: give that gateway IP addresses", s.Cluster.ClusterName())
 	}
 	p.Endpoints = kept
 }

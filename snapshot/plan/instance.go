@@ -40,7 +40,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 	for _, endpoint := range p.reachable {
 		host := naming.InstanceHost(endpoint.Cluster.ClusterName(), p.Host)
 		if msg := field.CheckHost(host); msg != "" {
-			out.problem(p.inbound.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
+			out.clusterProblem(p.inbound.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
 			continue
 		}
 		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(instanceAddress, p.IPFamilies)}

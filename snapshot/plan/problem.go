@@ -77,10 +77,50 @@ func SortProblems(list []Problem) {
 }
 
 // A report collects problems. A nil report discards them.
-type report struct{ problems []Problem }
+type report struct {
+	problems []Problem
+	series   map[Problem]*series // by the intent and the format of the message
+}
+
+// A series has problems that differ only in the other cluster that they name.
+type series struct {
+	messages map[string]bool
+	last     int    // the index of the last one that is listed
+	message  string // of that one
+}
 
 func (r *report) problem(p intent.Path, format string, args ...any) {
 	if r != nil {
 		r.problems = append(r.problems, NewProblem(p, format, args...))
 	}
 }
+
+// clusterProblem adds a problem with one of the other clusters. It lists only the first few of a
+// format, and counts the rest: else each site of a fleet would have a problem for each other one.
+func (r *report) clusterProblem(p intent.Path, format string, args ...any) {
+	if r == nil {
+		return
+	}
+	key, found := Problem{Intent: p, Message: format}, NewProblem(p, format, args...)
+	s := r.series[key]
+	if s == nil {
+		if r.series == nil {
+			r.series = map[Problem]*series{}
+		}
+		s = &series{messages: map[string]bool{}}
+		r.series[key] = s
+	}
+	if s.messages[found.Message] {
+		return
+	}
+	s.messages[found.Message] = true
+	if more := len(s.messages) - maxSeries; more > 0 {
+		r.problems[s.last].Message = fmt.Sprintf("%s (and the same for %d more)", s.message, more)
+		return
+	}
+	s.last, s.message = len(r.problems), found.Message
+	r.problems = append(r.problems, found)
+}
+
+// maxSeries is the number of problems of a series that are listed.
+const maxSeries = 3

@@ -61,6 +61,9 @@ func PrintEffects(out io.Writer, p *response.Preview) error {
 		}
 		for _, o := range c.Changed {
 			fmt.Fprintf(out, "  ~ %s %s/%s\n", o.Kind, o.Namespace, o.Name)
+			if o.Patch == nil {
+				continue
+			}
 			patch, err := yaml.JSONToYAML(o.Patch)
 			if err != nil {
 				return fmt.Errorf("read the patch of %s %s/%s: %w", o.Kind, o.Namespace, o.Name, err)
