@@ -113,6 +113,7 @@ func (c *Cluster) request(method, path, body string) ([]byte, error) {
 		req.URL.RawQuery = "fieldManager=test&force=true"
 	}
 	client := c.Client()
+	client.Timeout = patience // A busy machine takes long to create a definition.
 	client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
 	resp, err := client.Do(req)
 	if err != nil {
