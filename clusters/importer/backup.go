@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // SaveBackup appends objects to a file, as YAML that kubectl can apply. It returns when they are on
@@ -46,7 +49,17 @@ func TakeBack(ctx context.Context, kubernetes *installer.APIServer, objects []*u
 	slices.SortStableFunc(objects, func(a, b *unstructured.Unstructured) int {
 		return a.GetCreationTimestamp().Compare(b.GetCreationTimestamp().Time)
 	})
+	recent := rivals{}
 	for _, o := range objects {
+		if recent.wouldOvertake(o) {
+			select {
+			case <-time.After(time.Second):
+				clear(recent)
+			case <-ctx.Done():
+				return created, ctx.Err()
+			}
+		}
+		recent.add(o)
 		o = o.DeepCopy()
 		for _, field := range []string{"creationTimestamp", "generation", "managedFields", "resourceVersion", "uid"} {
 			unstructured.RemoveNestedField(o.Object, "metadata", field)
@@ -60,4 +73,40 @@ func TakeBack(ctx context.Context, kubernetes *installer.APIServer, objects []*u
 		}
 	}
 	return created, nil
+}
+
+// rivals are the objects that may have been created in the current second, by each subject on which they may
+// conflict. Creation times have whole seconds, and within one istiod prefers the lower name.
+type rivals map[string][]*unstructured.Unstructured
+
+func (r rivals) add(o *unstructured.Unstructured) {
+	for _, subject := range subjectsOf(o) {
+		r[subject] = append(r[subject], o)
+	}
+}
+
+// wouldOvertake reports whether istiod might prefer an object to one that was older.
+func (r rivals) wouldOvertake(o *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(subjectsOf(o), func(subject string) bool {
+		return slices.ContainsFunc(r[subject], func(other *unstructured.Unstructured) bool {
+			return o.GetName() <= other.GetName() && o.GetCreationTimestamp().After(other.GetCreationTimestamp().Time)
+		})
+	})
+}
+
+// subjectsOf returns the kind of an object with the first label of each of its hosts, which short and full
+// names have in common, or else with its namespace. The order of AuthorizationPolicies has no effect.
+func subjectsOf(o *unstructured.Unstructured) (subjects []string) {
+	hosts, _, _ := unstructured.NestedStringSlice(o.Object, "spec", "hosts")
+	if host, ok, _ := unstructured.NestedString(o.Object, "spec", "host"); ok {
+		hosts = append(hosts, host)
+	}
+	for _, host := range hosts {
+		label, _, _ := strings.Cut(host, ".")
+		subjects = append(subjects, o.GetKind()+" for "+label)
+	}
+	if len(hosts) == 0 && o.GetKind() != resource.Types[resource.AuthorizationPolicy].Kind {
+		subjects = append(subjects, o.GetKind()+" in "+o.GetNamespace())
+	}
+	return subjects
 }

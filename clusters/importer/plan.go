@@ -191,8 +191,9 @@ func originOf(delivered *unstructured.Unstructured) intent.Path {
 	return intent.Path(first)
 }
 
-// isNamedByOthers has the kinds whose names matter, because other objects refer to them.
-var isNamedByOthers = map[string]bool{"Gateway": true, "VirtualService": true, "WorkloadEntry": true}
+// isNamedByOthers has the kinds whose names matter, because other objects refer to them. Of VirtualServices
+// that is true only for delegates, and no generated one is the same as a delegate.
+var isNamedByOthers = map[string]bool{"Gateway": true, "WorkloadEntry": true}
 
 // findGenerated finds an object of another name that means the same, and which an intent generates.
 func (c *Cluster) findGenerated(item *Item, generated []*unstructured.Unstructured) {

@@ -44,7 +44,7 @@ func meshObjects(port uint32) string {
 apiVersion: networking.istio.io/v1
 kind: ServiceEntry
 metadata: {name: app-%[1]d, namespace: mesh}
-spec: {hosts: [app-%[1]d.mesh.svc.cluster.local], location: MESH_INTERNAL, resolution: STATIC, ports: [{number: 8000, targetPort: %[2]d, name: grpc, protocol: GRPC}], endpoints: [{address: 127.0.3.1, labels: {version: v1}}]}
+spec: {hosts: [app-%[1]d.mesh.svc.cluster.local], addresses: [10.96.1.%[1]d], location: MESH_INTERNAL, resolution: STATIC, ports: [{number: 8000, targetPort: %[2]d, name: grpc, protocol: GRPC}], endpoints: [{address: 127.0.3.1, labels: {version: v1}}]}
 ---
 apiVersion: networking.istio.io/v1alpha3
 kind: DestinationRule
@@ -185,6 +185,11 @@ func TestImport(t *testing.T) {
 	node.Run(t, "", "import", "take-back", cluster, "--kubeconfig", c.Kubeconfig, "--backup", backup)
 	waitForImport(t, c, i, 0)
 	check("after the take-back", all)
+	// istiod would notice a tie only at the next change of a VirtualService.
+	ages := strings.Fields(c.Kubectl(t, "", "get", "virtualservices", "--namespace=mesh", "z-first", "app-2", "--output=jsonpath={..creationTimestamp}"))
+	if len(ages) != 2 || ages[0] >= ages[1] {
+		t.Errorf("after the take-back, z-first must be older than app-2: they were created at %v", ages)
+	}
 	close(callers.stop)
 	callers.wg.Wait()
 	checkProposal(t, node, c, i, cluster)
@@ -210,8 +215,8 @@ func checkProposal(t *testing.T, node *meshwright.Node, c *Cluster, i *istiod.Is
 	node.Run(t, "", "apply", "-f", intents)
 	backup := filepath.Join(t.TempDir(), "backup.yaml")
 	out := node.Run(t, "", append([]string{"import", "hand-over", cluster, "--istiod", i.MonitoringURL(), "--backup", backup}, flags...)...)
-	if n := strings.Count(out, " shop/"); n != 7 {
-		t.Errorf("%d objects of the service are handed over, want 7:\n%s", n, out)
+	if n := strings.Count(out, " shop/"); n != 8 {
+		t.Errorf("%d objects of the service are handed over, want 8:\n%s", n, out)
 	}
 	if i.Object(t, "AuthorizationPolicy", "shop", "reviews-readers") != nil {
 		t.Error("istiod still has an object that intents replace")

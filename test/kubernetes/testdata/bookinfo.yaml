@@ -23,6 +23,7 @@ kind: ServiceEntry
 metadata: {name: productpage, namespace: bookinfo}
 spec:
   hosts: [productpage.bookinfo.svc.cluster.local]
+  addresses: [10.96.0.21]
   location: MESH_INTERNAL
   resolution: STATIC
   ports: [{number: 9080, name: http, protocol: HTTP}]
@@ -33,6 +34,7 @@ kind: ServiceEntry
 metadata: {name: reviews, namespace: bookinfo}
 spec:
   hosts: [reviews.bookinfo.svc.cluster.local]
+  addresses: [10.96.0.22]
   location: MESH_INTERNAL
   resolution: STATIC
   ports: [{number: 9080, targetPort: PORT, name: grpc, protocol: GRPC}]

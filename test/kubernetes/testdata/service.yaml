@@ -5,6 +5,7 @@ kind: ServiceEntry
 metadata: {name: reviews, namespace: shop}
 spec:
   hosts: [reviews.shop.svc.cluster.local]
+  addresses: [10.96.0.23]
   location: MESH_INTERNAL
   resolution: STATIC
   ports: [{number: 9080, name: http, protocol: HTTP}]
@@ -21,6 +22,14 @@ spec:
   exportTo: [.]
   ports: [{number: 9080, name: http, protocol: HTTP}]
   endpoints: [{address: reviews.shop.svc.cluster.local, labels: {security.istio.io/tlsMode: istio}}]
+---
+apiVersion: networking.istio.io/v1beta1
+kind: VirtualService
+metadata: {name: reviews-everywhere, namespace: shop}
+spec:
+  hosts: [reviews.shop.mesh.internal]
+  exportTo: [.]
+  http: [{match: [{port: 9080}], route: [{destination: {host: reviews.shop.svc.cluster.local, port: {number: 9080}}}]}]
 ---
 apiVersion: networking.istio.io/v1beta1
 kind: DestinationRule
