@@ -151,6 +151,9 @@ func (p *callPlan) checkAccess(t *testing.T, client, inbound *intent.Object, por
 		p.set.Get(intent.ClientGroup(client)).Spec.(*intent.GroupSpec).ServiceAccounts[client.Spec.(*intent.ClientSpec).App], "some-account")
 	identity := p.set.Get(caller).Spec.(*intent.ClusterSpec).TrustDomain + "/ns/" + p.set.ClientNamespaces(client)[0] + "/sa/" + account
 	for server, tls := range serversOf(way, caller.ClusterName()) {
+		if tls == intent.TLSSimple && port.Protocol.IsHTTP() {
+			continue // The sidecar has no filter chain for such a call, and the model has only the policies.
+		}
 		node := proxy.Node{Namespace: p.set.Namespace(inbound.Path), Labels: labels(inbound.Spec.(*intent.InboundSpec).AppLabel)}
 		config := p.read(t, intent.ParseClusterName(server), node)
 		i := slices.IndexFunc(way.Access, func(a response.Access) bool {

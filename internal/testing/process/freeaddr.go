@@ -8,22 +8,37 @@ import (
 )
 
 // FreeAddr returns a loopback address whose port is free for TCP and UDP. The port is below the
-// range for outgoing connections, so that none of them takes it while a server restarts.
+// range for outgoing connections, so that none of them takes it while a server restarts. No other
+// call, in any process, returns it before the test ends.
 func FreeAddr(t testing.TB) string {
 	t.Helper()
+	const first, count = 10_000, 20_000
 	for range 1000 {
-		addr := fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000))
-		tcp, err := net.Listen("tcp", addr)
+		port := first + rand.IntN(count)
+		// The port stays unused for a while, so a socket at its counterpart above the range stands for it.
+		reservation, err := net.ListenPacket("udp", fmt.Sprintf("127.0.0.1:%d", port+count))
 		if err != nil {
 			continue
 		}
-		udp, err := net.ListenPacket("udp", addr)
-		tcp.Close()
-		if err == nil {
-			udp.Close()
+		if addr := fmt.Sprintf("127.0.0.1:%d", port); isFree(addr) {
+			t.Cleanup(func() { reservation.Close() })
 			return addr
 		}
+		reservation.Close()
 	}
 	t.Fatal("no port is free")
 	return ""
+}
+
+func isFree(addr string) bool {
+	tcp, err := net.Listen("tcp", addr)
+	if err != nil {
+		return false
+	}
+	defer tcp.Close()
+	udp, err := net.ListenPacket("udp", addr)
+	if err == nil {
+		udp.Close()
+	}
+	return err == nil
 }
