@@ -68,6 +68,10 @@ func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Obj
 	}
 }
 
+// IsChosenByName reports whether a group or an Istio resource names a cluster. Otherwise its provider and
+// its labels alone decide which of them choose it.
+func (s *Set) IsChosenByName(cluster intent.Path) bool { return s.has(byCluster, string(cluster)) }
+
 // SelectingCluster yields the groups and Istio resources that choose a cluster,
 // by name or by label.
 func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {

@@ -111,8 +111,31 @@ func (s *Set) ClusterRecords(choice intent.ClusterChoice) []*intent.Object {
 	return s.selectionOf(choice).records
 }
 
-// RecordsOf returns the result of [Set.Get] for each of some clusters, which are in path order.
+// RecordsOf returns the result of [Set.Get] for each of some clusters, which are in path order. Callers
+// must not modify the result: for a long selection it is that of [Set.ClusterRecords].
 func (s *Set) RecordsOf(clusters []intent.Path) []*intent.Object {
+	if records := s.selections.recordsOf(clusters); records != nil {
+		return records
+	}
+	return s.findRecords(clusters)
+}
+
+// recordsOf returns the records of a long list that is the very slice of a selection, or nil.
+func (c *selections) recordsOf(clusters []intent.Path) []*intent.Object {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(clusters) > len(c.byKey) { // else the search costs more than it saves
+		for _, selected := range c.byKey {
+			if len(selected.paths) == len(clusters) && &selected.paths[0] == &clusters[0] {
+				return selected.records
+			}
+		}
+	}
+	return nil
+}
+
+// findRecords is [Set.RecordsOf] without the cache.
+func (s *Set) findRecords(clusters []intent.Path) []*intent.Object {
 	const stepsPerLookup = 16
 	records := make([]*intent.Object, len(clusters))
 	if len(clusters)*stepsPerLookup <= s.Len(intent.KindCluster) {
@@ -161,7 +184,7 @@ func (s *Set) findMembers(choice intent.ClusterChoice, key selectionKey) members
 	earlier, ok := s.selections.earlier[key]
 	if !ok {
 		paths := s.findClusters(choice)
-		return members{paths, s.RecordsOf(paths)}
+		return members{paths, s.findRecords(paths)}
 	}
 	record := s.Get(s.selections.changed)
 	if record != nil && !choice.Includes(record) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -65,21 +66,38 @@ func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 // ClusterVariants returns the variants of the clusters themselves. Equal clusters have the same units, apps
 // and Istio, so the intents say the same about the workloads there. Their objects may still differ.
 func ClusterVariants(set *state.Set) VariantFunc {
+	var byLabels sync.Map // the results of choicesOf
 	return func(cluster *intent.Object) Variant {
 		for range set.GeneratorResults(cluster.Path) {
 			return ownVariant(cluster)
 		}
 		t := newTraits(make(traits, 0, 512), cluster).addGateways(cluster)
-		for o := range set.SelectingCluster(cluster.Path) {
-			t = t.addText(string(o.Path))
-			if group, ok := o.Spec.(*intent.GroupSpec); ok {
-				for _, p := range group.Placements {
-					t = t.addBool(set.Includes(p.Choice(), cluster))
-				}
+		if set.IsChosenByName(cluster.Path) {
+			return append(t, choicesOf(set, cluster)...).variant()
+		}
+		labels := traits(nil).addText(cluster.Path.Segment(2))
+		for _, key := range slices.Sorted(maps.Keys(cluster.Metadata.Labels)) {
+			labels = labels.addText(key).addText(cluster.Metadata.Labels[key])
+		}
+		choices, isKnown := byLabels.Load(string(labels))
+		if !isKnown {
+			choices, _ = byLabels.LoadOrStore(string(labels), choicesOf(set, cluster))
+		}
+		return append(t, choices.(traits)...).variant()
+	}
+}
+
+// choicesOf returns the groups, placements and Istio resources that choose a cluster.
+func choicesOf(set *state.Set, cluster *intent.Object) (t traits) {
+	for o := range set.SelectingCluster(cluster.Path) {
+		t = t.addText(string(o.Path))
+		if group, ok := o.Spec.(*intent.GroupSpec); ok {
+			for _, p := range group.Placements {
+				t = t.addBool(set.Includes(p.Choice(), cluster))
 			}
 		}
-		return t.variant()
 	}
+	return t
 }
 
 func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
