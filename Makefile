@@ -176,7 +176,7 @@ screenshots: build install-chromium ## Take the pictures of the web console in d
 .PHONY: e2e
 e2e: build build-istiod build-telemetry install-cosign test-alerts test-traffic test-kubernetes test-pods test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to real pods.
 	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /demo -e /faults -e /kubernetes -e /pods -e /traffic)
-	$(GOTEST) -count=1 -run '^TestKill$$' ./server/relay -kills $(KILLS)
+	$(GOTEST) -count=1 -run '^TestKill$$' ./server/agent -kills $(KILLS)
 
 .PHONY: test-traffic
 test-traffic: build-demo ## Judge the intents by real calls, through Envoy sidecars and gateways on a stock Istio. This needs root.
@@ -224,8 +224,8 @@ test-linearizability: ## Check HISTORIES (1000) random histories of the store fo
 
 .PHONY: test-alerts
 test-alerts: install-prometheus ## Test the alert rules in deploy/monitoring.
-	promtool check rules deploy/monitoring/rules.yaml deploy/monitoring/relay/rules.yaml
-	promtool test rules deploy/monitoring/rules_test.yaml deploy/monitoring/relay/rules_test.yaml
+	promtool check rules deploy/monitoring/rules.yaml deploy/monitoring/agent/rules.yaml
+	promtool test rules deploy/monitoring/rules_test.yaml deploy/monitoring/agent/rules_test.yaml
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz test for FUZZTIME (10s).
@@ -270,7 +270,7 @@ soak-edges: build ## Push a change a second to 10,000 edges, and check that none
 ##@ Measure (on a quiet machine)
 
 .PHONY: bench
-bench: bench-packages bench-restart bench-peers bench-capacity bench-relay ## Run the five targets below.
+bench: bench-packages bench-restart bench-peers bench-capacity bench-agent ## Run the five targets below.
 
 .PHONY: bench-packages
 bench-packages: ## Run the benchmarks of the packages. Compare the results with benchstat.
@@ -288,6 +288,6 @@ bench-peers: build build-istiod $(if $(filter B10,$(PART)),bench-data-center) ##
 bench-capacity: build ## Simulate fleets of up to a million clusters, with up to 20 GB of memory. PART=Storm runs one.
 	$(TEST_BENCH) -run '^TestCapacity$(PART)' -name capacity
 
-.PHONY: bench-relay
-bench-relay: build ## Measure the memory and the traffic of an idle relay.
+.PHONY: bench-agent
+bench-agent: build ## Measure the memory and the traffic of an idle agent.
 	$(TEST_SYSTEM) -run '^$$' -bench . -benchtime $(BENCHTIME) .

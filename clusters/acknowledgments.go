@@ -52,7 +52,7 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	}
 }
 
-// TakeAcknowledgments returns the acknowledged versions and the reports of relays that the
+// TakeAcknowledgments returns the acknowledged versions and the reports of agents that the
 // store does not have yet: the latest one for each cluster and type, in a fixed order. Each
 // is returned once. A caller that fails to store them must call ReturnAcknowledgments.
 func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
@@ -70,7 +70,7 @@ func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
 	for _, a := range pending {
 		switch {
 		case set.Get(a.Cluster) == nil:
-		case a.Relay != nil && !isReportDue(set, a, t.now()):
+		case a.Agent != nil && !isReportDue(set, a, t.now()):
 			notDue = append(notDue, a)
 		default:
 			out = append(out, a)

@@ -27,8 +27,8 @@ type typeState struct {
 	rejected     *response.Rejection
 }
 
-// RelayProtocol is the protocol of a relay's connection.
-const RelayProtocol = "relay"
+// AgentProtocol is the protocol of an agent's connection.
+const AgentProtocol = "agent"
 
 // Connect records a new connection of a cluster. The caller must Close it.
 func (t *Tracker) Connect(cluster intent.Path, p response.Peer) *Connection {

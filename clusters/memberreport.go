@@ -18,7 +18,7 @@ func (t *Tracker) Report(only []intent.Path) MemberReport {
 	report := MemberReport{}
 	if len(only) == 0 {
 		for cluster, history := range t.clusters {
-			report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaRelay: history.hasRelay(), Types: history.rejectedTypes()}
+			report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes()}
 		}
 	}
 	for _, cluster := range only {

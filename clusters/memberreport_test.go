@@ -6,14 +6,14 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// TestRelayAtOtherMember checks that even the brief report of a member says who acknowledges.
-func TestRelayAtOtherMember(t *testing.T) {
+// TestAgentAtOtherMember checks that even the brief report of a member says who acknowledges.
+func TestAgentAtOtherMember(t *testing.T) {
 	m := newStore(t, map[string][]string{"a": nil})
-	for protocol, want := range map[string]bool{RelayProtocol: true, "sotw": false} {
+	for protocol, want := range map[string]bool{AgentProtocol: true, "sotw": false} {
 		other := NewTracker(TrackerConfig{Store: m})
 		other.Connect(clusterA, response.Peer{Protocol: protocol})
 		status := NewTracker(TrackerConfig{Store: m}).Status(clusterA)
 		Merge(&status, other.Report(nil)[clusterA])
-		diff(t, "a relay with the protocol "+protocol, want, status.ViaRelay)
+		diff(t, "an agent with the protocol "+protocol, want, status.ViaAgent)
 	}
 }

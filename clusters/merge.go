@@ -18,7 +18,7 @@ func Merge(s *response.XDSStatus, other response.XDSStatus) {
 		s.Connectivity == response.Disconnected && other.Since.After(s.Since):
 		s.Since = other.Since
 	}
-	s.ViaRelay = s.ViaRelay || other.ViaRelay
+	s.ViaAgent = s.ViaAgent || other.ViaAgent
 	s.Connections = append(s.Connections, other.Connections...)
 	slices.SortFunc(s.Connections, compareConnections)
 	types := map[string]*response.TypeStatus{}

@@ -15,7 +15,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	defer t.mu.Unlock()
 	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	delete(stored, intent.BundleType) // comes from an installer, which has no connection
-	delete(stored, intent.RelayType)  // comes from a relay, whose connection counts for itself
+	delete(stored, intent.AgentType)  // comes from an agent, whose connection counts for itself
 	for _, c := range stored {
 		out.Types = append(out.Types, response.TypeStatus{Type: c.Type, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
 		out.Connectivity = response.Disconnected
@@ -40,10 +40,10 @@ func (h *connectionHistory) connectivity() response.Connectivity {
 	return response.Disconnected
 }
 
-// hasRelay reports whether a relay of the cluster is connected to this node.
-func (h *connectionHistory) hasRelay() bool {
+// hasAgent reports whether an agent of the cluster is connected to this node.
+func (h *connectionHistory) hasAgent() bool {
 	for c := range h.connections {
-		if c.peer.Protocol == RelayProtocol {
+		if c.peer.Protocol == AgentProtocol {
 			return true
 		}
 	}
@@ -53,7 +53,7 @@ func (h *connectionHistory) hasRelay() bool {
 // status returns the cluster's status as this node's connections show it. The
 // caller holds the Tracker's mu.
 func (h *connectionHistory) status(member string) response.XDSStatus {
-	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaRelay: h.hasRelay(), Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
+	out := response.XDSStatus{Connectivity: h.connectivity(), Since: h.since, ViaAgent: h.hasAgent(), Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	types := make(map[string]*response.TypeStatus, len(h.acknowledged))
 	get := func(name string) *response.TypeStatus {
 		if types[name] == nil {

@@ -532,8 +532,8 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 		path += "?fieldManager=test&force=true"
 	case template == "/v2/transactions":
 		body = tx(op("DELETE", accessPath)) // the example needs an admin
-	case template == "/v2/relay-authority":
-		body = relayAuthorityBody(s.t, newRelayAuthority(s.t))
+	case template == "/v2/agent-authority":
+		body = agentAuthorityBody(s.t, newAgentAuthority(s.t))
 	case template == "/v2/backup":
 		path += "?store=" + s.store.Set().StoreID()
 		body = s.must(200, "GET", "/v2/backup", "").body

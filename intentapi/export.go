@@ -91,7 +91,7 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 				if shown, err = codec.SealKeys(o, func(key string) (string, error) { return seal(key, q.recipients) }); err != nil {
 					return err
 				}
-			} else if o.Kind() == intent.KindRelayAuthority {
+			} else if o.Kind() == intent.KindAgentAuthority {
 				continue // another store makes one of its own, and would refuse this one
 			} else {
 				withoutKey = append(withoutKey, o.Path)

@@ -207,8 +207,8 @@ func TestOpenAPIExamples(t *testing.T) {
 	if r := send("POST", "Invitation", "/v2/members"); r.status != http.StatusConflict { // no node is waiting at the address
 		t.Errorf("example Invitation: status %d: %s", r.status, r.body)
 	}
-	if r := send("PUT", "RelayAuthority", "/v2/relay-authority"); r.status != http.StatusUnprocessableEntity { // it only shows where the PEM begins
-		t.Errorf("example RelayAuthority: status %d: %s", r.status, r.body)
+	if r := send("PUT", "AgentAuthority", "/v2/agent-authority"); r.status != http.StatusUnprocessableEntity { // it only shows where the PEM begins
+		t.Errorf("example AgentAuthority: status %d: %s", r.status, r.body)
 	}
 	if r := send("PUT", "LogLevel", "/v2/log-level"); r.status != http.StatusOK {
 		t.Errorf("example LogLevel: status %d: %s", r.status, r.body)
@@ -224,7 +224,7 @@ func TestOpenAPIExamples(t *testing.T) {
 // directions: a field that a schema lacks can't be used.
 func TestOpenAPIFields(t *testing.T) {
 	s := start(t)
-	for _, k := range append(slices.Clone(intent.Kinds), intent.KindRelayAuthority) {
+	for _, k := range append(slices.Clone(intent.Kinds), intent.KindAgentAuthority) {
 		item := s.openapi.tree["paths"].(map[string]any)[k.Template()].(map[string]any)
 		body, _ := s.openapi.resolve(item["put"].(map[string]any)["requestBody"])
 		schema := body["content"].(map[string]any)["application/json"].(map[string]any)["schema"]

@@ -204,9 +204,9 @@ func TestInstallerReports(t *testing.T) {
 	s.must(404, "POST", clustersPath+"/none/reports", `{"revision":1,"hash":"x"}`)
 }
 
-// TestRelayReports checks that the status of clusters and intents shows the objects that istiods
-// really use, as their relay has reported them.
-func TestRelayReports(t *testing.T) {
+// TestAgentReports checks that the status of clusters and intents shows the objects that istiods
+// really use, as their agent has reported them.
+func TestAgentReports(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path := intent.ClusterPath("acme", "edge-1")
@@ -221,16 +221,16 @@ func TestRelayReports(t *testing.T) {
 		first = o
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	report := func(revision intent.Revision, r intent.RelayReport) {
+	report := func(revision intent.Revision, r intent.AgentReport) {
 		t.Helper()
 		at = at.Add(time.Second)
 		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
-			{Cluster: path, Type: intent.RelayType, Revision: revision, At: at, Relay: &r},
+			{Cluster: path, Type: intent.AgentType, Revision: revision, At: at, Agent: &r},
 		}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	relay := func() any { return s.must(200, "GET", edge1+"/status", "").member(t, "relay") }
+	agent := func() any { return s.must(200, "GET", edge1+"/status", "").member(t, "agent") }
 	fleet := func() string { return s.attention()["acme/edge-1"] }
 	warnings := func() (n int) {
 		for _, w := range s.must(200, "GET", edge1+"/status", "").member(t, "warnings").([]any) {
@@ -240,13 +240,13 @@ func TestRelayReports(t *testing.T) {
 		}
 		return n
 	}
-	diff(t, "before any report", nil, relay())
+	diff(t, "before any report", nil, agent())
 	diff(t, "fleet before any report", "", fleet())
 
-	used := intent.RelayReport{Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 40}
+	used := intent.AgentReport{Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 40}
 	report(snap.Revision, used)
 	diff(t, "all objects are used", parse(t, `{"version":"1.4.0","revision":`+strconv.Itoa(int(snap.Revision))+`,"at":"2026-01-02T03:04:06Z",
-		"istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":40,"unused":[]}`), relay())
+		"istiods":[{"name":"10.0.0.7:15014","version":"1.29.6","proxies":9,"syncedProxies":8}],"objects":40,"used":40,"unused":[]}`), agent())
 	diff(t, "intent whose objects are used", "InSync", s.states(inboundPath)["acme/edge-1"])
 
 	unused := used
@@ -256,11 +256,11 @@ func TestRelayReports(t *testing.T) {
 		{FailedObject: intent.FailedObject{Kind: "Sidecar", Namespace: "a", Name: "b", Message: "unknown field"}, State: intent.Dropped},
 	}
 	report(snap.Revision, unused)
-	got := relay().(map[string]any)
+	got := agent().(map[string]any)
 	diff(t, "unused objects", parse(t, `[{"kind":"PeerAuthentication","namespace":"`+first.Namespace+`","name":"`+first.Name+`","message":"istiod has another one","state":"Shadowed"},
 		{"kind":"Sidecar","namespace":"a","name":"b","message":"unknown field","state":"Dropped"}]`), got["unused"])
 	diff(t, "held back", "the update deletes 30 of 40 objects", got["heldBack"])
-	diff(t, "fleet", "Rejected the relay keeps an older configuration: the update deletes 30 of 40 objects", fleet())
+	diff(t, "fleet", "Rejected the agent keeps an older configuration: the update deletes 30 of 40 objects", fleet())
 	status := s.must(200, "GET", inboundPath+"/status", "").member(t, "clusters").([]any)[0].(map[string]any)
 	diff(t, "intent with an unused object", []any{"Rejected", "PeerAuthentication " + first.FullName() + ": istiod has another one"}, []any{status["state"], status["message"]})
 	metrics := s.must(200, "GET", "/metrics", "").body
@@ -297,14 +297,14 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 	}
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{
-		{Cluster: path, Type: intent.RelayType, At: at, Relay: &intent.RelayReport{Unused: []intent.UnusedObject{unused}}},
+		{Cluster: path, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{Unused: []intent.UnusedObject{unused}}},
 	}}); err != nil {
 		t.Fatal(err)
 	}
 	got := map[string]int{}
 	for _, name := range []string{"viewer", "viewer-elsewhere", "edge"} {
 		status := s.withToken(issuer.Token(name)).must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
-		got[name] = len(status["relay"].(map[string]any)["unused"].([]any))
+		got[name] = len(status["agent"].(map[string]any)["unused"].([]any))
 	}
 	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "edge": 1}, got)
 }
@@ -347,20 +347,20 @@ func TestWaitForDeliveryTimeout(t *testing.T) {
 }
 
 // TestAmbientStatus checks that nothing looks delivered to an ambient cluster before it is in the API server,
-// and that the status compares the data plane with the one that the relay sees.
+// and that the status compares the data plane with the one that the agent sees.
 func TestAmbientStatus(t *testing.T) {
 	s := start(t)
 	s.fleet()
 	path, at := intent.ClusterPath("acme", "edge-1"), time.Now()
 	warns := func(text string) bool { return strings.Contains(s.must(200, "GET", edge1+"/status", "").body, text) }
-	relaySees := func(plane intent.DataPlane) {
+	agentSees := func(plane intent.DataPlane) {
 		at = at.Add(time.Second)
-		report := intent.Acknowledgment{Cluster: path, Type: intent.RelayType, At: at, Relay: &intent.RelayReport{DataPlane: plane}}
+		report := intent.Acknowledgment{Cluster: path, Type: intent.AgentType, At: at, Agent: &intent.AgentReport{DataPlane: plane}}
 		if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{report}}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	relaySees(intent.Mixed)
+	agentSees(intent.Mixed)
 	diff(t, "an undeclared ztunnel", true, warns("ztunnel runs there"))
 
 	s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","dataPlane":"mixed","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
@@ -379,7 +379,7 @@ func TestAmbientStatus(t *testing.T) {
 	s.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`}`)
 	diff(t, "after the installer", []any{"InSync", false, false}, state())
 
-	relaySees(intent.Sidecar)
+	agentSees(intent.Sidecar)
 	diff(t, "a missing ztunnel", true, warns("no ztunnel is connected"))
 }
 
@@ -413,8 +413,8 @@ func (s *server) acknowledgeAll(c *clusters.Connection, cluster string) {
 	}
 }
 
-// relayReports stores a report of the relay of edge-1 about the current configuration.
-func (s *server) relayReports(report intent.RelayReport) {
+// agentReports stores a report of the agent of edge-1 about the current configuration.
+func (s *server) agentReports(report intent.AgentReport) {
 	s.t.Helper()
 	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
 	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &report)
@@ -427,27 +427,27 @@ func (s *server) relayReports(report intent.RelayReport) {
 // the status of the fleet, its event stream and its metrics agree, and checks an intent's status.
 func TestClusterStates(t *testing.T) {
 	const (
-		awaited    = "the relay has not reported on istiod yet"
-		noIstiod   = "no istiod is connected to the relay"
+		awaited    = "the agent has not reported on istiod yet"
+		noIstiod   = "no istiod is connected to the agent"
 		unreported = "some objects are delivered in the bundle, and no installer has reported"
 		policy     = `{"metadata":{"name":"s"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 			"resource":{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"s"},"spec":{"podSelector":{},"policyTypes":["Ingress"]}}}}`
 	)
-	used := intent.RelayReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: 40}
-	relay := func(s *server) *clusters.Connection {
-		c := s.connect("edge-1", clusters.RelayProtocol)
+	used := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 40, Used: 40}
+	agent := func(s *server) *clusters.Connection {
+		c := s.connect("edge-1", clusters.AgentProtocol)
 		s.acknowledgeAll(c, "edge-1")
 		return c
 	}
-	reporting := func(report intent.RelayReport) func(*server) {
+	reporting := func(report intent.AgentReport) func(*server) {
 		return func(s *server) {
-			relay(s)
-			s.relayReports(report)
+			agent(s)
+			s.agentReports(report)
 		}
 	}
 	changed := func(s *server) {
-		c := relay(s)
-		s.relayReports(used)
+		c := agent(s)
+		s.agentReports(used)
 		s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
 		s.acknowledgeAll(c, "edge-1")
 	}
@@ -462,31 +462,31 @@ func TestClusterStates(t *testing.T) {
 		later           time.Duration
 		cluster, intent string // the state of the cluster with the beginning of its message, and that of the intent
 	}{
-		"an istiod":                      {func(s *server) { s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1") }, time.Hour, "InSync ", "InSync"},
-		"a relay that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
-		"a relay that does not":          {reporting(intent.RelayReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
-		"a relay without an istiod":      {reporting(intent.RelayReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
-		"a read-back that fails":         {reporting(intent.RelayReport{ReadError: "no token"}), 0, "Unverified the relay can't read istiod's configuration: no token", "Unverified"},
-		"a relay about to report":        {func(s *server) { relay(s) }, 0, "Pending " + awaited, "Sent"},
-		"a relay that never reports":     {func(s *server) { relay(s) }, time.Hour, "Unverified the cluster's relay has never reported", "Unverified"},
-		"a change about to be reported":  {changed, 0, "Pending " + awaited, "Sent"},
-		"a change that is not reported":  {changed, time.Hour, "Unverified the cluster's relay has not reported on istiod since", "Unverified"},
-		"a relay that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's relay has not reported on istiod since", "Unverified"},
-		"more unused objects than named": {reporting(intent.RelayReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
-		"a relay of relays that reconnects at a later revision": {func(s *server) {
-			c := relay(s)
-			s.relayReports(used)
+		"an istiod":                       {func(s *server) { s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1") }, time.Hour, "InSync ", "InSync"},
+		"an agent that reads back":        {reporting(used), time.Hour, "InSync ", "InSync"},
+		"an agent that does not":          {reporting(intent.AgentReport{Objects: 40}), time.Hour, "InSync ", "InSync"},
+		"an agent without an istiod":      {reporting(intent.AgentReport{AckError: noIstiod}), 0, "Unverified " + noIstiod, "Unverified"},
+		"a read-back that fails":          {reporting(intent.AgentReport{ReadError: "no token"}), 0, "Unverified the agent can't read istiod's configuration: no token", "Unverified"},
+		"an agent about to report":        {func(s *server) { agent(s) }, 0, "Pending " + awaited, "Sent"},
+		"an agent that never reports":     {func(s *server) { agent(s) }, time.Hour, "Unverified the cluster's agent has never reported", "Unverified"},
+		"a change about to be reported":   {changed, 0, "Pending " + awaited, "Sent"},
+		"a change that is not reported":   {changed, time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
+		"an agent that stopped reporting": {reporting(used), 3 * time.Hour, "Unverified the cluster's agent has not reported on istiod since", "Unverified"},
+		"more unused objects than named":  {reporting(intent.AgentReport{Istiods: used.Istiods, Objects: 40, Used: 1}), 0, "Rejected istiod does not use 39 of 40 objects", "Unverified"},
+		"an agent of agents that reconnects at a later revision": {func(s *server) {
+			c := agent(s)
+			s.agentReports(used)
 			c.Close()
 			s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
-			relay(s)
+			agent(s)
 		}, time.Hour, "InSync ", "InSync"},
-		"a relay that left without an istiod": {func(s *server) {
-			c := relay(s)
-			s.relayReports(intent.RelayReport{AckError: noIstiod})
+		"an agent that left without an istiod": {func(s *server) {
+			c := agent(s)
+			s.agentReports(intent.AgentReport{AckError: noIstiod})
 			c.Close()
 		}, 0, "Disconnected ", "Unverified"},
-		"an istiod that has replaced a relay": {func(s *server) {
-			s.relayReports(intent.RelayReport{AckError: noIstiod})
+		"an istiod that has replaced an agent": {func(s *server) {
+			s.agentReports(intent.AgentReport{AckError: noIstiod})
 			s.acknowledgeAll(s.connect("edge-1", "sotw"), "edge-1")
 		}, 0, "InSync ", "InSync"},
 		"an object that needs an installer": {func(s *server) {
@@ -505,7 +505,7 @@ func TestClusterStates(t *testing.T) {
 		}, 0, "Incomplete it has 1 generation problem", "Incomplete"},
 		"a generation problem and no istiod": {func(s *server) {
 			withoutGateway(s)
-			reporting(intent.RelayReport{AckError: noIstiod})(s)
+			reporting(intent.AgentReport{AckError: noIstiod})(s)
 		}, 0, "Unverified " + noIstiod + "; it has 1 generation problem", "Incomplete"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -556,14 +556,14 @@ func TestWorstClustersFirst(t *testing.T) {
 	diff(t, "the page", map[string]string{"acme/edge-2": "Pending "}, s.attention())
 }
 
-// TestTypeStateBehindRelay checks that a lagging type is no evidence for the others.
-func TestTypeStateBehindRelay(t *testing.T) {
+// TestTypeStateBehindAgent checks that a lagging type is no evidence for the others.
+func TestTypeStateBehindAgent(t *testing.T) {
 	s := start(t)
 	s.fleet()
-	s.acknowledgeAll(s.connect("edge-1", clusters.RelayProtocol), "edge-1")
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
 	s.must(200, "PUT", inboundPath, strings.Replace(inboundBody, "8080", "8081", 1))
 	if status := s.must(200, "GET", edge1+"/status", "").body; strings.Contains(status, `"InSync"`) {
-		t.Errorf("a type is in sync, and the relay has never reported: %s", status)
+		t.Errorf("a type is in sync, and the agent has never reported: %s", status)
 	}
 }
 

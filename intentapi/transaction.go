@@ -128,7 +128,7 @@ func (a *API) decodeOperation(item map[string]any) (intent.Op, *update, error) {
 	}
 	state, hasState := item["state"]
 	isExported := hasState && kind == intent.KindGeneratorResult
-	if err == nil && kind != intent.KindRelayAuthority && !isExported && !slices.Contains(intent.Kinds, kind) {
+	if err == nil && kind != intent.KindAgentAuthority && !isExported && !slices.Contains(intent.Kinds, kind) {
 		err = intent.Errorf(intent.Malformed, "%s is written by the server only", path)
 	}
 	if err != nil {

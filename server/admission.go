@@ -25,7 +25,7 @@ var (
 	errOtherCluster      = status.Error(codes.NotFound, "the dialed name belongs to another cluster now: dial again")
 	errNoCredential      = status.Error(codes.Unauthenticated, access.ErrNoCredential.Error())
 	errCredentialExpired = status.Error(codes.Unauthenticated, "the credential has expired: dial again with a new one")
-	errRelayUnidentified = status.Error(codes.Unauthenticated, "a relay needs a client certificate: start it with a join token")
+	errAgentUnidentified = status.Error(codes.Unauthenticated, "an agent needs a client certificate: start it with a join token")
 	errRevoked           = status.Error(codes.Unauthenticated, access.ErrRevoked.Error())
 	errNotAnEdge         = status.Error(codes.PermissionDenied, "the credential has the role edge for no cluster, or for several clusters but not for the dialed one")
 )
@@ -45,8 +45,8 @@ const (
 func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error) {
 	if err := s.waitUntilCurrent(ctx); err != nil {
 		// istiod would retry on the same connection, and so never reach another node behind
-		// a load balancer. A relay dials again by itself.
-		if err == errNodeBehind && !c.isRelay {
+		// a load balancer. An agent dials again by itself.
+		if err == errNodeBehind && !c.isAgent {
 			closeConnection(ctx)
 		}
 		return "", err
@@ -104,7 +104,7 @@ func (s *Server) waitForAdmission(ctx context.Context, c client, reason error) (
 // isFinal reports whether a stream is refused without waiting. Only clients with
 // credentials get these errors, and they do not retry as fast as a stock istiod.
 func isFinal(err error) bool {
-	return err == errNotAnEdge || err == errCredentialExpired || err == errRelayUnidentified || err == errRevoked
+	return err == errNotAnEdge || err == errCredentialExpired || err == errAgentUnidentified || err == errRevoked
 }
 
 // waitUntilCurrent waits until the snapshots contain everything that was committed

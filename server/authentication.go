@@ -15,7 +15,7 @@ const errUntrustedCertificate access.CredentialError = "the client certificate h
 // tlsConfigForClient returns the configuration for a handshake. TLS asks for a client
 // certificate, and checks that the client has its key. Whether the certificate is good is
 // decided for each stream: the authorities may have changed since the handshake, the client
-// hears the reason, and a relay can join again although its old certificate has expired.
+// hears the reason, and an agent can join again although its old certificate has expired.
 func (s *Server) tlsConfigForClient(*tls.ClientHelloInfo) (*tls.Config, error) {
 	c := s.certificateFiles.CurrentConfig().Clone()
 	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
@@ -28,9 +28,9 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 		authorization = nil // nobody could check a token
 	}
 	if connection != nil && len(connection.PeerCertificates) > 0 && len(authorization) == 0 {
-		relay, chains, err := s.verifyCertificate(connection.PeerCertificates)
-		if relay != nil || err != nil {
-			return relay, err
+		agent, chains, err := s.verifyCertificate(connection.PeerCertificates)
+		if agent != nil || err != nil {
+			return agent, err
 		}
 		verified := *connection
 		verified.VerifiedChains = chains
@@ -39,18 +39,18 @@ func (s *Server) authenticate(ctx context.Context, connection *tls.ConnectionSta
 	return s.config.Authenticator.Authenticate(ctx, connection, authorization)
 }
 
-// verifyCertificate returns the identity of a relay, or the verified chains of another
+// verifyCertificate returns the identity of an agent, or the verified chains of another
 // client's certificate. It returns neither if the server trusts no authority at all: the
 // client is then like one without a certificate.
 func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Identity, [][]*x509.Certificate, error) {
-	authority, others := s.relayAuthority(), s.certificateFiles.CurrentConfig().ClientCAs
+	authority, others := s.agentAuthority(), s.certificateFiles.CurrentConfig().ClientCAs
 	if authority == nil && others == nil {
 		return nil, nil, nil
 	}
 	if authority != nil {
-		relay, err := authority.IdentifyRelay(certificates[0], time.Now())
-		if err == nil || err == access.ErrRelayExpired || others == nil {
-			return relay, nil, err
+		agent, err := authority.IdentifyAgent(certificates[0], time.Now())
+		if err == nil || err == access.ErrAgentExpired || others == nil {
+			return agent, nil, err
 		}
 	}
 	intermediates := x509.NewCertPool()
@@ -64,36 +64,36 @@ func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Id
 	return nil, chains, nil
 }
 
-func (s *Server) relayAuthority() *access.Authority {
-	if s.config.RelayAuthority == nil {
+func (s *Server) agentAuthority() *access.Authority {
+	if s.config.AgentAuthority == nil {
 		return nil
 	}
-	return s.config.RelayAuthority()
+	return s.config.AgentAuthority()
 }
 
-// relayRecheckDelay is the time after which streams are checked again when relays have
-// changed. It is short, because a revoked relay must go, and long enough for many relays to
+// agentRecheckDelay is the time after which streams are checked again when agents have
+// changed. It is short, because a revoked agent must go, and long enough for many agents to
 // join at the same time.
-const relayRecheckDelay = 200 * time.Millisecond
+const agentRecheckDelay = 200 * time.Millisecond
 
-// relayWatch notices when something has changed that decides about relays.
-type relayWatch struct {
+// agentWatch notices when something has changed that decides about agents.
+type agentWatch struct {
 	store   Store
 	changed <-chan struct{} // closed when the store changes
 	set     *state.Set      // that was looked at last
 }
 
-func newRelayWatch(store Store) *relayWatch {
-	w := &relayWatch{store: store}
+func newAgentWatch(store Store) *agentWatch {
+	w := &agentWatch{store: store}
 	w.next()
 	return w
 }
 
-// next looks at the store again. It reports whether relays are concerned by the changes
+// next looks at the store again. It reports whether agents are concerned by the changes
 // since the last time.
-func (w *relayWatch) next() bool {
+func (w *agentWatch) next() bool {
 	last := w.set
 	w.changed = w.store.Changed() // before Set, so that no change is missed
 	w.set = w.store.Set()
-	return last != nil && !last.HasSameRelays(w.set)
+	return last != nil && !last.HasSameAgents(w.set)
 }

@@ -26,18 +26,18 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
-// relayAuthority is the authority for relays of a test's store.
-type relayAuthority struct {
+// agentAuthority is the authority for agents of a test's store.
+type agentAuthority struct {
 	*access.Authority
 	t *testing.T
 }
 
-func newRelayAuthority(t *testing.T) relayAuthority {
-	return relayAuthority{accesstest.NewRelayAuthority(t, time.Now()), t}
+func newAgentAuthority(t *testing.T) agentAuthority {
+	return agentAuthority{accesstest.NewAgentAuthority(t, time.Now()), t}
 }
 
-// certificate returns the certificate of a relay, with its key.
-func (a relayAuthority) certificate(cluster string, issuedAt time.Time) tls.Certificate {
+// certificate returns the certificate of an agent, with its key.
+func (a agentAuthority) certificate(cluster string, issuedAt time.Time) tls.Certificate {
 	a.t.Helper()
 	key := accesstest.NewKey(a.t)
 	certificate, err := a.IssueEdgeCertificate(cluster, key.Public(), issuedAt)
@@ -48,56 +48,56 @@ func (a relayAuthority) certificate(cluster string, issuedAt time.Time) tls.Cert
 }
 
 // op stores the authority.
-func (a relayAuthority) op() intent.Op {
+func (a agentAuthority) op() intent.Op {
 	a.t.Helper()
-	return fleettest.PutOp(a.t, intent.RelayAuthorityPath, accesstest.SpecOf(a.t, a.Authority))
+	return fleettest.PutOp(a.t, intent.AgentAuthorityPath, accesstest.SpecOf(a.t, a.Authority))
 }
 
-// trustRelays makes a server use the relay authority of its store.
-func trustRelays(c *Config) {
+// trustAgents makes a server use the agent authority of its store.
+func trustAgents(c *Config) {
 	store, authorities := c.Store, &access.AuthorityCache{}
-	c.RelayAuthority = func() *access.Authority {
+	c.AgentAuthority = func() *access.Authority {
 		authority, _ := authorities.Authority(store.Set()) // it is valid
 		return authority
 	}
 }
 
-// TestRelayCertificates shows certificates to a server that asks nobody for credentials. The
-// relay authority appears, and is replaced, while the server runs.
-func TestRelayCertificates(t *testing.T) {
-	g := startSecureServer(t, trustRelays, func(c *Config) {
+// TestAgentCertificates shows certificates to a server that asks nobody for credentials. The
+// agent authority appears, and is replaced, while the server runs.
+func TestAgentCertificates(t *testing.T) {
+	g := startSecureServer(t, trustAgents, func(c *Config) {
 		c.ClientCAFile, c.RequireCredentials = "", false
 		var err error
 		if c.Authenticator, err = access.New(access.Config{Logger: c.Logger, Now: time.Now}); err != nil {
 			t.Fatal(err)
 		}
 	})
-	relays, now := newRelayAuthority(t), time.Now()
-	relay, foreign := relays.certificate("edge/a", now), accesstest.NewAuthority(t).EdgeCertificate("edge/a")
+	agents, now := newAgentAuthority(t), time.Now()
+	agent, foreign := agents.certificate("edge/a", now), accesstest.NewAuthority(t).EdgeCertificate("edge/a")
 	check := func(what, want string, pairs ...tls.Certificate) {
 		t.Helper()
 		diff(t, what, [2]string{want, want}, firstRoutes(t.Context(), t, g.over("b.example", pairs...)))
 	}
 	unauthenticated := codes.Unauthenticated.String()
-	check("without an authority, the dialed name counts", "shop/rb", relay)
-	g.store.apply(t, relays.op())
-	check("the certificate of a relay", "shop/ra", relay)
+	check("without an authority, the dialed name counts", "shop/rb", agent)
+	g.store.apply(t, agents.op())
+	check("the certificate of an agent", "shop/ra", agent)
 	check("no certificate", "shop/rb")
 	ctx := metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer x")
 	diff(t, "a token that nobody can check", [2]string{"shop/rb", "shop/rb"}, firstRoutes(ctx, t, g.over("b.example")))
 	check("the certificate of another authority", unauthenticated, foreign)
-	check("an expired certificate", unauthenticated, relays.certificate("edge/a", now.Add(-91*24*time.Hour)))
-	check("a certificate for an unknown cluster", unauthenticated, relays.certificate("edge/new", now))
-	g.store.apply(t, newRelayAuthority(t).op())
-	check("the certificate of the old authority", unauthenticated, relay)
+	check("an expired certificate", unauthenticated, agents.certificate("edge/a", now.Add(-91*24*time.Hour)))
+	check("a certificate for an unknown cluster", unauthenticated, agents.certificate("edge/new", now))
+	g.store.apply(t, newAgentAuthority(t).op())
+	check("the certificate of the old authority", unauthenticated, agent)
 }
 
-// TestStreamEndsWithRevocation checks that the streams of revoked relays end without waiting
+// TestStreamEndsWithRevocation checks that the streams of revoked agents end without waiting
 // for the next regular check, and those of others go on.
 func TestStreamEndsWithRevocation(t *testing.T) {
-	g := startSecureServer(t, trustRelays, func(c *Config) { c.RecheckInterval = time.Hour })
-	relays, now := newRelayAuthority(t), time.Now().Truncate(time.Second)
-	g.store.apply(t, relays.op())
+	g := startSecureServer(t, trustAgents, func(c *Config) { c.RecheckInterval = time.Hour })
+	agents, now := newAgentAuthority(t), time.Now().Truncate(time.Second)
+	g.store.apply(t, agents.op())
 	open := func(pair tls.Certificate, want string) *xdstest.Istiod {
 		t.Helper()
 		c := xdstest.NewIstiod(t.Context(), t, g.over("a.example", pair)(t))
@@ -105,16 +105,16 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 		diff(t, "before", []string{want}, xdstest.Names(t, c.Next()))
 		return c
 	}
-	relay, other := open(relays.certificate("edge/a", now), "shop/ra"), open(relays.certificate("edge/b", now), "shop/rb")
+	agent, other := open(agents.certificate("edge/a", now), "shop/ra"), open(agents.certificate("edge/b", now), "shop/rb")
 	operators := open(g.authority.EdgeCertificate("edge/a"), "shop/ra")
-	g.store.apply(t, g.store.Set().PutRelay(clusterPath("a"), intent.RelaySpec{CertificatesValidFrom: now.Add(time.Second)}))
-	for what, c := range map[string]*xdstest.Istiod{"the relay": relay, "an edge with a certificate of another authority": operators} {
+	g.store.apply(t, g.store.Set().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: now.Add(time.Second)}))
+	for what, c := range map[string]*xdstest.Istiod{"the agent": agent, "an edge with a certificate of another authority": operators} {
 		if got := c.End(); got != codes.Unauthenticated {
 			t.Errorf("the stream of %s ended with %v, want Unauthenticated", what, got)
 		}
 	}
 	g.store.apply(t, route(t, "rb", "two", "b"))
-	diff(t, "the other cluster's relay", []string{"shop/rb"}, xdstest.Names(t, other.Next()))
+	diff(t, "the other cluster's agent", []string{"shop/rb"}, xdstest.Names(t, other.Next()))
 }
 
 // secureServer requires credentials over TLS, and none over plaintext. Cluster a has
@@ -167,7 +167,7 @@ type dialer func(*testing.T) discovery.AggregatedDiscoveryServiceClient
 // receives, or the status that ends its stream.
 func firstRoutes(ctx context.Context, t *testing.T, dial dialer) [2]string {
 	t.Helper()
-	client, node := dial(t), &core.Node{Id: "relay"}
+	client, node := dial(t), &core.Node{Id: "agent"}
 	whole := func() (string, error) {
 		stream, err := client.StreamAggregatedResources(ctx)
 		if err != nil {

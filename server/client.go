@@ -22,8 +22,8 @@ import (
 type client struct {
 	address, sni, authority string
 
-	isRelay          bool
-	requestedCluster string // provider/cluster that a relay asks for, "" for that of its credential
+	isAgent          bool
+	requestedCluster string // provider/cluster that an agent asks for, "" for that of its credential
 
 	identity *access.Identity // nil without a credential
 	refusal  error            // set when the client must have a credential and has none
@@ -43,9 +43,9 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 	if names := metadata.ValueFromIncomingContext(ctx, ":authority"); len(names) > 0 {
 		c.authority = names[0]
 	}
-	relays := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
-	if c.isRelay = len(relays) > 0; c.isRelay {
-		c.refusal = errRelayUnidentified // unless it has a credential
+	agents := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
+	if c.isAgent = len(agents) > 0; c.isAgent {
+		c.refusal = errAgentUnidentified // unless it has a credential
 		if names := metadata.ValueFromIncomingContext(ctx, checkpoint.ClusterKey); len(names) > 0 {
 			c.requestedCluster = names[0]
 		}
@@ -88,7 +88,7 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		return "", errCredentialExpired
 	}
 	set := s.config.Store.Set()
-	if c.identity.IsRevoked(set, s.relayAuthority()) {
+	if c.identity.IsRevoked(set, s.agentAuthority()) {
 		return "", errRevoked
 	}
 	if c.requestedCluster != "" {

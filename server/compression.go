@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/encoding"
 )
 
-// Compressor is the name of the gRPC compressor that relays use. A client that compresses its requests gets
+// Compressor is the name of the gRPC compressor that agents use. A client that compresses its requests gets
 // compressed responses. istiod does not.
 const Compressor = "zstd"
 

@@ -15,7 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -54,16 +54,16 @@ type Config struct {
 	Resolver  *clusters.Resolver
 	Tracker   *clusters.Tracker
 
-	Checkpoints CheckpointSource // nil: relays are not served
-	// Degraded returns an error when the node has lost the others. Relays that have all that
+	Checkpoints CheckpointSource // nil: agents are not served
+	// Degraded returns an error when the node has lost the others. Agents that have all that
 	// this node has then go on with another one. Nil: it never does.
 	Degraded func() error
-	// RelayAuthority returns the authority that issues the client certificates of relays, or
+	// AgentAuthority returns the authority that issues the client certificates of agents, or
 	// nil if there is none now. The Store says which certificates are revoked.
-	RelayAuthority func() *access.Authority
-	// ForwardReport takes the reports of relays instead of the Tracker. A relay passes them on
+	AgentAuthority func() *access.Authority
+	// ForwardReport takes the reports of agents instead of the Tracker. An agent passes them on
 	// to its own hub.
-	ForwardReport func(context.Context, *relaypb.ReportRequest) (*relaypb.ReportResponse, error)
+	ForwardReport func(context.Context, *agentpb.ReportRequest) (*agentpb.ReportResponse, error)
 	// RegisterServices adds more gRPC services to the TLS listener. They get requests of
 	// clients that nobody has authenticated.
 	RegisterServices func(grpc.ServiceRegistrar)

@@ -9,7 +9,7 @@
 //	authentication.go  the identity in a client's certificate
 //	client.go          the cluster that a client belongs to
 //	admission.go       whether and when a new stream is served
-//	session.go         the state that streams of istiods and relays share
+//	session.go         the state that streams of istiods and agents share
 //	stream.go          the stream of an istiod
 //	subscription.go    a client asks for a type
 //	ack.go             a client acknowledges or refuses a response (ACK, NACK)
@@ -17,7 +17,7 @@
 //	order.go           the order in which types are sent
 //	removal.go         removed resources that a client may still use
 //	sentstate.go       the resources that a client was sent, in case it reconnects
-//	relaystream.go     the stream of a relay
+//	agentstream.go     the stream of an agent
 //	protocol.go        the two protocols on the wire
 //
 // DESIGN.md explains the behavior of a stock istiod and its consequences.

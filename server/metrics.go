@@ -45,7 +45,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	for _, reason := range []string{"connections", "streams", "streams per cluster", "credentials"} {
 		m.refused.WithLabelValues(reason)
 	}
-	for _, protocol := range []*protocol{stateOfTheWorld, delta, relayProtocol} {
+	for _, protocol := range []*protocol{stateOfTheWorld, delta, agentProtocol} {
 		m.streams.WithLabelValues(protocol.name)
 	}
 	for _, t := range resource.XDSTypes {

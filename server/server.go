@@ -18,14 +18,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/logging"
-	"github.com/meshwright/meshwright/internal/relaypb"
 )
 
 // Server is the xDS server of one node.
 type Server struct {
 	discovery.UnimplementedAggregatedDiscoveryServiceServer
-	relaypb.UnimplementedReportsServer
+	agentpb.UnimplementedReportsServer
 
 	config     Config
 	metrics    *metrics
@@ -95,8 +95,8 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	recheck := time.NewTicker(s.config.RecheckInterval)
 	defer recheck.Stop()
-	relays := newRelayWatch(s.config.Store)
-	var soon <-chan time.Time // nil unless relays have changed
+	agents := newAgentWatch(s.config.Store)
+	var soon <-chan time.Time // nil unless agents have changed
 	var err error
 	for running := true; running; {
 		select {
@@ -106,9 +106,9 @@ func (s *Server) Run(ctx context.Context) error {
 			running = false
 		case <-recheck.C:
 			s.recheckStreams()
-		case <-relays.changed:
-			if relays.next() && soon == nil {
-				soon = time.After(relayRecheckDelay)
+		case <-agents.changed:
+			if agents.next() && soon == nil {
+				soon = time.After(agentRecheckDelay)
 			}
 		case <-soon:
 			soon = nil
@@ -130,7 +130,7 @@ func (s *Server) grpcOptions() []grpc.ServerOption {
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}),
 		grpc.ConnectionTimeout(10 * time.Second),
 		grpc.MaxRecvMsgSize(s.config.MaxRequestBytes),
-		grpc.MaxConcurrentStreams(256), // a relay has a stream for each of its clusters
+		grpc.MaxConcurrentStreams(256), // an agent has a stream for each of its clusters
 		grpc.MaxHeaderListSize(16 << 10),
 		grpc.ReadBufferSize(4 << 10), // requests are small, connections many
 		// Dynamic windows cost a ping and its answer for each request.
@@ -201,15 +201,15 @@ func (s *Server) StreamAggregatedResources(stream discovery.AggregatedDiscoveryS
 	return s.serveStream(stream, stateOfTheWorld, s.serveClient)
 }
 
-// DeltaAggregatedResources serves one client by the delta protocol, or a relay.
+// DeltaAggregatedResources serves one client by the delta protocol, or an agent.
 func (s *Server) DeltaAggregatedResources(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesServer) error {
-	switch is, err := isRelay(stream.Context()); {
+	switch is, err := isAgent(stream.Context()); {
 	case err != nil:
 		return err
 	case is && s.config.Checkpoints == nil:
-		return status.Error(codes.Unimplemented, "this server has no configuration for relays")
+		return status.Error(codes.Unimplemented, "this server has no configuration for agents")
 	case is:
-		return s.serveStream(stream, relayProtocol, s.serveRelay)
+		return s.serveStream(stream, agentProtocol, s.serveAgent)
 	}
 	return s.serveStream(stream, delta, s.serveClient)
 }

@@ -27,7 +27,7 @@ type session struct {
 
 	endSignal chan struct{} // closed by Server.endStream
 	endReason error         // set before endSignal is closed
-	recheck   chan struct{} // wakes a relay's stream when an operator may have changed its terms
+	recheck   chan struct{} // wakes an agent's stream when an operator may have changed its terms
 }
 
 // serveFunc serves an admitted stream. It returns the reason when the server ends the
@@ -101,7 +101,7 @@ func (s *Server) openSession(ctx context.Context, p *protocol) (*session, error)
 	if s.stopped {
 		s.endStream(session, errStopping)
 	} else {
-		s.recheckStream(session) // a relay may have been revoked since the stream was admitted
+		s.recheckStream(session) // an agent may have been revoked since the stream was admitted
 	}
 	return session, nil
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // Mirror holds snapshots that another server has built, and provides them as a [Cache]
-// does. A relay fills it with the updates that it receives.
+// does. An agent fills it with the updates that it receives.
 type Mirror struct{ cache *Cache }
 
 // NewMirror returns an empty Mirror. It is not ready before the first Publish.

@@ -66,8 +66,8 @@ func (s *Summary) XDSVersion(id resource.TypeID) (version string, objects int) {
 	return of.hash.version(resource.Types[id]), of.objects
 }
 
-// XDSHash returns the hash of all objects that the cluster's istiod should have. A hub and a
-// relay compute the same one.
+// XDSHash returns the hash of all objects that the cluster's istiod should have. A hub and an
+// agent compute the same one.
 func (s *Summary) XDSHash() string {
 	return s.Version(func(t *resource.Type) bool { return t.IsXDS() && s.Delivery != intent.DeliverBundle })
 }

@@ -22,7 +22,7 @@ import (
 
 	readback "github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -53,12 +53,12 @@ func TestReadBack(t *testing.T) {
 	connectProxy(t, i, "web-2", false)
 
 	config := readback.DefaultConfig()
-	config.URLs, config.RelayVersion = []string{i.MonitoringURL()}, "1.4.0"
+	config.URLs, config.AgentVersion = []string{i.MonitoringURL()}, "1.4.0"
 	reader, err := readback.New(config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := &relaypb.ReportRequest{}
+	want := &agentpb.ReportRequest{}
 	text := []byte(testfile.Read(t, readbackData+"report.json"))
 	if err := protojson.Unmarshal(text, want); err != nil {
 		t.Fatal(err)

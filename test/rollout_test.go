@@ -19,7 +19,7 @@ import (
 )
 
 // rolloutFleet is three nodes with 22 clusters. shop-1 runs the catalog, and has a real istiod. The others
-// call it: shop-2 has a real istiod behind a relay, and 20 have simulated edges, in three rings.
+// call it: shop-2 has a real istiod behind an agent, and 20 have simulated edges, in three rings.
 type rolloutFleet struct {
 	*faults.Store
 	node    *meshwright.Node // that gets the requests
@@ -33,7 +33,7 @@ const (
 )
 
 func startRolloutFleet(t *testing.T) *rolloutFleet {
-	hub, relay := hubFlags(t)
+	hub, agent := hubFlags(t)
 	f := &rolloutFleet{Store: faults.Start(t, 3, func(_ testing.TB, n *meshwright.Node) { n.AddFlags(hub...) })}
 	f.node = f.Nodes[0]
 	for i := range 20 {
@@ -47,7 +47,7 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 	}
 	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
 	debugAddr := process.FreeAddr(t)
-	r := meshwright.NewRelay(t, append(relay, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)...)
+	r := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)...)
 	r.Launch(t)
 	r.WaitReady(t)
 	f.istiods = map[string]*istiod.Istiod{
@@ -122,7 +122,7 @@ func (f *rolloutFleet) gets(t *testing.T, cluster, name string) bool {
 	return slices.ContainsFunc(f.node.Bundle(t, "edge/"+cluster), func(o meshwright.Object) bool { return strings.Contains(o.ID(), name) })
 }
 
-// TestRolloutRefused has the second wave refuse. The rollback deletes so much that the relay holds it
+// TestRolloutRefused has the second wave refuse. The rollback deletes so much that the agent holds it
 // back at first.
 func TestRolloutRefused(t *testing.T) {
 	t.Parallel()

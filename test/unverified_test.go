@@ -12,15 +12,15 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-const noIstiod = "no istiod is connected to the relay"
+const noIstiod = "no istiod is connected to the agent"
 
-// startShopRelay starts a hub with the example, and a relay for its cluster shop-1.
-func startShopRelay(t *testing.T, flags ...string) (*meshwright.Node, *meshwright.Relay) {
+// startShopAgent starts a hub with the example, and an agent for its cluster shop-1.
+func startShopAgent(t *testing.T, flags ...string) (*meshwright.Node, *meshwright.Agent) {
 	t.Helper()
-	hub, relay := hubFlags(t)
+	hub, agent := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
-	r := meshwright.NewRelay(t, append(append(relay, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1")), flags...)...)
+	r := meshwright.NewAgent(t, append(append(agent, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1")), flags...)...)
 	r.Launch(t)
 	r.WaitReady(t)
 	return h, r
@@ -38,12 +38,12 @@ func waitForShopState(t *testing.T, h *meshwright.Node, state, text string) {
 	})
 }
 
-// TestRelayWithoutIstiod checks that nothing succeeds behind a relay whose istiod is missing, and
+// TestAgentWithoutIstiod checks that nothing succeeds behind an agent whose istiod is missing, and
 // that everything does once a real one runs.
-func TestRelayWithoutIstiod(t *testing.T) {
+func TestAgentWithoutIstiod(t *testing.T) {
 	t.Parallel()
 	debugAddr := process.FreeAddr(t)
-	h, r := startShopRelay(t, "--istiod", "http://"+debugAddr)
+	h, r := startShopAgent(t, "--istiod", "http://"+debugAddr)
 	path, body := counterResource(t, 1)
 	h.Put(t, path, body)
 	waitForShopState(t, h, "Unverified", noIstiod)
@@ -68,14 +68,14 @@ func TestRelayWithoutIstiod(t *testing.T) {
 	waitForShopState(t, h, "InSync", "")
 }
 
-// TestRelayWithoutReadBack checks that a relay without --istiod passes on the acknowledgments of
+// TestAgentWithoutReadBack checks that an agent without --istiod passes on the acknowledgments of
 // its istiod, and their absence.
-func TestRelayWithoutReadBack(t *testing.T) {
+func TestAgentWithoutReadBack(t *testing.T) {
 	t.Parallel()
 	const reservedPort = 8666
-	h, r := startShopRelay(t)
+	h, r := startShopAgent(t)
 	waitForShopState(t, h, "Unverified", noIstiod)
-	edge := &meshwright.Edge{Authority: "relay", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
+	edge := &meshwright.Edge{Authority: "agent", Addrs: []string{r.XDSAddr()}, ReservedPort: reservedPort}
 	edge.Connect(t)
 	waitForShopState(t, h, "InSync", "")
 	h.Put(t, catalog, fmt.Sprintf("{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}", reservedPort))
@@ -84,11 +84,11 @@ func TestRelayWithoutReadBack(t *testing.T) {
 	waitForShopState(t, h, "Unverified", noIstiod)
 }
 
-// TestRelayWithFailingReadBack has an istiod that acknowledges everything, and whose monitoring
+// TestAgentWithFailingReadBack has an istiod that acknowledges everything, and whose monitoring
 // port is closed.
-func TestRelayWithFailingReadBack(t *testing.T) {
+func TestAgentWithFailingReadBack(t *testing.T) {
 	t.Parallel()
-	h, r := startShopRelay(t, "--istiod", "http://127.0.0.1:1")
-	(&meshwright.Edge{Authority: "relay", Addrs: []string{r.XDSAddr()}}).Connect(t)
-	waitForShopState(t, h, "Unverified", "the relay can't read istiod's configuration: istiod at 127.0.0.1:1")
+	h, r := startShopAgent(t, "--istiod", "http://127.0.0.1:1")
+	(&meshwright.Edge{Authority: "agent", Addrs: []string{r.XDSAddr()}}).Connect(t)
+	waitForShopState(t, h, "Unverified", "the agent can't read istiod's configuration: istiod at 127.0.0.1:1")
 }

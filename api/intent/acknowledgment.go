@@ -9,7 +9,7 @@ import (
 // Acknowledgment is the last version of one type of configuration that a
 // cluster's istiod acknowledged (ACK), and the revision that the version was
 // generated from. That of type [BundleType] is the report of an installer, and
-// that of type [RelayType] the report of a relay.
+// that of type [AgentType] the report of an agent.
 type Acknowledgment struct {
 	Cluster  Path      `json:"cluster"`
 	Type     string    `json:"type"`
@@ -20,7 +20,7 @@ type Acknowledgment struct {
 	Failed   int            `json:"failed,omitempty"`   // the number of objects that an installer could not apply
 	Failures []FailedObject `json:"failures,omitempty"` // the first of them, at most MaxFailures
 
-	Relay *RelayReport `json:"relay,omitempty"`
+	Agent *AgentReport `json:"agent,omitempty"`
 }
 
 // BundleType is the type of the acknowledgment for a whole bundle.
@@ -34,8 +34,8 @@ type FailedObject struct {
 	Message   string `json:"message,omitempty"`
 }
 
-// RelayType is the type of the acknowledgment with the report of a relay.
-const RelayType = "relay"
+// AgentType is the type of the acknowledgment with the report of an agent.
+const AgentType = "agent"
 
 // MaxFailures limits the objects that the store keeps of one report.
 const MaxFailures = 20
@@ -49,10 +49,10 @@ func (a *Acknowledgment) Truncate() {
 	for i := range a.Failures {
 		a.Failures[i].truncate()
 	}
-	if a.Relay == nil {
+	if a.Agent == nil {
 		return
 	}
-	r := *a.Relay
+	r := *a.Agent
 	r.Unused = slices.Clone(r.Unused[:min(len(r.Unused), MaxFailures)])
 	for i := range r.Unused {
 		r.Unused[i].truncate()
@@ -62,7 +62,7 @@ func (a *Acknowledgment) Truncate() {
 		truncateTexts(&r.Istiods[i].Name, &r.Istiods[i].Version)
 	}
 	truncateTexts(&r.Version, &r.HeldBack, &r.AckError, &r.ReadError)
-	a.Relay = &r
+	a.Agent = &r
 }
 
 func (f *FailedObject) truncate() { truncateTexts(&f.Kind, &f.Namespace, &f.Name, &f.Message) }

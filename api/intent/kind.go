@@ -25,14 +25,14 @@ const (
 	KindGenerator       Kind = "Generator"
 	KindGeneratorResult Kind = "GeneratorResult" // written by Meshwright only
 
-	KindRelayAuthority Kind = "RelayAuthority" // there is at most one
-	KindRelay          Kind = "Relay"          // written by Meshwright only
+	KindAgentAuthority Kind = "AgentAuthority" // there is at most one
+	KindAgent          Kind = "Agent"          // written by Meshwright only
 
 	KindRollout Kind = "Rollout" // written by Meshwright only
 	KindKeySet  Kind = "KeySet"  // written by Meshwright only
 )
 
-// Kinds lists the kinds that users write, parents before children. The relay authority has
+// Kinds lists the kinds that users write, parents before children. The agent authority has
 // a path of its own.
 var Kinds = []Kind{
 	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindInbound, KindClient,
@@ -40,7 +40,7 @@ var Kinds = []Kind{
 }
 
 // AllKinds are all kinds, in the order of the records of a Set.
-var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindRelayAuthority, KindRelay, KindRollout, KindKeySet)
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentAuthority, KindAgent, KindRollout, KindKeySet)
 
 // kindDetails has how messages call an object of a kind, and an empty spec.
 var kindDetails = map[Kind]struct {
@@ -60,8 +60,8 @@ var kindDetails = map[Kind]struct {
 	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
 	KindGenerator:       {"generator", func() Spec { return &GeneratorSpec{} }},
 	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
-	KindRelayAuthority:  {"relay authority", func() Spec { return &RelayAuthoritySpec{} }},
-	KindRelay:           {"relay record", func() Spec { return &RelaySpec{} }},
+	KindAgentAuthority:  {"agent authority", func() Spec { return &AgentAuthoritySpec{} }},
+	KindAgent:           {"agent record", func() Spec { return &AgentSpec{} }},
 	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
 	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
 }

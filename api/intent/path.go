@@ -35,8 +35,8 @@ var pathTemplates = []pathTemplate{
 	{KindRoleBinding, "", segments("v2/role-bindings/{binding}")},
 	{KindGenerator, "", segments("v2/dtc-controllers/{generator}")},
 	{KindGeneratorResult, KindGenerator, segments("v2/dtc-controllers/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
-	{KindRelayAuthority, "", segments("v2/relay-authority")},
-	{KindRelay, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/relay")},
+	{KindAgentAuthority, "", segments("v2/agent-authority")},
+	{KindAgent, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/agent")},
 	{KindRollout, "", segments("v2/rollouts/{rollout}")},
 	{KindKeySet, "", segments("v2/key-sets/{keySet}")},
 }
@@ -96,7 +96,7 @@ func (p Path) Kind() Kind {
 	n := strings.Count(string(p), "/")
 	switch n {
 	case 2:
-		return KindRelayAuthority
+		return KindAgentAuthority
 	case 3:
 		if strings.HasPrefix(string(p), "/v2/dtc-controllers/") {
 			return KindGenerator
@@ -114,7 +114,7 @@ func (p Path) Kind() Kind {
 		}
 		return KindCluster
 	case 6:
-		return KindRelay
+		return KindAgent
 	case 7:
 		return KindGeneratorResult
 	case 8:
@@ -165,7 +165,7 @@ func (p Path) Parent() Path {
 		return ""
 	case kind == KindGeneratorResult:
 		return p.firstSegments(3)
-	case kind == KindRelay:
+	case kind == KindAgent:
 		return p.withoutLast(1)
 	}
 	return p.withoutLast(2)

@@ -59,10 +59,10 @@ func TestParsePath(t *testing.T) {
 			Path: Path(tg + "/outbound-intents/pay"), Kind: KindOutbound, ParentKind: KindTrafficGroup, Parent: Path(tg), Group: Path(group),
 			Collection: tg + "/outbound-intents", Name: "pay",
 		},
-		"/v2/relay-authority": {Path: RelayAuthorityPath, Kind: KindRelayAuthority, Collection: "/v2", Name: "relay-authority"},
-		"/v2/cluster-providers/acme/clusters/a/relay": {
-			Path: RelayPath(ClusterPath("acme", "a")), Kind: KindRelay, ParentKind: KindCluster, Parent: ClusterPath("acme", "a"),
-			Collection: "/v2/cluster-providers/acme/clusters/a", Name: "relay",
+		"/v2/agent-authority": {Path: AgentAuthorityPath, Kind: KindAgentAuthority, Collection: "/v2", Name: "agent-authority"},
+		"/v2/cluster-providers/acme/clusters/a/agent": {
+			Path: AgentPath(ClusterPath("acme", "a")), Kind: KindAgent, ParentKind: KindCluster, Parent: ClusterPath("acme", "a"),
+			Collection: "/v2/cluster-providers/acme/clusters/a", Name: "agent",
 		},
 		tg + "/istio-resources/vs": {
 			Path: Path(tg + "/istio-resources/vs"), Kind: KindIstioResource, ParentKind: KindTrafficGroup, Parent: Path(tg), Group: Path(group),

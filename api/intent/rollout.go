@@ -24,7 +24,7 @@ type RolloutSpec struct {
 	KnownFailures map[string]Failures `json:"knownFailures,omitempty"`
 }
 
-// Failures are the objects that the installer and the relay of a cluster complain of.
+// Failures are the objects that the installer and the agent of a cluster complain of.
 type Failures struct {
 	Count   int            `json:"count"`
 	Objects []FailedObject `json:"objects"` // the first of them

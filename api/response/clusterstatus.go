@@ -15,7 +15,7 @@ type ClusterStatus struct {
 	Delivery intent.Delivery `json:"delivery"`
 	XDSStatus
 	Installer     *InstallerStatus `json:"installer,omitempty"` // nil: none has reported
-	Relay         *RelayStatus     `json:"relay,omitempty"`     // nil: none has reported
+	Agent         *AgentStatus     `json:"agent,omitempty"`     // nil: none has reported
 	Lag           Lag              `json:"lag"`
 	Problems      []IntentProblem  `json:"problems"`
 	Warnings      []IntentProblem  `json:"warnings"` // about the intents that affect it
@@ -38,9 +38,9 @@ type InstallerStatus struct {
 	Objects  []intent.FailedObject `json:"objects"` // the first ones that failed
 }
 
-// RelayStatus is the last report of a cluster's relay.
-type RelayStatus struct {
-	intent.RelayReport
+// AgentStatus is the last report of a cluster's agent.
+type AgentStatus struct {
+	intent.AgentReport
 	Revision intent.Revision `json:"revision"` // of the configuration that it is about
 	At       time.Time       `json:"at"`
 }

@@ -6,7 +6,7 @@ type State string
 
 // These are the states.
 const (
-	StateRejected     State = "Rejected"     // istiod, the relay or the installer rejects or ignores a part of it
+	StateRejected     State = "Rejected"     // istiod, the agent or the installer rejects or ignores a part of it
 	StateUnverified   State = "Unverified"   // nothing shows that it has reached istiod or the API server
 	StateIncomplete   State = "Incomplete"   // a part of it could not be generated
 	StatePending      State = "Pending"      // the cluster has not confirmed it yet

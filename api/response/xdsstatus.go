@@ -10,7 +10,7 @@ import (
 type XDSStatus struct {
 	Connectivity Connectivity       `json:"connectivity"`
 	Since        time.Time          `json:"since,omitzero"`     // zero when never seen
-	ViaRelay     bool               `json:"viaRelay,omitempty"` // a relay is connected, so the acknowledgments are not those of an istiod
+	ViaAgent     bool               `json:"viaAgent,omitempty"` // an agent is connected, so the acknowledgments are not those of an istiod
 	Connections  []ConnectionStatus `json:"connections"`        // oldest first
 	Types        []TypeStatus       `json:"types"`              // sorted by name
 }
@@ -37,7 +37,7 @@ type ConnectionStatus struct {
 // the client chose the rest.
 type Peer struct {
 	Address   string `json:"address"`
-	Protocol  string `json:"protocol"` // sotw, delta or relay
+	Protocol  string `json:"protocol"` // sotw, delta or agent
 	SNI       string `json:"sni,omitempty"`
 	Authority string `json:"authority,omitempty"`
 	Node      string `json:"node,omitempty"`          // xDS node id

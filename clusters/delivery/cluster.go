@@ -43,7 +43,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	if i := out.Installer; i != nil {
 		i.Objects = slices.DeleteFunc(append([]intent.FailedObject{}, i.Objects...), isHidden)
 	}
-	if r := out.Relay; r != nil {
+	if r := out.Agent; r != nil {
 		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
@@ -62,8 +62,8 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 	if e.installer != nil {
 		out.Installer = &e.installer.InstallerStatus
 	}
-	if e.relay != nil {
-		out.Relay = &e.relay.RelayStatus
+	if e.agent != nil {
+		out.Agent = &e.agent.AgentStatus
 	}
 	return out
 }
@@ -95,11 +95,11 @@ func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []resp
 // releaseWarnings warns if the cluster's record names a newer release than one of its istiods runs.
 // That istiod may get fields that it does not know.
 func (e *evidence) releaseWarnings() []plan.Problem {
-	if e.relay == nil {
+	if e.agent == nil {
 		return nil
 	}
 	stated := e.set.Get(e.summary.Cluster).Spec.(*intent.ClusterSpec).Istio
-	for _, i := range e.relay.Istiods {
+	for _, i := range e.agent.Istiods {
 		minor, isStated := stated.MinorRelease()
 		if running, isKnown := (&intent.IstioInstall{Version: i.Version}).MinorRelease(); isStated && isKnown && running < minor {
 			return []plan.Problem{{Intent: e.summary.Cluster, Message: fmt.Sprintf(
@@ -118,10 +118,10 @@ func (e *evidence) dataPlaneWarnings() (out []plan.Problem) {
 		warn("it has ambient pods, and no installer has reported: ztunnel enforces nothing until the bundle is in the API server")
 	}
 	switch {
-	case e.relay == nil:
-	case e.relay.DataPlane == intent.Sidecar && isAmbient:
+	case e.agent == nil:
+	case e.agent.DataPlane == intent.Sidecar && isAmbient:
 		warn("the intents say that it has ambient pods, and no ztunnel is connected to its istiods: install ambient mode, or correct dataPlane")
-	case e.relay.DataPlane.HasZtunnel() && !isAmbient:
+	case e.agent.DataPlane.HasZtunnel() && !isAmbient:
 		warn("ztunnel runs there, and the intents say that all their apps have sidecars: set dataPlane for those that don't, or nothing protects them")
 	}
 	return out

@@ -2,7 +2,7 @@
 // stream, the metrics and the rollout controller all ask one [Observer], so they agree.
 //
 // The evidence has three sources: xDS acknowledgments (xds.go), the report of the cluster's
-// installer (installer.go), and the report of its relay (relay.go). The rules that turn it into a
+// installer (installer.go), and the report of its agent (agent.go). The rules that turn it into a
 // [response.State] are in insync.go for a whole cluster, in intent.go for the objects of one
 // intent, and in rollout.go for the change of a rollout.
 package delivery

@@ -25,8 +25,8 @@ func (o *Observer) VisitFleet(ctx context.Context, set *state.Set, visit func(cl
 			status = v.evidence(summary).status(problems)
 		} else {
 			status = response.ClusterStatus{Cluster: cluster.Path.ClusterName(), State: response.StateUnknown, Message: notBuiltMessage, XDSStatus: v.xdsStatus(cluster.Path)}
-			if relay := newRelayReport(set, cluster.Path); relay != nil {
-				status.Relay = &relay.RelayStatus
+			if agent := newAgentReport(set, cluster.Path); agent != nil {
+				status.Agent = &agent.AgentStatus
 			}
 		}
 		visit(cluster, &status, problems)

@@ -70,10 +70,10 @@ func (e *evidence) explainRejection() string {
 		}
 	}
 	switch {
-	case e.relay != nil && e.relay.HeldBack != "":
-		return "the relay keeps an older configuration: " + e.relay.HeldBack
-	case e.relay != nil && e.relay.UnusedCount() > 0:
-		return fmt.Sprintf("istiod does not use %d of %d objects", e.relay.UnusedCount(), e.relay.Objects)
+	case e.agent != nil && e.agent.HeldBack != "":
+		return "the agent keeps an older configuration: " + e.agent.HeldBack
+	case e.agent != nil && e.agent.UnusedCount() > 0:
+		return fmt.Sprintf("istiod does not use %d of %d objects", e.agent.UnusedCount(), e.agent.Objects)
 	case e.installer != nil && e.installer.State == response.StateRejected:
 		return fmt.Sprintf("the installer could not apply %d objects", e.installer.Failed)
 	}
@@ -111,7 +111,7 @@ func (e *evidence) typeState(t response.TypeStatus) response.State {
 	switch {
 	case state != response.StateInSync:
 	case t.Acknowledged != nil:
-		isReported := e.isRelayReportCurrent() || e.relay != nil && e.relay.Revision >= t.Acknowledged.Revision
+		isReported := e.isAgentReportCurrent() || e.agent != nil && e.agent.Revision >= t.Acknowledged.Revision
 		state, _ = e.istiodState(isReported, t.Acknowledged.At)
 	default:
 		state, _ = e.istiodStateOfCluster()

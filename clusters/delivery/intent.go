@@ -27,7 +27,7 @@ func isWorse(a, b response.State) bool {
 }
 
 // Intent returns the delivery of an intent to each cluster or group of equal clusters that it affects,
-// the members of the groups, and the nodes that did not answer. A relay's report counts if it is about the revision since, or a later one. Only the
+// the members of the groups, and the nodes that did not answer. An agent's report counts if it is about the revision since, or a later one. Only the
 // problems of intents that canRead allows count.
 func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
 	affected := plan.ClustersOf(set, p)
@@ -164,7 +164,7 @@ func (c *intentContents) delivery(cluster intent.Path, since intent.Revision) (r
 	default:
 		// Unless a report names objects, none of a type is in a worse state than the newest.
 		e, objects := c.evidence(summary), content.newest
-		if e.installer != nil && len(e.installer.Objects) > 0 || e.relay != nil && len(e.relay.Unused) > 0 {
+		if e.installer != nil && len(e.installer.Objects) > 0 || e.agent != nil && len(e.agent.Unused) > 0 {
 			objects = content.objects
 		}
 		out.State, out.Message = e.worstState(objects, since)
@@ -176,7 +176,7 @@ func (c *intentContents) delivery(cluster intent.Path, since intent.Revision) (r
 func (e *evidence) worstState(objects []*resource.Resource, since intent.Revision) (worst response.State, why string) {
 	worst = response.StateInSync
 	hasOnlyNamespaces := !slices.ContainsFunc(objects, func(o *resource.Resource) bool { return o.Type.ID != resource.Namespace })
-	isReportCurrent := e.isRelayReportCurrent()
+	isReportCurrent := e.isAgentReportCurrent()
 	var unreported []string // kinds of which no installer has reported anything
 	for _, o := range objects {
 		if o.Type.ID == resource.Namespace && !hasOnlyNamespaces {

@@ -55,8 +55,8 @@ var (
 	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that were connected once and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
 	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
-	fleetUnused       = newFleetDesc("unused_objects", "Objects that the istiods of a cluster do not use as they were sent, of all clusters whose relay has reported.")
-	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose relay keeps an older configuration, because the current one looks like a mistake.")
+	fleetUnused       = newFleetDesc("unused_objects", "Objects that the istiods of a cluster do not use as they were sent, of all clusters whose agent has reported.")
+	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose agent keeps an older configuration, because the current one looks like a mistake.")
 	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time for which a connected cluster has been behind without any progress, as the leader's scrapes have seen it.")
 )
 
@@ -102,9 +102,9 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 		if status.Installer != nil {
 			installers[status.Installer.State]++
 		}
-		if status.Relay != nil {
-			unused += status.Relay.UnusedCount()
-			if status.Relay.HeldBack != "" {
+		if status.Agent != nil {
+			unused += status.Agent.UnusedCount()
+			if status.Agent.HeldBack != "" {
 				heldBack++
 			}
 		}

@@ -122,7 +122,7 @@ type evidence struct {
 	summary   *snapshot.Summary
 	xds       response.XDSStatus // with the wanted version of each type
 	installer *installerReport   // nil: none has reported
-	relay     *relayReport       // nil: none has reported
+	agent     *agentReport       // nil: none has reported
 }
 
 func (v *view) evidence(summary *snapshot.Summary) *evidence {
@@ -130,6 +130,6 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	xds.Types = withWantedVersions(xds.Types, v.wantedVersions(summary))
 	return &evidence{
 		set: v.set, now: v.now, summary: summary, xds: xds,
-		installer: newInstallerReport(v.set, summary), relay: newRelayReport(v.set, summary.Cluster),
+		installer: newInstallerReport(v.set, summary), agent: newAgentReport(v.set, summary.Cluster),
 	}
 }

@@ -35,7 +35,7 @@ func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.
 		out[cluster.ClusterName()] = RolloutState(set, spec, cluster, RolloutEvidence{
 			XDSStatus: e.xds, NeedsInstaller: summary.HasAmbientPods(),
 			IsBundleCurrent: e.installer != nil && e.installer.State != response.StatePending,
-			IsReportCurrent: e.isRelayReportCurrent(),
+			IsReportCurrent: e.isAgentReportCurrent(),
 			CanName: func(f intent.FailedObject) bool {
 				if snapshots[summary.View()] == nil {
 					snapshots[summary.View()] = o.Snapshot(set, cluster)
@@ -53,7 +53,7 @@ type RolloutEvidence struct {
 
 	NeedsInstaller  bool // its policies don't hold without the bundle
 	IsBundleCurrent bool // the last report of its installer is about the current bundle
-	IsReportCurrent bool // the last report of its relay is about the current configuration
+	IsReportCurrent bool // the last report of its agent is about the current configuration
 
 	// CanName reports whether the state may name an object. It may belong to another project.
 	CanName func(intent.FailedObject) bool
@@ -93,10 +93,10 @@ func RolloutState(set *state.Set, r *intent.RolloutSpec, cluster intent.Path, d 
 	if !isHeardOf && step.RollbackRevision == 0 {
 		return response.RolloutCluster{State: response.StateDisconnected, Message: "its istiod or its installer has not reported"}
 	}
-	// A rollback does not wait for the istiod behind a relay. The lack of that istiod may be the
-	// reason for the rollback, and the relay no longer serves the change to any istiod.
-	if step.RollbackRevision == 0 && (hasXDS && hasRelay(set, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
-		c.checkRelay(reports[intent.RelayType], acknowledged)
+	// A rollback does not wait for the istiod behind an agent. The lack of that istiod may be the
+	// reason for the rollback, and the agent no longer serves the change to any istiod.
+	if step.RollbackRevision == 0 && (hasXDS && hasAgent(set, cluster, &d.XDSStatus) || c.require == waves.ProxiesInSync) {
+		c.checkAgent(reports[intent.AgentType], acknowledged)
 	}
 	switch {
 	case c.rejection != "":
@@ -120,7 +120,7 @@ type confirmation struct {
 	known   intent.Failures // are not the fault of the rollout
 
 	missing, rejection string // the first ones that were found
-	isUnverified       bool   // missing is an error that the relay has reported
+	isUnverified       bool   // missing is an error that the agent has reported
 }
 
 func (c *confirmation) miss(reason string) { c.missing = cmp.Or(c.missing, reason) }
@@ -149,24 +149,24 @@ func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
 	c.checkFailures("the installer could not apply", report.Failed, report.Failures)
 }
 
-// checkRelay checks the relay's report on istiod. A relay reports the revision of its last
+// checkAgent checks the agent's report on istiod. An agent reports the revision of its last
 // update, which is older than the step if the change has nothing for xDS.
-func (c *confirmation) checkRelay(report intent.Acknowledgment, acknowledged intent.Revision) {
+func (c *confirmation) checkAgent(report intent.Acknowledgment, acknowledged intent.Revision) {
 	if c.missing != "" {
 		return
 	}
-	if report.Relay == nil || !c.IsReportCurrent && report.Revision < min(c.since, acknowledged) {
-		c.miss("no relay has reported that istiod has the change")
+	if report.Agent == nil || !c.IsReportCurrent && report.Revision < min(c.since, acknowledged) {
+		c.miss("no agent has reported that istiod has the change")
 		return
 	}
-	c.miss(report.Relay.AckError)
+	c.miss(report.Agent.AckError)
 	if c.missing == "" && c.require != waves.Acknowledged { // an istiod that is still starting lacks objects, and rejects none
-		c.miss(report.Relay.ReadError)
-		c.checkFailures("istiod does not use", report.Relay.UnusedCount(), report.Relay.Failures())
+		c.miss(report.Agent.ReadError)
+		c.checkFailures("istiod does not use", report.Agent.UnusedCount(), report.Agent.Failures())
 	}
 	c.isUnverified = c.missing != ""
-	if c.require == waves.ProxiesInSync && !report.Relay.HasProxiesInSync() {
-		c.miss("its relay has not seen all proxies in sync")
+	if c.require == waves.ProxiesInSync && !report.Agent.HasProxiesInSync() {
+		c.miss("its agent has not seen all proxies in sync")
 	}
 }
 

@@ -58,7 +58,7 @@ func isLagging(t response.TypeStatus) bool {
 }
 
 // xdsState returns the state of a type's current version, and the message of its rejection. It
-// takes an acknowledgment at face value, even that of a relay.
+// takes an acknowledgment at face value, even that of an agent.
 func xdsState(t response.TypeStatus) (response.State, string) {
 	switch {
 	case !isLagging(t):

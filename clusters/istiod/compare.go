@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -102,7 +102,7 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 					return false, err
 				}
 			}
-			unused[sent] = finding{relaypb.UnusedResource_DROPPED, i.explainMissing(sent, kinds, len(found) == 0)}
+			unused[sent] = finding{agentpb.UnusedResource_DROPPED, i.explainMissing(sent, kinds, len(found) == 0)}
 		}
 	}
 	for sent := range unused {
@@ -128,13 +128,13 @@ func (i *istiod) compareObject(sent *resource.Resource, o *Object, fields map[*r
 		if field == "" {
 			return finding{}
 		}
-		return finding{relaypb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s does not know %s, and uses the object without it", i.release, field)}
+		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s does not know %s, and uses the object without it", i.release, field)}
 	case isContentHash(o.Metadata.ResourceVersion):
-		return finding{relaypb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s keeps an older version of it: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
+		return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("istiod %s keeps an older version of it: %s", i.release, explainRefusal(sent, "Error updating an existing resource"))}
 	case hasSpec(sent, o.Spec): // an installer may have applied the same object to the cluster
 		return finding{}
 	}
-	return finding{relaypb.UnusedResource_SHADOWED, "istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"}
+	return finding{agentpb.UnusedResource_SHADOWED, "istiod uses an object of this name from another source, such as the cluster's own API server: delete or rename that one"}
 }
 
 // explainMissing says why istiod does not have a resource. hasNone says that it has no
@@ -145,7 +145,7 @@ func (i *istiod) explainMissing(o *resource.Resource, kinds map[string]bool, has
 	case !kinds[o.Type.Group+"/"+o.Type.Kind]:
 		return fmt.Sprintf("istiod %s does not know the kind %s", i.release, o.Type.Kind)
 	case hasNone:
-		return fmt.Sprintf("the istiod at %s has none of the objects: the relay must be one of its meshConfig.configSources", i.address)
+		return fmt.Sprintf("the istiod at %s has none of the objects: the agent must be one of its meshConfig.configSources", i.address)
 	case revision != "":
 		return fmt.Sprintf("it is labeled %s: %s, and no istiod of that revision has it", resource.RevisionLabel, revision)
 	}

@@ -86,7 +86,7 @@ func (p *pages) read(ctx context.Context, path string, decode func(io.Reader) er
 	switch resp.StatusCode {
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("it refuses to show %s (%s): the relay needs the token of a service account in istiod's namespace, or in one of DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES", path, resp.Status)
+		return fmt.Errorf("it refuses to show %s (%s): the agent needs the token of a service account in istiod's namespace, or in one of DEBUG_ENDPOINT_AUTH_ALLOWED_NAMESPACES", path, resp.Status)
 	case http.StatusNotFound:
 		return fmt.Errorf("%w %s: its variable ENABLE_DEBUG_ON_HTTP must not be false", errNoPage, path)
 	default:

@@ -1,5 +1,5 @@
 // Package istiod finds out which of the objects that istiods were sent are in use. An
-// istiod acknowledges every response, even if it drops objects. So a relay reads istiod's debug
+// istiod acknowledges every response, even if it drops objects. So an agent reads istiod's debug
 // pages, and compares them with the snapshot that it serves.
 package istiod
 
@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -28,8 +28,8 @@ type Config struct {
 	// only to service accounts of its own namespace, or to callers on its own host, who need
 	// no token. The file is read again for each comparison, because Kubernetes replaces it.
 	TokenFile string
-	// RelayVersion is the version of this program.
-	RelayVersion string
+	// AgentVersion is the version of this program.
+	AgentVersion string
 
 	// Timeout is for each page of an istiod.
 	Timeout time.Duration
@@ -83,7 +83,7 @@ type istiod struct {
 
 // finding says why an istiod does not use a resource as it was sent.
 type finding struct {
-	state  relaypb.UnusedResource_State
+	state  agentpb.UnusedResource_State
 	reason string
 }
 
@@ -103,7 +103,7 @@ const maxUnused = 20
 // seconds. After a change it gives istiods some time, so it can take seconds itself. The
 // report is never nil. It is about the istiods that have answered, and the error about the
 // others.
-func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*relaypb.ReportRequest, error) {
+func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*agentpb.ReportRequest, error) {
 	addresses, err := r.findAddresses(ctx)
 	errs := []error{err}
 	token, err := r.readToken()
@@ -127,10 +127,10 @@ func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*relaypb
 }
 
 // report sums up the findings for all istiods.
-func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *relaypb.ReportRequest {
-	out := &relaypb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), RelayVersion: r.config.RelayVersion}
+func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *agentpb.ReportRequest {
+	out := &agentpb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), AgentVersion: r.config.AgentVersion}
 	for _, i := range asked {
-		out.Istiods = append(out.Istiods, &relaypb.Istiod{
+		out.Istiods = append(out.Istiods, &agentpb.Istiod{
 			Name: i.address, Version: i.release,
 			Proxies: i.proxies.all, SyncedProxies: i.proxies.synced, Sidecars: i.proxies.sidecars, Ztunnels: i.proxies.ztunnels,
 		})
@@ -147,7 +147,7 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *relaypb.Repor
 				continue
 			}
 			if len(out.Unused) < maxUnused {
-				out.Unused = append(out.Unused, &relaypb.UnusedResource{Kind: t.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
+				out.Unused = append(out.Unused, &agentpb.UnusedResource{Kind: t.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
 			}
 		}
 	}

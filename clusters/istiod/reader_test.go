@@ -16,7 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/clusters/istiod/istiodtest"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -79,10 +79,10 @@ func serve(t *testing.T, versions ...pages) (url string) {
 }
 
 // compare asks istiods, and returns the report without their addresses.
-func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config), urls ...string) (*relaypb.ReportRequest, error) {
+func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config), urls ...string) (*agentpb.ReportRequest, error) {
 	t.Helper()
 	c := istiod.DefaultConfig()
-	c.URLs, c.RelayVersion, c.SettleTime = urls, "1.4.0", time.Millisecond
+	c.URLs, c.AgentVersion, c.SettleTime = urls, "1.4.0", time.Millisecond
 	if change != nil {
 		change(&c)
 	}
@@ -97,10 +97,10 @@ func compare(t *testing.T, snap *snapshot.Snapshot, change func(*istiod.Config),
 	return report, err
 }
 
-func readReport(t *testing.T) *relaypb.ReportRequest {
+func readReport(t *testing.T) *agentpb.ReportRequest {
 	t.Helper()
 	text := []byte(testfile.Read(t, "testdata/report.json"))
-	report := &relaypb.ReportRequest{}
+	report := &agentpb.ReportRequest{}
 	if err := protojson.Unmarshal(text, report); err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func TestReasons(t *testing.T) {
 		"the same object":     {[][]pages{{recorded.with(configz, version, "4711")}}, ""},
 		"an unknown field":    {[][]pages{{recorded.with(configz, `"maxEjectionPercent": 10`, `"x": 1`)}}, "DROPPED istiod 1.29.6 does not know the field trafficPolicy.outlierDetection.maxEjectionPercent, and uses the object without it"},
 		"an unknown value":    {[][]pages{{recorded.with(configz, `"UPGRADE"`, `2`)}}, "DROPPED istiod 1.29.6 does not know the field trafficPolicy.connectionPool.http.h2UpgradePolicy=UPGRADE, and uses the object without it"},
-		"none of the objects": {[][]pages{{recorded.with(configz, recorded[configz], "[]")}}, "DROPPED the istiod at ISTIOD has none of the objects: the relay must be one of its meshConfig.configSources"},
+		"none of the objects": {[][]pages{{recorded.with(configz, recorded[configz], "[]")}}, "DROPPED the istiod at ISTIOD has none of the objects: the agent must be one of its meshConfig.configSources"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var urls []string
@@ -194,7 +194,7 @@ func TestUnreadableIstiods(t *testing.T) {
 		want   string // in the error
 	}{
 		"a token":            {serve(t, locked), withToken, ""},
-		"no token":           {serve(t, locked), nil, "the relay needs the token of a service account in istiod's namespace"},
+		"no token":           {serve(t, locked), nil, "the agent needs the token of a service account in istiod's namespace"},
 		"no token file":      {serve(t, recorded), func(c *istiod.Config) { c.TokenFile = token + "x" }, "read the token for istiod"},
 		"no debug pages":     {serve(t, pages{"/version": "1.29.6-0-Clean"}), nil, "ENABLE_DEBUG_ON_HTTP must not be false"},
 		"half a page":        {serve(t, recorded.with("/debug/configz", "\n]", "")), nil, "read /debug/configz: "},
@@ -216,7 +216,7 @@ func TestUnreadableIstiods(t *testing.T) {
 		})
 	}
 	report, err := compare(t, snap, nil, "http://127.0.0.1:1")
-	want := &relaypb.ReportRequest{Cluster: "edge/shop-1", Revision: 7, RelayVersion: "1.4.0", Resources: 10}
+	want := &agentpb.ReportRequest{Cluster: "edge/shop-1", Revision: 7, AgentVersion: "1.4.0", Resources: 10}
 	if diff := cmp.Diff(want, report, protocmp.Transform()); diff != "" || err == nil {
 		t.Errorf("without any istiod: error %v, report (-want +got):\n%s", err, diff)
 	}

@@ -12,37 +12,37 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// TestRolloutState checks which reports of relays and installers confirm a change.
+// TestRolloutState checks which reports of agents and installers confirm a change.
 func TestRolloutState(t *testing.T) {
 	const before, after = 1, 100 // revisions
 	cluster, known, fresh := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}, intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "new", Message: "no"}
 	refusedBefore := response.TypeStatus{Wanted: "bad", Sent: &response.VersionAt{Version: "bad", Revision: before}, Rejected: &response.Rejection{Version: "bad"}}
-	relay := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
-		report := &intent.RelayReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
-		return intent.Acknowledgment{Type: intent.RelayType, Revision: revision, Relay: report}
+	agent := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
+		report := &intent.AgentReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
+		return intent.Acknowledgment{Type: intent.AgentType, Revision: revision, Agent: report}
 	}
-	failing := func(report intent.RelayReport) intent.Acknowledgment {
-		return intent.Acknowledgment{Type: intent.RelayType, Revision: after, Relay: &report}
+	failing := func(report intent.AgentReport) intent.Acknowledgment {
+		return intent.Acknowledgment{Type: intent.AgentType, Revision: after, Agent: &report}
 	}
 	for _, tc := range []struct {
 		require waves.Requirement
 		report  intent.Acknowledgment
 		want    string
 	}{
-		{waves.Acknowledged, relay(after, 0, fresh), "InSync "},
-		{waves.Accepted, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
-		{waves.Acknowledged, relay(before, 2, known), "Pending no relay has reported that istiod has the change"},
-		{waves.Acknowledged, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Acknowledged, failing(intent.RelayReport{ReadError: "no token"}), "InSync "},
-		{waves.Accepted, failing(intent.RelayReport{AckError: "no istiod"}), "Unverified no istiod"},
-		{waves.Accepted, failing(intent.RelayReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
-		{waves.Accepted, failing(intent.RelayReport{ReadError: "no token"}), "Unverified no token"},
-		{waves.Accepted, failing(intent.RelayReport{}), "InSync "}, // a relay that is not told to read back
-		{waves.ProxiesInSync, failing(intent.RelayReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
-		{waves.Accepted, relay(after, 0, known), "InSync "},
-		{waves.Accepted, relay(after, 2, fresh), "Rejected istiod does not use Gateway shop/new: no"},
-		{waves.ProxiesInSync, relay(after, 1, known), "Pending its relay has not seen all proxies in sync"},
-		{waves.ProxiesInSync, relay(after, 2, known), "InSync "},
+		{waves.Acknowledged, agent(after, 0, fresh), "InSync "},
+		{waves.Accepted, agent(before, 2, known), "Pending no agent has reported that istiod has the change"},
+		{waves.Acknowledged, agent(before, 2, known), "Pending no agent has reported that istiod has the change"},
+		{waves.Acknowledged, failing(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
+		{waves.Acknowledged, failing(intent.AgentReport{ReadError: "no token"}), "InSync "},
+		{waves.Accepted, failing(intent.AgentReport{AckError: "no istiod"}), "Unverified no istiod"},
+		{waves.Accepted, failing(intent.AgentReport{AckError: "it is starting", Istiods: []intent.Istiod{{}}, Objects: 9}), "Unverified it is starting"},
+		{waves.Accepted, failing(intent.AgentReport{ReadError: "no token"}), "Unverified no token"},
+		{waves.Accepted, failing(intent.AgentReport{}), "InSync "}, // an agent that is not told to read back
+		{waves.ProxiesInSync, failing(intent.AgentReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
+		{waves.Accepted, agent(after, 0, known), "InSync "},
+		{waves.Accepted, agent(after, 2, fresh), "Rejected istiod does not use Gateway shop/new: no"},
+		{waves.ProxiesInSync, agent(after, 1, known), "Pending its agent has not seen all proxies in sync"},
+		{waves.ProxiesInSync, agent(after, 2, known), "InSync "},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Rejected the installer could not apply 21 objects, more than before"},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: before}, "Pending its installer has not applied the bundle"},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Rejected the installer could not apply Gateway shop/new: no"},
@@ -54,12 +54,12 @@ func TestRolloutState(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		report(relay(before, 2, known), 0)
+		report(agent(before, 2, known), 0)
 		strategy.Require = tc.require
 		rollout := start(t, store, strategy, split(t, "v1"))
 		report(tc.report, time.Minute)
 		got := delivery.RolloutState(store.Set(), specOf(store.Set(), rollout), cluster, delivery.RolloutEvidence{
-			XDSStatus: response.XDSStatus{Connectivity: response.Connected, ViaRelay: true, Types: []response.TypeStatus{{Wanted: "newer", Acknowledged: &response.VersionAt{Revision: after}}, refusedBefore}},
+			XDSStatus: response.XDSStatus{Connectivity: response.Connected, ViaAgent: true, Types: []response.TypeStatus{{Wanted: "newer", Acknowledged: &response.VersionAt{Revision: after}}, refusedBefore}},
 			CanName:   func(intent.FailedObject) bool { return true },
 		})
 		if string(got.State)+" "+got.Message != tc.want {

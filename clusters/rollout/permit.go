@@ -11,11 +11,11 @@ import (
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
-// permitInterval is the time between two looks for relays that hold back a rollback.
+// permitInterval is the time between two looks for agents that hold back a rollback.
 const permitInterval = 5 * time.Second
 
-// permitDeletions lets relays carry out rollbacks. A relay holds back an update that deletes most of
-// its objects, and the rollback of a large addition is such an update. The relay may return days
+// permitDeletions lets agents carry out rollbacks. An agent holds back an update that deletes most of
+// its objects, and the rollback of a large addition is such an update. The agent may return days
 // after the rollout has ended.
 func (c *Controller) permitDeletions(ctx context.Context, set *state.Set) {
 	if set.Len(intent.KindRollout) == 0 || time.Since(c.permittedAt) < permitInterval {
@@ -27,16 +27,16 @@ func (c *Controller) permitDeletions(ctx context.Context, set *state.Set) {
 	for o := range set.List(intent.KindCluster, "") {
 		cluster := o.Path
 		if len(ops) < intent.MaxOps && holdsBackRollback(set, cluster, snapshots) {
-			relay := set.Relay(cluster)
-			relay.DeletionsPermittedUntil = intent.ThisRevision
-			ops = append(ops, set.PutRelay(cluster, relay))
+			agent := set.Agent(cluster)
+			agent.DeletionsPermittedUntil = intent.ThisRevision
+			ops = append(ops, set.PutAgent(cluster, agent))
 		}
 	}
 	if len(ops) == 0 {
 		return
 	}
 	if _, err := c.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: time.Now(), By: Author, Ops: ops}); err != nil {
-		c.config.Logger.Warn("relays could not be permitted to roll back, the leader will try again", "error", err.Error())
+		c.config.Logger.Warn("agents could not be permitted to roll back, the leader will try again", "error", err.Error())
 	}
 }
 
@@ -55,14 +55,14 @@ func (s *snapshotsAsOf) build(revision intent.Revision, cluster intent.Path) *sn
 	return s.builders[revision](cluster)
 }
 
-// holdsBackRollback reports whether a cluster's relay keeps the change of a rollout that was rolled
+// holdsBackRollback reports whether a cluster's agent keeps the change of a rollout that was rolled
 // back, and would lose next to none of the objects that it had before that rollout.
 func holdsBackRollback(set *state.Set, cluster intent.Path, snapshots *snapshotsAsOf) bool {
-	report := set.RelayReport(cluster)
-	if report.Relay == nil || !strings.Contains(report.Relay.HeldBack, "permit-deletes") {
+	report := set.AgentReport(cluster)
+	if report.Agent == nil || !strings.Contains(report.Agent.HeldBack, "permit-deletes") {
 		return false
 	}
-	if record := set.Get(intent.RelayPath(cluster)); record != nil && set.Relay(cluster).DeletionsPermittedUntil == record.Revision() && report.At.Before(record.Metadata.UpdatedAt) {
+	if record := set.Get(intent.AgentPath(cluster)); record != nil && set.Agent(cluster).DeletionsPermittedUntil == record.Revision() && report.At.Before(record.Metadata.UpdatedAt) {
 		return false // it has not answered the last permit
 	}
 	since, _ := set.ExactSince(cluster)

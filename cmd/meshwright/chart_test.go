@@ -28,7 +28,7 @@ import (
 // These are the folders of Helm charts.
 const (
 	chart          = "../../deploy/helm/meshwright"
-	relayChart     = "../../deploy/helm/meshwright-relay"
+	agentChart     = "../../deploy/helm/meshwright-agent"
 	installerChart = "../../deploy/helm/meshwright-installer"
 )
 
@@ -45,7 +45,7 @@ func runHelm(t *testing.T, values string, args ...string) (string, error) {
 // release holds the objects of a rendered chart that the server depends on.
 type release struct {
 	statefulSet apps.StatefulSet
-	deployment  apps.Deployment // of a relay
+	deployment  apps.Deployment // of an agent
 	configMap   core.ConfigMap
 }
 
@@ -148,23 +148,23 @@ func mounts(pod core.PodTemplateSpec, path string) bool {
 	return false
 }
 
-// TestRelayChart checks that the relay accepts the flags that its chart makes, and finds the
+// TestAgentChart checks that the agent accepts the flags that its chart makes, and finds the
 // files that they name.
-func TestRelayChart(t *testing.T) {
+func TestAgentChart(t *testing.T) {
 	for name, values := range map[string]string{
 		"plaintext": `{ hubs: ["hub.example:15012"], joinToken: token, storage: { persistent: false } }`,
 		"TLS": `
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
-certificate: relay
+certificate: agent
 clusters: [edge/shop-2, edge/shop-3]
 settings: { max-deletions: 80 }`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			pod := renderChart(t, relayChart, values).deployment.Spec.Template
-			config, err := configureRelay(pod.Spec.Containers[0].Args[1:], nil)
+			pod := renderChart(t, agentChart, values).deployment.Spec.Template
+			config, err := configureAgent(pod.Spec.Containers[0].Args[1:], nil)
 			if err = errors.Join(err, config.Validate()); err != nil {
-				t.Fatalf("the relay refuses its flags: %v", err)
+				t.Fatalf("the agent refuses its flags: %v", err)
 			}
 			for _, path := range []string{config.DataDir, config.HubCA, config.XDSCert, config.XDSKey, config.Istiods.TokenFile} {
 				if path != "" && !mounts(pod, path) {
@@ -173,7 +173,7 @@ settings: { max-deletions: 80 }`,
 			}
 		})
 	}
-	if out, err := runHelm(t, "{ hubs: ['hub.example:15012'], clusters: [edge/shop-2] }", "template", "relay", relayChart); err == nil || !strings.Contains(out, "clusters needs a certificate") {
+	if out, err := runHelm(t, "{ hubs: ['hub.example:15012'], clusters: [edge/shop-2] }", "template", "agent", agentChart); err == nil || !strings.Contains(out, "clusters needs a certificate") {
 		t.Errorf("for clusters without a certificate, helm prints %q", out)
 	}
 }
@@ -213,7 +213,7 @@ podSecurityContext: { runAsUser: null, fsGroup: 1000 }
 securityContext: { readOnlyRootFilesystem: false }
 serviceAccount: { create: false, name: own }
 `
-	for folder, required := range map[string]string{chart: "", relayChart: "hubs: ['hub.example:15012']", installerChart: "cluster: edge/shop-1\nserver: https://hub.example"} {
+	for folder, required := range map[string]string{chart: "", agentChart: "hubs: ['hub.example:15012']", installerChart: "cluster: edge/shop-1\nserver: https://hub.example"} {
 		r := renderChart(t, folder, common+required)
 		pod := r.deployment.Spec.Template
 		if folder == chart {
@@ -239,7 +239,7 @@ serviceAccount: { create: false, name: own }
 
 // TestChartCopies checks that all charts have the same templates for their common values.
 func TestChartCopies(t *testing.T) {
-	for _, name := range []string{"meshwright-relay", "meshwright-installer"} {
+	for _, name := range []string{"meshwright-agent", "meshwright-installer"} {
 		if diff := cmp.Diff(deployFile(t, "helm/meshwright/templates/_pod.tpl"), deployFile(t, "helm/"+name+"/templates/_pod.tpl")); diff != "" {
 			t.Errorf("_pod.tpl of %s differs from that of the server's chart:\n%s", name, diff)
 		}
@@ -252,7 +252,7 @@ var settingsSchema = regexp.MustCompile(`(?ms)^    "settings": \{$.*?^    \}`)
 // TestChartSettings checks that each chart's schema has the flags of its command, so that Helm
 // refuses a wrong setting before it replaces a pod. With -update it writes the schemas.
 func TestChartSettings(t *testing.T) {
-	for folder, name := range map[string]string{chart: "server", relayChart: "relay", installerChart: "install"} {
+	for folder, name := range map[string]string{chart: "server", agentChart: "agent", installerChart: "install"} {
 		command, _, err := newRoot(nil, func() {}).Find([]string{name})
 		if err != nil {
 			t.Fatal(err)

@@ -23,7 +23,7 @@ func deployFile(t *testing.T, name string) string {
 }
 
 // TestSystemdUnits checks that the commands of the units are ones that the server and the
-// relay accept.
+// agent accept.
 func TestSystemdUnits(t *testing.T) {
 	args, directory := readUnit(t, "meshwright", "server")
 	server, err := configure(args, nil)
@@ -33,13 +33,13 @@ func TestSystemdUnits(t *testing.T) {
 	if server.DataDir != directory {
 		t.Errorf("the server's data-dir is %s, and systemd makes %s", server.DataDir, directory)
 	}
-	args, directory = readUnit(t, "meshwright-relay", "relay")
-	relay, err := configureRelay(args, nil)
-	if err = errors.Join(err, relay.Validate()); err != nil {
-		t.Errorf("the relay refuses the settings: %v", err)
+	args, directory = readUnit(t, "meshwright-agent", "agent")
+	agent, err := configureAgent(args, nil)
+	if err = errors.Join(err, agent.Validate()); err != nil {
+		t.Errorf("the agent refuses the settings: %v", err)
 	}
-	if relay.DataDir != directory {
-		t.Errorf("the relay's data-dir is %s, and systemd makes %s", relay.DataDir, directory)
+	if agent.DataDir != directory {
+		t.Errorf("the agent's data-dir is %s, and systemd makes %s", agent.DataDir, directory)
 	}
 }
 

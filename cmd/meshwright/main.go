@@ -1,6 +1,6 @@
 // Command meshwright runs a Meshwright server, and talks to one.
 //
-// This package has the commands that run a node or a relay. The others are in a package for
+// This package has the commands that run a node or an agent. The others are in a package for
 // each group that help shows: intentcmd, clustercmd and nodecmd. All of them use package
 // cli for flags, output and errors, and package client to speak HTTP.
 package main
@@ -76,7 +76,7 @@ func newRoot(env cli.Environment, parsed func()) *cobra.Command {
 		commands []*cobra.Command
 	}{
 		{"Intents, clusters and roles:", intentcmd.Commands(conn)},
-		{"Cluster configuration:", append(clustercmd.Commands(conn), newRelay(env))},
+		{"Cluster configuration:", append(clustercmd.Commands(conn), newAgent(env))},
 		{"Nodes and their store:", append(nodecmd.Commands(conn), newServer(env), newRecover(env))},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

@@ -126,7 +126,7 @@ func splitParagraphs(f textFile) []paragraph {
 type proseChecker struct {
 	root     *cobra.Command
 	commands []*cobra.Command
-	settings []*cobra.Command // have the flags of the server, the relay and the connection
+	settings []*cobra.Command // have the flags of the server, the agent and the connection
 	makefile string
 }
 
@@ -139,7 +139,7 @@ func newProseChecker(t *testing.T) *proseChecker {
 	for i := 0; i < len(c.commands); i++ {
 		c.commands = append(c.commands, c.commands[i].Commands()...)
 	}
-	c.settings = []*cobra.Command{findSubcommand(c.root, "server"), findSubcommand(c.root, "relay"), cli.NewConnection(nil).AddTo(&cobra.Command{})}
+	c.settings = []*cobra.Command{findSubcommand(c.root, "server"), findSubcommand(c.root, "agent"), cli.NewConnection(nil).AddTo(&cobra.Command{})}
 	c.makefile = readFiles(t, func(file string) bool { return file == "Makefile" })[0].text
 	return c
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
-	"github.com/meshwright/meshwright/server/relay"
+	"github.com/meshwright/meshwright/server/agent"
 )
 
 // configure returns the configuration that `meshwright server` would run with.
@@ -22,9 +22,9 @@ func configure(args []string, env cli.Environment) (node.Config, error) {
 	return config, err
 }
 
-// configureRelay returns the configuration that `meshwright relay` would run with.
-func configureRelay(args []string, env cli.Environment) (relay.Config, error) {
-	o := relayOptions{config: relay.DefaultConfig()}
+// configureAgent returns the configuration that `meshwright agent` would run with.
+func configureAgent(args []string, env cli.Environment) (agent.Config, error) {
+	o := agentOptions{config: agent.DefaultConfig()}
 	err := setFlags(o.flags(), args, env)
 	return o.config, err
 }
@@ -65,13 +65,13 @@ func TestPrecedence(t *testing.T) {
 	}
 }
 
-// TestEverySetting gives each setting of the server and the relay as a flag, as a variable, and
+// TestEverySetting gives each setting of the server and the agent as a flag, as a variable, and
 // in the file, with and without white space around it. The result is always the same.
 func TestEverySetting(t *testing.T) {
 	server := node.DefaultConfig()
 	testEverySetting(t, serverFlags(&server), configure)
-	testEverySetting(t, new(relayOptions).flags(), func(args []string, env cli.Environment) (string, error) {
-		o := relayOptions{}
+	testEverySetting(t, new(agentOptions).flags(), func(args []string, env cli.Environment) (string, error) {
+		o := agentOptions{}
 		err := setFlags(o.flags(), args, env)
 		return fmt.Sprintf("%#v", o), err
 	})

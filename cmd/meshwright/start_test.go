@@ -27,7 +27,7 @@ func newStartDirectory(t *testing.T) string {
 		"ca.pem": testfile.Read(t, authority.CAFile), "cert.pem": testfile.Read(t, cert), "key.pem": testfile.Read(t, key), "other-key.pem": testfile.Read(t, otherKey),
 		"kubeconfig": kubeconfigFor("http://127.0.0.1:1"), "text": "{some text\n", "empty": "",
 		"keys": strings.Repeat("A", 43) + "=\n", "other-keys": strings.Repeat("E", 43) + "=\n",
-		"damaged-relay/identity.pem": "text",
+		"damaged-agent/identity.pem": "text",
 	} {
 		testfile.Write(t, filepath.Join(dir, name), text)
 	}
@@ -44,7 +44,7 @@ func TestUnusableFiles(t *testing.T) {
 		serverArgs(strings.Fields(`--rest-cert cert.pem --rest-key key.pem --xds-cert cert.pem --xds-key key.pem
 			--raft-cert cert.pem --raft-key key.pem --raft-ca ca.pem --orchestrator-cert cert.pem --orchestrator-key key.pem
 			--emco-etcd-user user --emco-etcd-password-file text --fluentd-endpoint tls://127.0.0.1:1`)...),
-		strings.Fields("relay --hub 127.0.0.1:1 --xds-cert cert.pem --xds-key key.pem"),
+		strings.Fields("agent --hub 127.0.0.1:1 --xds-cert cert.pem --xds-key key.pem"),
 		strings.Fields("install edge/shop-1 --kubeconfig kubeconfig --server https://127.0.0.1:1 --cert-file cert.pem --key-file key.pem"),
 	} {
 		cmd, _, err := newRoot(nil, func() {}).Find(args[:1])
@@ -95,16 +95,16 @@ func TestFailedStart(t *testing.T) {
 	h, dir := startHub(t), newStartDirectory(t)
 	busy := process.Listen(t)
 	usedToken := h.newToken("edge/shop-1")
-	h.startRelay(t.TempDir(), nil, "--join-token", usedToken).waitUntilReady()
+	h.startAgent(t.TempDir(), nil, "--join-token", usedToken).waitUntilReady()
 	createStore(t, filepath.Join(dir, "encrypted"), func(c *node.Config) { c.EncryptionKeyFile = filepath.Join(dir, "keys") })
 	createStore(t, filepath.Join(dir, "damaged"))
 	replaceFile(t, filepath.Join(dir, "damaged", "raft.db"), strings.Repeat("damage", 10_000))
-	values := []string{"BUSY", busy.Addr().String(), "IN_USE", h.dataDir, "JOINED", filepath.Join(h.joinRelay(), "relay-data"), "HUB_URL", h.url(), "USED_TOKEN", usedToken}
+	values := []string{"BUSY", busy.Addr().String(), "IN_USE", h.dataDir, "JOINED", filepath.Join(h.joinAgent(), "agent-data"), "HUB_URL", h.url(), "USED_TOKEN", usedToken}
 	expand := strings.NewReplacer(values...)
 	slices.Reverse(values)
 	abbreviate := strings.NewReplacer(values...)
 	commands := map[string][]string{
-		"server": serverArgs(), "relay": h.relayArgs(), "recover": {"recover"}, "bare-relay": {"relay"},
+		"server": serverArgs(), "agent": h.agentArgs(), "recover": {"recover"}, "bare-agent": {"agent"},
 		"install": {"install", "--kubeconfig", "kubeconfig", "--server", "HUB_URL"},
 	}
 
@@ -134,28 +134,28 @@ func TestFailedStart(t *testing.T) {
 		{"server --data-dir encrypted", 1, "open store: encrypted can't be read: it is encrypted with key *: name the file that holds the key by --encryption-key-file"},
 		{"server --data-dir encrypted --encryption-key-file other-keys", 1, "open store: encrypted can't be read: it is encrypted with key *, which the file of --encryption-key-file does not hold: add it there, after the others"},
 
-		{"bare-relay", 2, "--hub must name at least one hub, host:port"},
-		{"bare-relay --hub hub.example", 2, `--hub: "hub.example" must be host:port`},
-		{"bare-relay --hub hub.example:99999", 2, `--hub: "hub.example:99999" must be host:port`},
-		{"bare-relay --hub https://hub.example:15012", 2, `--hub: "https://hub.example:15012" must be host:port`},
-		{"bare-relay --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the relay has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the relay with it"},
-		{"relay --join-token a --join-token-file text", 2, "--join-token and --join-token-file can't both be given"},
-		{"relay --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure"},
-		{"relay --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
-		{"relay --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
-		{"relay --hub-ca text", 2, "--hub-ca: text holds no PEM certificate"},
-		{"relay --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
-		{"relay --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
-		{"relay --max-deletions 0", 2, "--max-deletions must be from 1 to 100 percent, is 0"},
-		{"relay --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
-		{"relay --join-token text", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one"},
-		{"relay --join-token edge/shop-1/UNKNOWN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},
-		{"relay --join-token USED_TOKEN", 1, "the hub refuses the join token: the join token was used at *, and is good for one relay: make a new one"},
-		{"relay --data-dir text", 1, "--data-dir: mkdir text: not a directory"},
-		{"relay --data-dir damaged-relay", 1, "damaged-relay/identity.pem can't be used: it is not complete: remove it, and start the relay with a new join token"},
-		{"relay --data-dir JOINED --http-addr BUSY", 1, "listen for HTTP: listen tcp BUSY: bind: address already in use"},
-		{"relay --data-dir JOINED --xds-addr BUSY", 1, "listen for xDS: listen tcp BUSY: bind: address already in use"},
-		{"relay --data-dir JOINED --xds-tls-addr BUSY --xds-cert cert.pem --xds-key key.pem", 1, "listen for xDS over TLS: listen tcp BUSY: bind: address already in use"},
+		{"bare-agent", 2, "--hub must name at least one hub, host:port"},
+		{"bare-agent --hub hub.example", 2, `--hub: "hub.example" must be host:port`},
+		{"bare-agent --hub hub.example:99999", 2, `--hub: "hub.example:99999" must be host:port`},
+		{"bare-agent --hub https://hub.example:15012", 2, `--hub: "https://hub.example:15012" must be host:port`},
+		{"bare-agent --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the agent has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the agent with it"},
+		{"agent --join-token a --join-token-file text", 2, "--join-token and --join-token-file can't both be given"},
+		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure"},
+		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
+		{"agent --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
+		{"agent --hub-ca text", 2, "--hub-ca: text holds no PEM certificate"},
+		{"agent --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
+		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
+		{"agent --max-deletions 0", 2, "--max-deletions must be from 1 to 100 percent, is 0"},
+		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
+		{"agent --join-token text", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one"},
+		{"agent --join-token edge/shop-1/UNKNOWN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},
+		{"agent --join-token USED_TOKEN", 1, "the hub refuses the join token: the join token was used at *, and is good for one agent: make a new one"},
+		{"agent --data-dir text", 1, "--data-dir: mkdir text: not a directory"},
+		{"agent --data-dir damaged-agent", 1, "damaged-agent/identity.pem can't be used: it is not complete: remove it, and start the agent with a new join token"},
+		{"agent --data-dir JOINED --http-addr BUSY", 1, "listen for HTTP: listen tcp BUSY: bind: address already in use"},
+		{"agent --data-dir JOINED --xds-addr BUSY", 1, "listen for xDS: listen tcp BUSY: bind: address already in use"},
+		{"agent --data-dir JOINED --xds-tls-addr BUSY --xds-cert cert.pem --xds-key key.pem", 1, "listen for xDS over TLS: listen tcp BUSY: bind: address already in use"},
 
 		{"install", 2, "accepts 1 arg(s), received 0\nSee `meshwright --help`."},
 		{"install shop-1", 2, `"shop-1" is no cluster: give PROVIDER/CLUSTER, such as edge/shop-1`},

@@ -77,10 +77,10 @@ func TestNotifySystemd(t *testing.T) {
 	followProcess(t, socket, startUnderSystemd(t, socket, "node started", serverArgs("--rest-cert", cert, "--rest-key", key, "--rest-client-ca", authority.CAFile)...))
 }
 
-// TestNotifySystemdRelay checks the notifications of a relay that joins.
-func TestNotifySystemdRelay(t *testing.T) {
+// TestNotifySystemdAgent checks the notifications of an agent that joins.
+func TestNotifySystemdAgent(t *testing.T) {
 	h, socket := startHub(t), listenForNotifications(t)
-	followProcess(t, socket, startUnderSystemd(t, socket, "the relay has joined", h.relayArgs("--join-token", h.newToken("edge/shop-1"))...))
+	followProcess(t, socket, startUnderSystemd(t, socket, "the agent has joined", h.agentArgs("--join-token", h.newToken("edge/shop-1"))...))
 }
 
 // TestNotifySystemdNotReady checks that a server does not call itself ready, or alive,

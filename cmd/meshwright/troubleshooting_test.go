@@ -34,10 +34,10 @@ var symptoms = []symptom{
 	{section: "A cluster is `NeverSeen` or `Disconnected`", provoke: provokeUnknownAuthority},
 	{section: "A cluster stays `Pending`", provoke: provokePendingType},
 
-	{section: "A cluster is `Unverified`", row: "no istiod is connected to the relay", provoke: provokeMissingIstiod},
-	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test TestRelayWithoutReadBack"},
-	{section: "A cluster is `Unverified`", row: "the relay can't read istiod's configuration", provokedBy: "test TestRelayWithFailingReadBack"},
-	{section: "A cluster is `Unverified`", row: "the cluster's relay has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "no istiod is connected to the agent", provoke: provokeMissingIstiod},
+	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test TestAgentWithoutReadBack"},
+	{section: "A cluster is `Unverified`", row: "the agent can't read istiod's configuration", provokedBy: "test TestAgentWithFailingReadBack"},
+	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
 
 	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
@@ -46,13 +46,13 @@ var symptoms = []symptom{
 	{section: "It is acknowledged, and the call still fails", row: "`503 UF`", provokedBy: "test/traffic TestSymptoms"},
 	{section: "It is acknowledged, and the call still fails", row: "the host can't be resolved", provokedBy: "test/traffic TestSymptoms"},
 
-	{section: "A relay does not become ready", row: "the relay has no certificate", provoke: provokeMissingCertificate},
-	{section: "A relay does not become ready", row: "the hub refuses the join token", provoke: provokeUsedToken},
-	{section: "A relay does not become ready", row: "the relay can't join yet", provoke: provokeFailingJoin},
-	{section: "A relay does not become ready", row: "no hub serves the relay", provoke: provokeDamagedConfiguration},
-	{section: "A relay reaches no hub", provoke: provokeLostHub},
-	{section: "A relay holds an update back", provoke: provokeHeldBackUpdate},
-	{section: "A relay can't use its stored configuration", provoke: provokeDamagedConfiguration},
+	{section: "An agent does not become ready", row: "the agent has no certificate", provoke: provokeMissingCertificate},
+	{section: "An agent does not become ready", row: "the hub refuses the join token", provoke: provokeUsedToken},
+	{section: "An agent does not become ready", row: "the agent can't join yet", provoke: provokeFailingJoin},
+	{section: "An agent does not become ready", row: "no hub serves the agent", provoke: provokeDamagedConfiguration},
+	{section: "An agent reaches no hub", provoke: provokeLostHub},
+	{section: "An agent holds an update back", provoke: provokeHeldBackUpdate},
+	{section: "An agent can't use its stored configuration", provoke: provokeDamagedConfiguration},
 
 	{section: "A write is refused", row: "404", provoke: provokeMissingParent},
 	{section: "A write is refused", row: "409", provoke: provokeConflict},
@@ -265,8 +265,8 @@ func provokeRejection(t *testing.T) {
 
 func provokeMissingIstiod(t *testing.T) {
 	h := startHub(t)
-	h.startRelay(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
-	waitForLine(t, func() string { return h.mustRun("", "status") }, "edge/shop-1", "Unverified", "no istiod is connected to the relay")
+	h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"))
+	waitForLine(t, func() string { return h.mustRun("", "status") }, "edge/shop-1", "Unverified", "no istiod is connected to the agent")
 }
 
 func provokeUnplacedClient(t *testing.T) {
@@ -279,15 +279,15 @@ func provokeUnplacedClient(t *testing.T) {
 }
 
 func provokeMissingCertificate(t *testing.T) {
-	got := startProcess(t, t.TempDir(), nil, "relay", "--hub", "127.0.0.1:1", "--http-addr", "127.0.0.1:0").wait()
-	checkFailure(t, got, cli.ExitRefused, "the relay has no certificate")
+	got := startProcess(t, t.TempDir(), nil, "agent", "--hub", "127.0.0.1:1", "--http-addr", "127.0.0.1:0").wait()
+	checkFailure(t, got, cli.ExitRefused, "the agent has no certificate")
 }
 
 func provokeUsedToken(t *testing.T) {
 	h := startHub(t)
 	token := h.newToken("edge/shop-1")
-	h.startRelay(t.TempDir(), nil, "--join-token", token).waitUntilReady()
-	checkFailure(t, h.startRelay(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "good for one relay")
+	h.startAgent(t.TempDir(), nil, "--join-token", token).waitUntilReady()
+	checkFailure(t, h.startAgent(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "good for one agent")
 }
 
 func provokeFailingJoin(t *testing.T) {
@@ -297,29 +297,29 @@ func provokeFailingJoin(t *testing.T) {
 		"does not look like a TLS handshake":      {"--hub", h.node.XDSAddr(), "--hub-ca", h.authority.CAFile},
 		"certificate signed by unknown authority": {"--hub", h.addr, "--hub-ca", accesstest.NewAuthority(t).CAFile},
 	} {
-		p := startProcess(t, t.TempDir(), nil, append([]string{"relay", "--http-addr", "127.0.0.1:0", "--join-token", h.newToken("edge/shop-1")}, flags...)...)
-		p.waitForLog("the relay can't join yet", reason)
-		waitForPage(t, "http://"+p.waitForLog("HTTP is served")["addr"].(string)+"/readyz", "the relay can't join yet", reason)
+		p := startProcess(t, t.TempDir(), nil, append([]string{"agent", "--http-addr", "127.0.0.1:0", "--join-token", h.newToken("edge/shop-1")}, flags...)...)
+		p.waitForLog("the agent can't join yet", reason)
+		waitForPage(t, "http://"+p.waitForLog("HTTP is served")["addr"].(string)+"/readyz", "the agent can't join yet", reason)
 	}
 }
 
 func provokeDamagedConfiguration(t *testing.T) {
 	h := startHub(t)
-	dir := h.joinRelay()
+	dir := h.joinAgent()
 	h.stop()
-	replaceFile(t, filepath.Join(dir, "relay-data/edge/shop-1/last-known-good"), "damaged")
-	r := h.startRelay(dir, nil)
-	r.waitForLog("no hub serves the relay", "connection refused")
-	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "no hub serves the relay")
+	replaceFile(t, filepath.Join(dir, "agent-data/edge/shop-1/last-known-good"), "damaged")
+	r := h.startAgent(dir, nil)
+	r.waitForLog("no hub serves the agent", "connection refused")
+	waitForPage(t, r.url+"/readyz", "not ready", "the stored configuration can't be used: the file is damaged", "no hub serves the agent")
 	h.start()
 	r.waitUntilReady()
 }
 
 func provokeLostHub(t *testing.T) {
 	h := startHub(t)
-	r := h.startRelay(h.joinRelay(), nil)
+	r := h.startAgent(h.joinAgent(), nil)
 	h.mustRun("", "cluster", "revoke", "edge/shop-1")
-	waitForPage(t, r.url+"/status", `"connected":false`, "was revoked: start the relay with a new join token")
+	waitForPage(t, r.url+"/status", `"connected":false`, "was revoked: start the agent with a new join token")
 	h.stop()
 	waitForPage(t, r.url+"/status", `"connected":false`, "connection refused")
 	r.waitUntilReady()
@@ -327,7 +327,7 @@ func provokeLostHub(t *testing.T) {
 
 func provokeHeldBackUpdate(t *testing.T) {
 	h := startHub(t)
-	r := h.startRelay(h.joinRelay(), nil)
+	r := h.startAgent(h.joinAgent(), nil)
 	h.mustRun("", "delete", "--cascade", exampleGroup)
 	const remedy = "meshwright cluster permit-deletes edge/shop-1"
 	waitForPage(t, r.url+"/status", "is held back", remedy)

@@ -16,7 +16,7 @@ rest-client-ca: /etc/meshwright/people.pem
 admin: alice
 
 # A stock istiod has no credential, so anyone who reaches this port can read the
-# clusters' configuration. Let only the clusters reach it. If each has a relay, remove insecure.
+# clusters' configuration. Let only the clusters reach it. If each has an agent, remove insecure.
 insecure: true
 xds-tls-addr: :15012
 xds-cert: /etc/meshwright/server.pem

@@ -15,7 +15,7 @@ func RedactKeys(o *intent.Object) *intent.Object {
 	if o == nil {
 		return nil
 	}
-	if spec, ok := o.Spec.(*intent.RelaySpec); ok {
+	if spec, ok := o.Spec.(*intent.AgentSpec); ok {
 		open := *spec
 		open.JoinTokens = slices.Clone(spec.JoinTokens)
 		for i := range open.JoinTokens {
@@ -40,8 +40,8 @@ func SealKeys(o *intent.Object, seal func(key string) (string, error)) (*intent.
 // withKey returns an object with another text in the place of its private key.
 func withKey(o *intent.Object, text string) *intent.Object {
 	switch spec := o.Spec.(type) {
-	case *intent.RelayAuthoritySpec:
-		return withSpec(o, &intent.RelayAuthoritySpec{Certificate: spec.Certificate, PrivateKey: text})
+	case *intent.AgentAuthoritySpec:
+		return withSpec(o, &intent.AgentAuthoritySpec{Certificate: spec.Certificate, PrivateKey: text})
 	case *intent.InboundSpec:
 		certs := *spec.External.ExternalCerts
 		certs.ServicePrivateKey = text
@@ -84,7 +84,7 @@ var keyFields = map[intent.Kind][]string{
 	intent.KindOutbound: {"spec", "tls", "clientPrivateKey"},
 
 	intent.KindGenerator:      {"spec", "tls", "clientPrivateKey"},
-	intent.KindRelayAuthority: {"spec", "privateKey"},
+	intent.KindAgentAuthority: {"spec", "privateKey"},
 }
 
 // RestoreKey replaces the fingerprint in a body with the private key that the object
@@ -136,7 +136,7 @@ func privateKey(o *intent.Object) string {
 		if spec.TLS != nil {
 			return spec.TLS.ClientPrivateKey
 		}
-	case *intent.RelayAuthoritySpec:
+	case *intent.AgentAuthoritySpec:
 		return spec.PrivateKey
 	}
 	return ""

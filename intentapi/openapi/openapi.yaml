@@ -54,7 +54,7 @@ info:
     path answers 405 to a method that it does not have, and supports `HEAD` if it supports `GET`.
 tags:
   - { name: clusters, description: 'The clusters of the fleet, and their configuration.' }
-  - { name: relays, description: 'Relays, which bring clusters their configuration: how they join, and how they are revoked.' }
+  - { name: agents, description: 'Agents, which bring clusters their configuration: how they join, and how they are revoked.' }
   - { name: intents, description: 'Traffic intents.' }
   - { name: rollouts, description: 'Changes that clusters get in waves. A write with the query parameter `rollout` starts one.' }
   - name: emco
@@ -604,9 +604,9 @@ components:
         spec: { host: rate-limits.mesh.example, port: 9443, priority: 10 }
     JoinTokenRequest:
       value: { spec: { validFor: 30m } }
-    RelayAuthority:
+    AgentAuthority:
       value:
-        metadata: { name: relay-authority }
+        metadata: { name: agent-authority }
         spec: { certificate: "-----BEGIN CERTIFICATE-----\n…", privateKey: "-----BEGIN PRIVATE KEY-----\n…" }
     LogLevel:
       value: { level: debug }
@@ -1882,11 +1882,11 @@ components:
       additionalProperties: false
       properties:
         level: { type: string, enum: [debug, info, warn, error] }
-    RelayAuthority:
+    AgentAuthority:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The authority that issues the certificates of relays, and signs the configuration that they keep on their disks.'
+      description: 'The authority that issues the certificates of agents, and signs the configuration that they keep on their disks.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         warnings: { $ref: '#/components/schemas/Warnings' }
@@ -1900,11 +1900,11 @@ components:
               description: >-
                 PEM of the authority's certificate. Those of earlier authorities may follow: their certificates still count.
             privateKey: { type: string, description: 'PEM of the ECDSA P-256 key of the first certificate. Responses show its fingerprint, sha256:… .' }
-    Relay:
+    Agent:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The join tokens, revocations and permits of the relays of a cluster.'
+      description: 'The join tokens, revocations and permits of the agents of a cluster.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         spec:
@@ -1919,10 +1919,10 @@ components:
                 additionalProperties: false
                 properties:
                   expiresAt: { type: string, format: date-time }
-                  usedAt: { type: string, format: date-time, description: 'When a relay joined with it.' }
-                  usedBy: { type: string, description: 'The SHA-256 of the public key with which the relay joined.' }
+                  usedAt: { type: string, format: date-time, description: 'When an agent joined with it.' }
+                  usedBy: { type: string, description: 'The SHA-256 of the public key with which the agent joined.' }
             certificatesValidFrom: { type: string, format: date-time, description: 'Certificates that were issued earlier are revoked.' }
-            deletionsPermittedUntil: { type: integer, description: 'Up to this revision, relays may delete most objects of the cluster.' }
+            deletionsPermittedUntil: { type: integer, description: 'Up to this revision, agents may delete most objects of the cluster.' }
     JoinTokenRequest:
       type: object
       additionalProperties: false
@@ -1938,7 +1938,7 @@ components:
       additionalProperties: false
       properties:
         cluster: { type: string, description: 'The cluster, provider/cluster.' }
-        token: { type: string, description: 'The token. It is good for one relay.' }
+        token: { type: string, description: 'The token. It is good for one agent.' }
         expiresAt: { type: string, format: date-time }
         warnings: { $ref: '#/components/schemas/Warnings' }
     Invitation:
@@ -2005,7 +2005,7 @@ components:
           type: string
           enum: [acknowledged, accepted, proxies-in-sync]
           default: accepted
-          description: 'The evidence that confirms the change: istiod has received it, uses it (if a relay can tell), or has passed it to all proxies (needs a relay).'
+          description: 'The evidence that confirms the change: istiod has received it, uses it (if an agent can tell), or has passed it to all proxies (needs an agent).'
         timeout: { type: string, default: 10m, description: 'A connected cluster that has not confirmed after this time has failed.' }
         maxFailures: { type: integer, default: 0, description: 'How many clusters may fail without a rollback.' }
         absent:
@@ -2094,7 +2094,7 @@ components:
               state:
                 type: string
                 enum: [Rejected, Unverified, Pending, Disconnected, InSync]
-                description: "Unverified: the cluster's relay has the change, and can't show that istiod has it. It times out like Pending."
+                description: "Unverified: the cluster's agent has the change, and can't show that istiod has it. It times out like Pending."
               message: { type: string }
         warnings: { $ref: '#/components/schemas/Strings', description: 'The warnings of the write that has started it.' }
         running: { $ref: '#/components/schemas/RunningRollouts' }
@@ -2466,20 +2466,20 @@ components:
               namespace: { type: string }
               name: { type: string }
               message: { type: string }
-    RelayReport:
+    AgentReport:
       type: object
       required: [version, revision, at, istiods, objects, used, unused]
       additionalProperties: false
       description: |
-        The last report of the cluster's relay: the objects that its istiods really use. An istiod
-        acknowledges everything, even objects that it drops. The report is missing if the cluster has no relay.
+        The last report of the cluster's agent: the objects that its istiods really use. An istiod
+        acknowledges everything, even objects that it drops. The report is missing if the cluster has no agent.
       properties:
-        version: { type: string, description: 'The version of the relay.' }
+        version: { type: string, description: 'The version of the agent.' }
         revision: { type: integer, description: 'The store revision of the configuration that the report is about.' }
         at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour, and new numbers of proxies once a minute.' }
         istiods:
           type: array
-          description: 'The istiods that the relay could ask.'
+          description: 'The istiods that the agent could ask.'
           items:
             type: object
             required: [name, version, proxies, syncedProxies]
@@ -2490,7 +2490,7 @@ components:
               proxies: { type: integer, description: 'The number of proxies that are connected to it.' }
               syncedProxies: { type: integer, description: 'The number of these proxies that have its newest configuration.' }
         objects: { type: integer, description: 'The number of objects that the istiods were sent.' }
-        used: { type: integer, description: 'The number of objects that all istiods use as they were sent, 0 if the relay could ask none.' }
+        used: { type: integer, description: 'The number of objects that all istiods use as they were sent, 0 if the agent could ask none.' }
         unused:
           type: array
           description: 'The first twenty of the others, as far as the caller may know of them.'
@@ -2510,9 +2510,9 @@ components:
                   from another source, such as the cluster's own API server.
               message: { type: string, description: 'The reason, and the fix.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
-        heldBack: { type: string, description: 'Why the relay keeps an older configuration. It is missing if the relay has the current one.' }
-        ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the relay. It is missing if they have.' }
-        readError: { type: string, description: 'Why the relay could not ask an istiod which objects it uses. It is missing if it could ask all, or is not told to ask any.' }
+        heldBack: { type: string, description: 'Why the agent keeps an older configuration. It is missing if the agent has the current one.' }
+        ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the agent. It is missing if they have.' }
+        readError: { type: string, description: 'Why the agent could not ask an istiod which objects it uses. It is missing if it could ask all, or is not told to ask any.' }
     Event:
       type: object
       required: [revision, path, type]
@@ -2559,7 +2559,7 @@ components:
       description: |
         The state of a cluster in a word. The cluster needs attention in every state but InSync. A cluster that is present has
         the first of these states that applies.
-        Rejected: it rejects or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its relay
+        Rejected: it rejects or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its agent
         has the configuration, or that its bundle was applied. Incomplete: a part of its configuration could not be generated.
         Pending: it has not confirmed its current configuration yet. Disconnected: it is not connected. NeverSeen: it never was.
         Unknown: this node has not built its configuration yet. InSync: it has confirmed its current configuration.
@@ -2618,7 +2618,7 @@ components:
         delivery: { type: string, enum: [xds, bundle, both] }
         connectivity: { $ref: '#/components/schemas/Connectivity' }
         since: { type: string, format: date-time }
-        viaRelay: { type: boolean, description: "Whether a relay is connected. The acknowledgments in types are then the relay's, and its report has the state of istiod." }
+        viaAgent: { type: boolean, description: "Whether an agent is connected. The acknowledgments in types are then the agent's, and its report has the state of istiod." }
         connections:
           type: array
           items:
@@ -2631,7 +2631,7 @@ components:
               types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         installer: { $ref: '#/components/schemas/InstallerReport' }
-        relay: { $ref: '#/components/schemas/RelayReport' }
+        agent: { $ref: '#/components/schemas/AgentReport' }
         lag: { $ref: '#/components/schemas/Lag' }
         problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
         warnings:
@@ -2668,8 +2668,8 @@ components:
                 type: string
                 enum: [Incomplete, Rejected, Unverified, Pending, Sent, InSync]
                 description: >-
-                  Pending: the objects are not built or not sent yet. Sent: istiod has not acknowledged them yet, or its relay has
-                  not reported that yet. Unverified: the cluster's relay has them, and nothing shows that istiod does.
+                  Pending: the objects are not built or not sent yet. Sent: istiod has not acknowledged them yet, or its agent has
+                  not reported that yet. Unverified: the cluster's agent has them, and nothing shows that istiod does.
                   InSync: istiod has them, or the installer has applied them. Rejected: one of them does not take effect.
                   Incomplete: some could not be generated.
               message: { type: string }

@@ -28,8 +28,8 @@ const (
 // issues.
 const edgeTrustDomain = "meshwright"
 
-// Authority is the relay authority of a store. It issues the client certificates of
-// relays, and signs the checkpoints that relays keep and pass on.
+// Authority is the agent authority of a store. It issues the client certificates of
+// agents, and signs the checkpoints that agents keep and pass on.
 type Authority struct {
 	// Certificates are the authorities whose certificates and signatures count. The first
 	// one has the key. The others had it earlier.
@@ -42,13 +42,13 @@ type Authority struct {
 func NewAuthority(now time.Time) (*Authority, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make the key of the relay authority: %w", err)
+		return nil, fmt.Errorf("make the key of the agent authority: %w", err)
 	}
 	template := &x509.Certificate{
-		// All authorities have the same name. A relay would otherwise not even show its
+		// All authorities have the same name. An agent would otherwise not even show its
 		// certificate to a server that has another authority, and the server could not tell
 		// it the reason.
-		Subject:   pkix.Name{CommonName: "Meshwright relay authority"},
+		Subject:   pkix.Name{CommonName: "Meshwright agent authority"},
 		NotBefore: now.Add(-time.Hour), // the clocks of other nodes may be behind
 		NotAfter:  now.Add(authorityLifetime),
 		IsCA:      true, BasicConstraintsValid: true, MaxPathLenZero: true,
@@ -56,34 +56,34 @@ func NewAuthority(now time.Time) (*Authority, error) {
 	}
 	certificate, err := createCertificate(template, template, &key.PublicKey, key)
 	if err != nil {
-		return nil, fmt.Errorf("make the certificate of the relay authority: %w", err)
+		return nil, fmt.Errorf("make the certificate of the agent authority: %w", err)
 	}
 	return &Authority{Certificates: []*x509.Certificate{certificate}, key: key}, nil
 }
 
 // ParseAuthority returns the authority that a store has.
-func ParseAuthority(spec *intent.RelayAuthoritySpec) (*Authority, error) {
+func ParseAuthority(spec *intent.AgentAuthoritySpec) (*Authority, error) {
 	certificates, key, err := spec.Parse()
 	if err != nil {
-		return nil, fmt.Errorf("read the relay authority: %w", err)
+		return nil, fmt.Errorf("read the agent authority: %w", err)
 	}
 	return &Authority{Certificates: certificates, key: key}, nil
 }
 
 // Spec returns the authority as a store has it.
-func (a *Authority) Spec() (*intent.RelayAuthoritySpec, error) {
+func (a *Authority) Spec() (*intent.AgentAuthoritySpec, error) {
 	var certificates strings.Builder
 	for _, certificate := range a.Certificates {
 		certificates.Write(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}))
 	}
 	key, err := x509.MarshalPKCS8PrivateKey(a.key)
 	if err != nil {
-		return nil, fmt.Errorf("encode the key of the relay authority: %w", err)
+		return nil, fmt.Errorf("encode the key of the agent authority: %w", err)
 	}
-	return &intent.RelayAuthoritySpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
+	return &intent.AgentAuthoritySpec{Certificate: certificates.String(), PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, nil
 }
 
-// AuthorityCache reads the relay authority of a store. It parses each version once.
+// AuthorityCache reads the agent authority of a store. It parses each version once.
 type AuthorityCache struct {
 	last atomic.Pointer[parsedAuthority]
 }
@@ -93,16 +93,16 @@ type parsedAuthority struct {
 	authority *Authority
 }
 
-// Authority returns the relay authority in a Set, or nil if there is none.
+// Authority returns the agent authority in a Set, or nil if there is none.
 func (c *AuthorityCache) Authority(set *state.Set) (*Authority, error) {
-	stored := set.Get(intent.RelayAuthorityPath)
+	stored := set.Get(intent.AgentAuthorityPath)
 	if stored == nil {
 		return nil, nil
 	}
 	if last := c.last.Load(); last != nil && last.stored == stored {
 		return last.authority, nil
 	}
-	authority, err := ParseAuthority(stored.Spec.(*intent.RelayAuthoritySpec))
+	authority, err := ParseAuthority(stored.Spec.(*intent.AgentAuthoritySpec))
 	if err == nil {
 		c.last.Store(&parsedAuthority{stored, authority})
 	}
@@ -127,7 +127,7 @@ func (a *Authority) IssueEdgeCertificate(cluster string, publicKey any, now time
 	}
 	issuer := a.Certificates[0]
 	if !now.Before(issuer.NotAfter) {
-		return nil, fmt.Errorf("the relay authority has expired on %s: give the store a new one", issuer.NotAfter.Format(time.DateOnly))
+		return nil, fmt.Errorf("the agent authority has expired on %s: give the store a new one", issuer.NotAfter.Format(time.DateOnly))
 	}
 	if template.NotAfter.After(issuer.NotAfter) {
 		template.NotAfter = issuer.NotAfter
@@ -153,8 +153,8 @@ type Purpose string
 
 // The purposes.
 const (
-	CheckpointSignature Purpose = "meshwright relay checkpoint" // by the relay authority
-	RenewalSignature    Purpose = "meshwright relay renewal"    // by a relay that asks for its next certificate
+	CheckpointSignature Purpose = "meshwright agent checkpoint" // by the agent authority
+	RenewalSignature    Purpose = "meshwright agent renewal"    // by an agent that asks for its next certificate
 )
 
 // digest returns the bytes that are signed for a message.

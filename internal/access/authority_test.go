@@ -18,7 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// mustIssue returns the certificate of a relay with a new key.
+// mustIssue returns the certificate of an agent with a new key.
 func mustIssue(t *testing.T, a *access.Authority, cluster string, now time.Time) *x509.Certificate {
 	t.Helper()
 	certificate, err := a.IssueEdgeCertificate(cluster, accesstest.NewKey(t).Public(), now)
@@ -36,7 +36,7 @@ func pemOf(kind string, der []byte) string {
 // A server that trusts the authority must take the certificate for the cluster's.
 func TestEdgeCertificate(t *testing.T) {
 	now := time.Now()
-	spec := accesstest.SpecOf(t, accesstest.NewRelayAuthority(t, now))
+	spec := accesstest.SpecOf(t, accesstest.NewAgentAuthority(t, now))
 	a, err := access.ParseAuthority(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +49,7 @@ func TestEdgeCertificate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := certificate.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}}); err == nil {
-		t.Error("the certificate of a relay is good for a server, too")
+		t.Error("the certificate of an agent is good for a server, too")
 	}
 	connection := &tls.ConnectionState{PeerCertificates: []*x509.Certificate{certificate}, VerifiedChains: chains}
 	id, err := newAuthenticator(t, func(*access.Config) {}).Authenticate(t.Context(), connection, nil)
@@ -70,7 +70,7 @@ func TestEdgeCertificate(t *testing.T) {
 // TestEdgeCertificateEnds issues certificates when the authority is about to expire, and
 // afterwards.
 func TestEdgeCertificateEnds(t *testing.T) {
-	a := accesstest.NewRelayAuthority(t, time.Now())
+	a := accesstest.NewAgentAuthority(t, time.Now())
 	end := a.Certificates[0].NotAfter
 	certificate := mustIssue(t, a, "acme/a", end.Add(-time.Hour))
 	if !certificate.NotAfter.Equal(end) {
@@ -82,7 +82,7 @@ func TestEdgeCertificateEnds(t *testing.T) {
 }
 
 func TestEdgeCertificateRefuses(t *testing.T) {
-	a := accesstest.NewRelayAuthority(t, time.Now())
+	a := accesstest.NewAgentAuthority(t, time.Now())
 	other, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		t.Fatal(err)
@@ -101,9 +101,9 @@ func TestEdgeCertificateRefuses(t *testing.T) {
 // certificates.
 func TestParseAuthority(t *testing.T) {
 	now := time.Now()
-	spec, earlier := accesstest.SpecOf(t, accesstest.NewRelayAuthority(t, now)), accesstest.NewRelayAuthority(t, now)
+	spec, earlier := accesstest.SpecOf(t, accesstest.NewAgentAuthority(t, now)), accesstest.NewAgentAuthority(t, now)
 	certificate, key := spec.Certificate, spec.PrivateKey
-	both, err := access.ParseAuthority(&intent.RelayAuthoritySpec{Certificate: certificate + accesstest.SpecOf(t, earlier).Certificate, PrivateKey: key})
+	both, err := access.ParseAuthority(&intent.AgentAuthoritySpec{Certificate: certificate + accesstest.SpecOf(t, earlier).Certificate, PrivateKey: key})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,13 +121,13 @@ func TestParseAuthority(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, test := range map[string]struct{ certificates, key, want string }{
-		"another key":       {certificate, accesstest.SpecOf(t, earlier).PrivateKey, "do not belong together"},
-		"no key":            {certificate, "", "do not belong together"},
-		"no certificate":    {"", key, "do not belong together"},
-		"that of a relay":   {edgePEM, pemOf("PRIVATE KEY", edgeKeyDER), "certificate 0 is not that of an authority"},
-		"a relay's as well": {certificate + edgePEM, key, "certificate 1 is not that of an authority"},
+		"another key":        {certificate, accesstest.SpecOf(t, earlier).PrivateKey, "do not belong together"},
+		"no key":             {certificate, "", "do not belong together"},
+		"no certificate":     {"", key, "do not belong together"},
+		"that of an agent":   {edgePEM, pemOf("PRIVATE KEY", edgeKeyDER), "certificate 0 is not that of an authority"},
+		"an agent's as well": {certificate + edgePEM, key, "certificate 1 is not that of an authority"},
 	} {
-		if _, err := access.ParseAuthority(&intent.RelayAuthoritySpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
+		if _, err := access.ParseAuthority(&intent.AgentAuthoritySpec{Certificate: test.certificates, PrivateKey: test.key}); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v, want %q", name, err, test.want)
 		}
 	}
@@ -135,7 +135,7 @@ func TestParseAuthority(t *testing.T) {
 
 // TestSign checks that a signature is good for one message, one purpose and one signer.
 func TestSign(t *testing.T) {
-	a, other := accesstest.NewRelayAuthority(t, time.Now()), accesstest.NewRelayAuthority(t, time.Now())
+	a, other := accesstest.NewAgentAuthority(t, time.Now()), accesstest.NewAgentAuthority(t, time.Now())
 	message := []byte("revision 7")
 	signature, err := a.Sign(access.CheckpointSignature, message)
 	if err != nil {
@@ -157,12 +157,12 @@ func TestSign(t *testing.T) {
 	}
 }
 
-// TestRevocation checks which certificates of a cluster count after its relays were
+// TestRevocation checks which certificates of a cluster count after its agents were
 // revoked, after the cluster was deleted and created again, and after the authority was
 // replaced.
 func TestRevocation(t *testing.T) {
 	now := time.Date(2026, 6, 1, 12, 0, 0, 0, time.UTC)
-	authority, next := accesstest.NewRelayAuthority(t, now), accesstest.NewRelayAuthority(t, now)
+	authority, next := accesstest.NewAgentAuthority(t, now), accesstest.NewAgentAuthority(t, now)
 	cluster := intent.ClusterPath("acme", "a")
 	apply := func(set *state.Set, at time.Time, ops ...intent.Op) *state.Set {
 		t.Helper()
@@ -174,14 +174,14 @@ func TestRevocation(t *testing.T) {
 	}
 	putCluster := intent.Op{Method: intent.Put, Path: cluster, Object: &intent.Object{Metadata: intent.Metadata{Name: "a"}, Spec: &intent.ClusterSpec{}}}
 	created := apply(state.NewSet(), now, putCluster)
-	revoked := apply(created, now.Add(time.Hour), created.PutRelay(cluster, intent.RelaySpec{CertificatesValidFrom: now.Add(time.Hour)}))
+	revoked := apply(created, now.Add(time.Hour), created.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: now.Add(time.Hour)}))
 	deleted := apply(revoked, now.Add(2*time.Hour), intent.Op{Method: intent.Delete, Path: cluster})
 	recreated := apply(deleted, now.Add(2*time.Hour), putCluster)
 
 	own := newAuthenticator(t, func(c *access.Config) { c.Now = func() time.Time { return now } })
 	for _, test := range []struct {
 		issuedAfter time.Duration
-		want        string // the sets in which the certificate of a relay counts, and that of another authority
+		want        string // the sets in which the certificate of an agent counts, and that of another authority
 	}{
 		{-time.Second, "; created recreated"},
 		{0, "created; created recreated"},
@@ -190,7 +190,7 @@ func TestRevocation(t *testing.T) {
 		{2 * time.Hour, "created revoked recreated; created revoked recreated"},
 	} {
 		certificate := mustIssue(t, authority, "acme/a", now.Add(test.issuedAfter))
-		relay, err := authority.IdentifyRelay(certificate, now.Add(3*time.Hour))
+		agent, err := authority.IdentifyAgent(certificate, now.Add(3*time.Hour))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -203,7 +203,7 @@ func TestRevocation(t *testing.T) {
 			name string
 			*state.Set
 		}{{"created", created}, {"revoked", revoked}, {"recreated", recreated}} {
-			if !relay.IsRevoked(set.Set, authority) {
+			if !agent.IsRevoked(set.Set, authority) {
 				counts[0] = append(counts[0], set.name)
 			}
 			if !other.IsRevoked(set.Set, authority) {
@@ -213,17 +213,17 @@ func TestRevocation(t *testing.T) {
 		if got := strings.Join(counts[0], " ") + "; " + strings.Join(counts[1], " "); got != test.want {
 			t.Errorf("issued after %s: counts in %q, want %q", test.issuedAfter, got, test.want)
 		}
-		if !relay.IsRevoked(deleted, authority) || !relay.IsRevoked(created, next) || !relay.IsRevoked(created, nil) {
+		if !agent.IsRevoked(deleted, authority) || !agent.IsRevoked(created, next) || !agent.IsRevoked(created, nil) {
 			t.Error("the certificate counts for a deleted cluster, or for another authority")
 		}
 	}
 }
 
-// TestIdentifyRelay refuses certificates that are expired, not valid yet, of another
-// authority, and not those of relays.
-func TestIdentifyRelay(t *testing.T) {
+// TestIdentifyAgent refuses certificates that are expired, not valid yet, of another
+// authority, and not those of agents.
+func TestIdentifyAgent(t *testing.T) {
 	now := time.Now()
-	a := accesstest.NewRelayAuthority(t, now)
+	a := accesstest.NewAgentAuthority(t, now)
 	certificate := mustIssue(t, a, "acme/a", now)
 	for name, test := range map[string]struct {
 		authority *access.Authority
@@ -233,16 +233,16 @@ func TestIdentifyRelay(t *testing.T) {
 		"valid":                       {a, now, ""},
 		"a hub's clock is behind":     {a, now.Add(-time.Minute), ""},
 		"a hub's clock is wrong":      {a, now.Add(-10 * time.Minute), "has expired"},
-		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the relay with a new join token"},
-		"of another authority":        {accesstest.NewRelayAuthority(t, now), now, "of no authority that this server trusts"},
+		"expired":                     {a, now.Add(91 * 24 * time.Hour), "has expired: start the agent with a new join token"},
+		"of another authority":        {accesstest.NewAgentAuthority(t, now), now, "of no authority that this server trusts"},
 		"of an authority that is old": {a, now.Add(11 * 365 * 24 * time.Hour), "has expired"},
 	} {
-		id, err := test.authority.IdentifyRelay(certificate, test.at)
+		id, err := test.authority.IdentifyAgent(certificate, test.at)
 		if test.want == "" && (err != nil || id.EdgeCluster() != "/v2/cluster-providers/acme/clusters/a") || test.want != "" && (err == nil || !strings.Contains(err.Error(), test.want)) {
 			t.Errorf("%s: %v, %v; want %q", name, id, err, test.want)
 		}
 	}
-	if _, err := a.IdentifyRelay(a.Certificates[0], now); err == nil {
-		t.Error("the authority itself is a relay")
+	if _, err := a.IdentifyAgent(a.Certificates[0], now); err == nil {
+		t.Error("the authority itself is an agent")
 	}
 }

@@ -23,7 +23,7 @@ type Identity struct {
 	edgeCluster string // provider/cluster: the credential itself gives the role edge for it
 
 	issuedAt       time.Time         // of a certificate
-	relayAuthority *x509.Certificate // that issued the certificate, if a relay authority did
+	agentAuthority *x509.Certificate // that issued the certificate, if an agent authority did
 }
 
 // Unrestricted is the identity of every caller when the server asks for no
@@ -81,7 +81,7 @@ func (i *Identity) Authorization(required ...intent.RoleRequirement) *state.Auth
 	return &state.Authorization{Groups: i.Groups, Required: left}
 }
 
-// IsEdge reports whether a cluster is among the EdgeClusters, without listing them: a relay may have hundreds.
+// IsEdge reports whether a cluster is among the EdgeClusters, without listing them: an agent may have hundreds.
 func (i *Identity) IsEdge(set *state.Set, cluster intent.Path) bool {
 	return i.edgeCluster != "" && i.edgeCluster == cluster.ClusterName() || set.IsEdge(i.Name, i.Groups, cluster)
 }

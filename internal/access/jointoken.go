@@ -9,7 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// NewJoinToken returns a new token with which a relay of a cluster can join, and its hash.
+// NewJoinToken returns a new token with which an agent of a cluster can join, and its hash.
 // A token is the name of the cluster and a random text: acme/shop-1/….
 func NewJoinToken(cluster intent.Path) (token, hash string) {
 	token = cluster.ClusterName() + "/" + rand.Text()

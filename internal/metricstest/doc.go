@@ -1,3 +1,3 @@
 // Package metricstest reads the metrics of a program, and checks that the documentation, the alerts
-// and the dashboards match them. The server and the relay have metrics of their own.
+// and the dashboards match them. The server and the agent have metrics of their own.
 package metricstest

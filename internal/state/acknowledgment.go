@@ -27,11 +27,11 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 	return out
 }
 
-// RelayReport returns the acknowledgment of type [intent.RelayType], which is zero if there is none.
+// AgentReport returns the acknowledgment of type [intent.AgentType], which is zero if there is none.
 //
 //go:noinline
-func (s *Set) RelayReport(cluster intent.Path) intent.Acknowledgment {
-	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.RelayType))
+func (s *Set) AgentReport(cluster intent.Path) intent.Acknowledgment {
+	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.AgentType))
 	return a
 }
 
@@ -64,10 +64,10 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 
 // supersedes reports whether n is newer than the known acknowledgment. An istiod that
 // reconnects to another node may be reported by both, in either order. The revision decides
-// which is newer; the nodes' clocks decide only within one revision, and for relays, whose
+// which is newer; the nodes' clocks decide only within one revision, and for agents, whose
 // revisions can't be trusted.
 func supersedes(a intent.Acknowledgment, known intent.Acknowledgment) bool {
-	if a.Revision != known.Revision && a.Relay == nil {
+	if a.Revision != known.Revision && a.Agent == nil {
 		return a.Revision > known.Revision
 	}
 	return a.At.After(known.At)

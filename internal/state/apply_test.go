@@ -34,8 +34,8 @@ import (
 //	RESTORE            encodes the set and decodes it again
 //	BACKUP [STORE]     makes a backup, as if of the store with this id
 //	PART N             restores one part of the last backup; PARTS restores all of them
-//	PERMIT CLUSTER     permits its relays deletions
-//	LIST, VIPS, RELAY CLUSTER, OWNERS CLUSTER (of its objects from generators), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
+//	PERMIT CLUSTER     permits its agents deletions
+//	LIST, VIPS, AGENT CLUSTER, OWNERS CLUSTER (of its objects from generators), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
 //
 // The indented lines below a command are its result.
 func TestApply(t *testing.T) {
@@ -110,9 +110,9 @@ func (s *scenario) line(line string) string {
 		}
 		return s.apply(Command{Kind: Transact, ID: id, Ops: []intent.Op{op}})
 	case "PERMIT":
-		relay := s.set.Relay(lengthen(rest))
-		relay.DeletionsPermittedUntil = intent.ThisRevision
-		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.PutRelay(lengthen(rest), relay)}})
+		agent := s.set.Agent(lengthen(rest))
+		agent.DeletionsPermittedUntil = intent.ThisRevision
+		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.PutAgent(lengthen(rest), agent)}})
 	case "CONFIGURE":
 		c := Command{Kind: Configure, Settings: &intent.Settings{}}
 		if id, body, ok := strings.Cut(rest, " {"); ok {
@@ -323,10 +323,10 @@ func (s *scenario) ask(word, rest string) string {
 			fmt.Fprintf(&b, "\t%s %s %s\n", host, vip.V4, vip.V6)
 			return true
 		})
-	case "RELAY":
-		relay, err := json.Marshal(s.set.Relay(lengthen(rest)))
+	case "AGENT":
+		agent, err := json.Marshal(s.set.Agent(lengthen(rest)))
 		s.must(err)
-		fmt.Fprintf(&b, "\t%s\n", relay)
+		fmt.Fprintf(&b, "\t%s\n", agent)
 	case "ACKNOWLEDGED":
 		confirmed := s.set.Acknowledged(lengthen(rest))
 		for _, typ := range slices.Sorted(maps.Keys(confirmed)) {

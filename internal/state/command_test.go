@@ -45,9 +45,9 @@ func examples() map[string]Command {
 	}}
 	return map[string]Command{
 		"generator": {Kind: Transact, At: at, Ops: []intent.Op{{Method: intent.Put, Path: generator.Path, Object: generator}, {Method: intent.Put, Path: result.Path, Object: result}}},
-		"relay": {Kind: Transact, At: at, Ops: []intent.Op{
-			{Method: intent.Put, Path: intent.RelayAuthorityPath, Object: &intent.Object{Path: intent.RelayAuthorityPath, Metadata: intent.Metadata{Name: "relay-authority"}, Spec: &intent.RelayAuthoritySpec{Certificate: "c", PrivateKey: "k"}}},
-			NewSet().PutRelay(cluster.Path, intent.RelaySpec{
+		"agent": {Kind: Transact, At: at, Ops: []intent.Op{
+			{Method: intent.Put, Path: intent.AgentAuthorityPath, Object: &intent.Object{Path: intent.AgentAuthorityPath, Metadata: intent.Metadata{Name: "agent-authority"}, Spec: &intent.AgentAuthoritySpec{Certificate: "c", PrivateKey: "k"}}},
+			NewSet().PutAgent(cluster.Path, intent.AgentSpec{
 				JoinTokens:            []intent.JoinToken{{Hash: "0f1e", ExpiresAt: at, UsedAt: at, UsedBy: "2d3c"}},
 				CertificatesValidFrom: at, DeletionsPermittedUntil: intent.ThisRevision,
 			}),
@@ -94,9 +94,9 @@ func examples() map[string]Command {
 			Cluster: cluster.Path, Type: intent.BundleType, Version: "9b74", Revision: 7, At: at,
 			Failed: 2, Failures: []intent.FailedObject{{Kind: "Secret", Namespace: "shop", Name: "tls", Message: "belongs to kubectl"}},
 		}}},
-		"relayreport": {Kind: Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{{
-			Cluster: cluster.Path, Type: intent.RelayType, Revision: 7, At: at,
-			Relay: &intent.RelayReport{
+		"agentreport": {Kind: Acknowledge, At: at, Acknowledgments: []intent.Acknowledgment{{
+			Cluster: cluster.Path, Type: intent.AgentType, Revision: 7, At: at,
+			Agent: &intent.AgentReport{
 				Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 39,
 				Unused: []intent.UnusedObject{{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "istiod has another one"}, State: intent.Shadowed}}, HeldBack: "too many deletions",
 			},

@@ -19,7 +19,7 @@ func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
 // logical clouds, then each group with all that is below it, then the rest. Parents come before their children.
 func (s *Set) Exported() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for _, k := range []intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindRelayAuthority} {
+		for _, k := range []intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentAuthority} {
 			for top := range s.List(k, "") {
 				if !yield(top) {
 					return

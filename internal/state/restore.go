@@ -160,7 +160,7 @@ func (s *Set) ValidateBackup(backup *Set) error {
 // Acknowledgments and idempotency keys of the store are kept, and those of the
 // backup are added. The backup's history is used only if the store has none.
 // Leases remain those of the store: a lease in the backup must be acquired
-// anew. For relays see [txn.keepRelays].
+// anew. For agents see [txn.keepAgents].
 func (tx *txn) adoptBackup(backup *Set) error {
 	s := tx.base
 	if err := s.ValidateBackup(backup); err != nil {
@@ -188,7 +188,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 			}
 		}
 	}
-	tx.keepRelays()
+	tx.keepAgents()
 	tx.pauseRestoredRollouts()
 	if s.history == (history{}) {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps
@@ -221,11 +221,11 @@ func (tx *txn) restoreObject(o, old *intent.Object) *intent.Object {
 	return now
 }
 
-// keepRelays keeps the store's own relay authority, and its own records of relays. Those of
-// the backup could make revoked certificates valid again, and cut off relays that have
+// keepAgents keeps the store's own agent authority, and its own records of agents. Those of
+// the backup could make revoked certificates valid again, and cut off agents that have
 // joined since. They are used only where the store has none.
-func (tx *txn) keepRelays() {
-	for _, k := range []intent.Kind{intent.KindRelayAuthority, intent.KindRelay} {
+func (tx *txn) keepAgents() {
+	for _, k := range []intent.Kind{intent.KindAgentAuthority, intent.KindAgent} {
 		for o := range tx.base.List(k, "") {
 			if parent := o.Path.Parent(); parent == "" || tx.next.Get(parent) != nil {
 				tx.tree(k).Set(o.Path, o)
@@ -234,10 +234,10 @@ func (tx *txn) keepRelays() {
 	}
 }
 
-// withoutJoinTokens returns a relay record of a backup without its tokens, which may have
+// withoutJoinTokens returns an agent record of a backup without its tokens, which may have
 // been used since. It returns any other object as it is.
 func withoutJoinTokens(o *intent.Object) *intent.Object {
-	spec, ok := o.Spec.(*intent.RelaySpec)
+	spec, ok := o.Spec.(*intent.AgentSpec)
 	if !ok || len(spec.JoinTokens) == 0 {
 		return o
 	}

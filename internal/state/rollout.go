@@ -197,17 +197,17 @@ func (s *Set) checkIndependent(r *intent.RolloutSpec, active []*intent.Object) e
 	return nil
 }
 
-// reportedFailures returns the objects that the installers and relays of some clusters complain of.
+// reportedFailures returns the objects that the installers and agents of some clusters complain of.
 func (s *Set) reportedFailures(steps []waves.Step) map[string]intent.Failures {
 	var out map[string]intent.Failures
 	for _, step := range steps {
 		for _, name := range step.Clusters {
 			reports := s.Acknowledged(intent.ParseClusterName(name))
-			if failures := slices.Concat(reports[intent.BundleType].Failures, reports[intent.RelayType].Relay.Failures()); len(failures) > 0 {
+			if failures := slices.Concat(reports[intent.BundleType].Failures, reports[intent.AgentType].Agent.Failures()); len(failures) > 0 {
 				if out == nil {
 					out = map[string]intent.Failures{}
 				}
-				out[name] = intent.Failures{Count: reports[intent.BundleType].Failed + reports[intent.RelayType].Relay.UnusedCount(), Objects: failures}
+				out[name] = intent.Failures{Count: reports[intent.BundleType].Failed + reports[intent.AgentType].Agent.UnusedCount(), Objects: failures}
 			}
 		}
 	}

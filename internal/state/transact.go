@@ -183,7 +183,7 @@ func sameUserMetadata(a, b intent.Metadata) bool {
 
 // delete removes an object, and with Cascade everything below it. Objects that Meshwright
 // itself has written don't prevent it: the results of generators go with their generator
-// and their cluster, and the relay record goes with its cluster.
+// and their cluster, and the agent record goes with its cluster.
 func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	if old == nil {
 		return intent.Errorf(intent.NotFound, "the %s does not exist", op.Path.Kind().Noun())
@@ -197,8 +197,8 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	}
 	if op.Path.Kind() == intent.KindCluster {
 		below = slices.AppendSeq(below, tx.next.GeneratorResults(op.Path))
-		if relay := tx.next.Get(intent.RelayPath(op.Path)); relay != nil {
-			below = append(below, relay)
+		if agent := tx.next.Get(intent.AgentPath(op.Path)); agent != nil {
+			below = append(below, agent)
 		}
 	}
 	for _, o := range slices.Backward(below) {

@@ -1,7 +1,7 @@
-// Package enrollment gives relays their certificates: the first one for a join token, and
+// Package enrollment gives agents their certificates: the first one for a join token, and
 // each later one for a certificate that is still valid.
 //
-// A token is used up in the replicated log, so that it is good for one relay whichever hubs
-// are asked. Certificates are not stored. A time in the relay record of their
+// A token is used up in the replicated log, so that it is good for one agent whichever hubs
+// are asked. Certificates are not stored. A time in the agent record of their
 // cluster revokes them, see [access.Identity.IsRevoked].
 package enrollment

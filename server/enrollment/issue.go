@@ -10,14 +10,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// maxRequestBytes bounds the size of a relay's request. A request with a P-256 key takes 300 bytes.
+// maxRequestBytes bounds the size of an agent's request. A request with a P-256 key takes 300 bytes.
 const maxRequestBytes = 4096
 
-// parseRequest returns the public key in a certificate request, after the relay has proved
+// parseRequest returns the public key in a certificate request, after the agent has proved
 // that it has the private key.
 func parseRequest(der []byte) (*ecdsa.PublicKey, error) {
 	if len(der) > maxRequestBytes {
@@ -40,13 +40,13 @@ func parseRequest(der []byte) (*ecdsa.PublicKey, error) {
 func (s *Server) authority(set *state.Set) (*access.Authority, error) {
 	authority, err := s.config.Authorities.Authority(set)
 	if err == nil && authority == nil {
-		err = errors.New("the store has no relay authority")
+		err = errors.New("the store has no agent authority")
 	}
 	return authority, err
 }
 
-// issue issues a certificate for a cluster's relay, as of a Set.
-func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey) (*relaypb.Credentials, error) {
+// issue issues a certificate for a cluster's agent, as of a Set.
+func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey) (*agentpb.Credentials, error) {
 	authority, err := s.authority(set)
 	if err != nil {
 		return nil, err
@@ -54,15 +54,15 @@ func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey
 	// The certificate begins a little earlier than now, so that a hub whose clock is behind
 	// accepts it, and one whose clock is ahead can revoke it. It must not begin before the
 	// last revocation.
-	start := s.config.Now().Add(-access.MaxRelayClockSkew)
-	if from := set.RelayCertificatesValidFrom(cluster); from.After(start) {
+	start := s.config.Now().Add(-access.MaxAgentClockSkew)
+	if from := set.AgentCertificatesValidFrom(cluster); from.After(start) {
 		start = from
 	}
 	certificate, err := authority.IssueEdgeCertificate(cluster.ClusterName(), key, start)
 	if err != nil {
 		return nil, err
 	}
-	credentials := &relaypb.Credentials{Cluster: cluster.ClusterName(), Certificate: certificate.Raw}
+	credentials := &agentpb.Credentials{Cluster: cluster.ClusterName(), Certificate: certificate.Raw}
 	for _, c := range authority.Certificates {
 		credentials.Authorities = append(credentials.Authorities, c.Raw)
 	}

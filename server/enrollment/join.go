@@ -14,14 +14,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/conflict"
-	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Join exchanges a join token for the first certificate of a relay.
-func (s *Server) Join(ctx context.Context, r *relaypb.JoinRequest) (*relaypb.Credentials, error) {
-	return s.answer(ctx, "join", func() (*relaypb.Credentials, error) {
+// Join exchanges a join token for the first certificate of an agent.
+func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Credentials, error) {
+	return s.answer(ctx, "join", func() (*agentpb.Credentials, error) {
 		key, err := parseRequest(r.CertificateRequest)
 		if err != nil {
 			return nil, err
@@ -54,24 +54,24 @@ func (s *Server) useToken(ctx context.Context, token string, key *ecdsa.PublicKe
 	err = conflict.Retry(s.config.Store, func(set *state.Set) error {
 		checked = set
 		now := s.config.Now()
-		relay := set.Relay(cluster)
-		relay.JoinTokens = slices.Clone(relay.JoinTokens)
-		i := slices.IndexFunc(relay.JoinTokens, func(t intent.JoinToken) bool { return t.Hash == hash })
+		agent := set.Agent(cluster)
+		agent.JoinTokens = slices.Clone(agent.JoinTokens)
+		i := slices.IndexFunc(agent.JoinTokens, func(t intent.JoinToken) bool { return t.Hash == hash })
 		if i < 0 {
 			return refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")
 		}
-		t := &relay.JoinTokens[i]
+		t := &agent.JoinTokens[i]
 		switch isUsed := !t.UsedAt.IsZero(); {
 		case isUsed && t.UsedBy != user:
-			return refusef(codes.Unauthenticated, "the join token was used at %s, and is good for one relay: make a new one", t.UsedAt.Format(time.RFC3339))
+			return refusef(codes.Unauthenticated, "the join token was used at %s, and is good for one agent: make a new one", t.UsedAt.Format(time.RFC3339))
 		case !now.Before(t.ExpiresAt):
 			return refusef(codes.Unauthenticated, "the join token expired at %s: make a new one", t.ExpiresAt.Format(time.RFC3339))
-		case isUsed: // the relay asks again because it did not get the answer
+		case isUsed: // the agent asks again because it did not get the answer
 			return nil
 		}
 		t.UsedAt, t.UsedBy = now.UTC().Truncate(time.Millisecond), user
 		_, err := s.config.Store.Propose(ctx, state.Command{
-			Kind: state.Transact, At: t.UsedAt, By: access.RelayName(cluster), Ops: []intent.Op{set.PutRelay(cluster, relay)},
+			Kind: state.Transact, At: t.UsedAt, By: access.AgentName(cluster), Ops: []intent.Op{set.PutAgent(cluster, agent)},
 		})
 		if err != nil {
 			return fmt.Errorf("use up a join token: %w", err)

@@ -8,13 +8,13 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Renew exchanges a certificate that is still valid for a new one.
-func (s *Server) Renew(ctx context.Context, r *relaypb.RenewRequest) (*relaypb.Credentials, error) {
-	return s.answer(ctx, "renew", func() (*relaypb.Credentials, error) {
+func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.Credentials, error) {
+	return s.answer(ctx, "renew", func() (*agentpb.Credentials, error) {
 		key, err := parseRequest(r.CertificateRequest)
 		if err != nil {
 			return nil, err
@@ -32,8 +32,8 @@ func (s *Server) Renew(ctx context.Context, r *relaypb.RenewRequest) (*relaypb.C
 	})
 }
 
-// identify returns the cluster of a relay that asks for its next certificate.
-func (s *Server) identify(set *state.Set, r *relaypb.RenewRequest) (intent.Path, error) {
+// identify returns the cluster of an agent that asks for its next certificate.
+func (s *Server) identify(set *state.Set, r *agentpb.RenewRequest) (intent.Path, error) {
 	if len(r.Certificate) > maxRequestBytes {
 		return "", refusef(codes.InvalidArgument, "the certificate has %d bytes, and may have %d", len(r.Certificate), maxRequestBytes)
 	}
@@ -45,8 +45,8 @@ func (s *Server) identify(set *state.Set, r *relaypb.RenewRequest) (intent.Path,
 	if err != nil {
 		return "", err
 	}
-	relay, err := authority.IdentifyRelay(certificate, s.config.Now())
-	if err == nil && relay.IsRevoked(set, authority) {
+	agent, err := authority.IdentifyAgent(certificate, s.config.Now())
+	if err == nil && agent.IsRevoked(set, authority) {
 		err = access.ErrRevoked
 	}
 	if err == nil {
@@ -55,5 +55,5 @@ func (s *Server) identify(set *state.Set, r *relaypb.RenewRequest) (intent.Path,
 	if err != nil {
 		return "", refusef(codes.Unauthenticated, "%v", err)
 	}
-	return relay.EdgeCluster(), nil
+	return agent.EdgeCluster(), nil
 }

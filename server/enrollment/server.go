@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -37,16 +37,16 @@ type Config struct {
 	Now         func() time.Time
 }
 
-// Server answers the requests of relays for certificates.
+// Server answers the requests of agents for certificates.
 type Server struct {
-	relaypb.UnimplementedEnrollmentServer
+	agentpb.UnimplementedEnrollmentServer
 
 	config      Config
 	enrollments *prometheus.CounterVec
 	refusals    *lru.Cache[string, *rate.Limiter] // by the address of the peer
 }
 
-// A peer may be refused this often at once, and then once in each interval. A relay that is
+// A peer may be refused this often at once, and then once in each interval. An agent that is
 // refused stops, so only mistakes and attacks get here.
 const (
 	maxRefusals     = 10
@@ -65,8 +65,8 @@ func New(config Config) *Server {
 	s := &Server{
 		config: config, refusals: refusals,
 		enrollments: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "meshwright_relay_enrollments_total",
-			Help: "Requests of relays for certificates, by request (join, renew) and result: issued, refused, limited if the peer was refused too often, failed if it may try again.",
+			Name: "meshwright_agent_enrollments_total",
+			Help: "Requests of agents for certificates, by request (join, renew) and result: issued, refused, limited if the peer was refused too often, failed if it may try again.",
 		}, []string{"request", "result"}),
 	}
 	for _, request := range []string{"join", "renew"} {
@@ -79,7 +79,7 @@ func New(config Config) *Server {
 }
 
 // answer answers one request, and counts and logs the result.
-func (s *Server) answer(ctx context.Context, request string, issue func() (*relaypb.Credentials, error)) (*relaypb.Credentials, error) {
+func (s *Server) answer(ctx context.Context, request string, issue func() (*agentpb.Credentials, error)) (*agentpb.Credentials, error) {
 	address := "unknown"
 	if p, ok := peer.FromContext(ctx); ok {
 		address = p.Addr.String()
@@ -95,16 +95,16 @@ func (s *Server) answer(ctx context.Context, request string, issue func() (*rela
 	switch {
 	case err == nil:
 		s.enrollments.WithLabelValues(request, "issued").Inc()
-		log.InfoContext(ctx, "certificate issued to a relay", "cluster", credentials.Cluster)
+		log.InfoContext(ctx, "certificate issued to an agent", "cluster", credentials.Cluster)
 		return credentials, nil
 	case errors.As(err, &refusal):
 		s.enrollments.WithLabelValues(request, "refused").Inc()
 		refusals.AllowN(s.config.Now(), 1)
-		log.WarnContext(ctx, "relay refused", "reason", refusal.reason)
+		log.WarnContext(ctx, "agent refused", "reason", refusal.reason)
 		return nil, status.Error(refusal.code, refusal.reason)
 	}
 	s.enrollments.WithLabelValues(request, "failed").Inc()
-	log.ErrorContext(ctx, "no certificate could be issued to a relay", "error", err)
+	log.ErrorContext(ctx, "no certificate could be issued to an agent", "error", err)
 	return nil, status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
 }
 
@@ -123,10 +123,10 @@ func (s *Server) refusalsOf(address string) *rate.Limiter {
 	return limiter
 }
 
-// refusalError is why a relay gets no certificate, whichever hub it asks.
+// refusalError is why an agent gets no certificate, whichever hub it asks.
 type refusalError struct {
 	code   codes.Code
-	reason string // one sentence for the operator of the relay
+	reason string // one sentence for the operator of the agent
 }
 
 func (e refusalError) Error() string { return e.reason }

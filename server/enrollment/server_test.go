@@ -23,9 +23,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/internal/relaypb"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/server/enrollment"
@@ -78,48 +78,48 @@ func (h *hub) apply(ops ...intent.Op) {
 
 func (h *hub) replaceAuthority() {
 	h.t.Helper()
-	h.apply(fleettest.PutOp(h.t, intent.RelayAuthorityPath, accesstest.SpecOf(h.t, accesstest.NewRelayAuthority(h.t, h.now))))
+	h.apply(fleettest.PutOp(h.t, intent.AgentAuthorityPath, accesstest.SpecOf(h.t, accesstest.NewAgentAuthority(h.t, h.now))))
 }
 
 // token returns a new join token that is good for an hour.
 func (h *hub) token() string {
 	h.t.Helper()
 	token, hash := access.NewJoinToken(shop)
-	relay := h.store.Set().Relay(shop)
-	relay.JoinTokens = append(relay.JoinTokens[:len(relay.JoinTokens):len(relay.JoinTokens)], intent.JoinToken{Hash: hash, ExpiresAt: h.now.Add(time.Hour)})
-	h.apply(h.store.Set().PutRelay(shop, relay))
+	agent := h.store.Set().Agent(shop)
+	agent.JoinTokens = append(agent.JoinTokens[:len(agent.JoinTokens):len(agent.JoinTokens)], intent.JoinToken{Hash: hash, ExpiresAt: h.now.Add(time.Hour)})
+	h.apply(h.store.Set().PutAgent(shop, agent))
 	return token
 }
 
 func (h *hub) revoke() {
-	h.apply(h.store.Set().PutRelay(shop, intent.RelaySpec{CertificatesValidFrom: h.now}))
+	h.apply(h.store.Set().PutAgent(shop, intent.AgentSpec{CertificatesValidFrom: h.now}))
 }
 
 func (h *hub) deleteCluster() { h.apply(intent.Op{Method: intent.Delete, Path: shop}) }
 
-// relay is the key of a relay, and its certificate if it has one.
-type relay struct {
+// agent is the key of an agent, and its certificate if it has one.
+type agent struct {
 	key         *ecdsa.PrivateKey
-	credentials *relaypb.Credentials
+	credentials *agentpb.Credentials
 }
 
-func newRelay(t *testing.T) *relay { return &relay{key: accesstest.NewKey(t)} }
+func newAgent(t *testing.T) *agent { return &agent{key: accesstest.NewKey(t)} }
 
-func (r *relay) request(t *testing.T) []byte { return accesstest.CertificateRequest(t, r.key) }
+func (r *agent) request(t *testing.T) []byte { return accesstest.CertificateRequest(t, r.key) }
 
-// join returns why the relay is refused, or "".
-func (r *relay) join(h *hub, token string) string {
+// join returns why the agent is refused, or "".
+func (r *agent) join(h *hub, token string) string {
 	h.t.Helper()
-	credentials, err := h.Join(h.t.Context(), &relaypb.JoinRequest{Token: token, CertificateRequest: r.request(h.t)})
+	credentials, err := h.Join(h.t.Context(), &agentpb.JoinRequest{Token: token, CertificateRequest: r.request(h.t)})
 	return r.accept(h, credentials, err)
 }
 
-// renew replaces the key and the certificate, or returns why the relay is refused. change
+// renew replaces the key and the certificate, or returns why the agent is refused. change
 // alters the request.
-func (r *relay) renew(h *hub, change func(*relaypb.RenewRequest)) string {
+func (r *agent) renew(h *hub, change func(*agentpb.RenewRequest)) string {
 	h.t.Helper()
-	next := newRelay(h.t)
-	request := &relaypb.RenewRequest{Certificate: r.credentials.Certificate, CertificateRequest: next.request(h.t)}
+	next := newAgent(h.t)
+	request := &agentpb.RenewRequest{Certificate: r.credentials.Certificate, CertificateRequest: next.request(h.t)}
 	var err error
 	if request.Signature, err = access.Sign(r.key, access.RenewalSignature, request.CertificateRequest); err != nil {
 		h.t.Fatal(err)
@@ -133,8 +133,8 @@ func (r *relay) renew(h *hub, change func(*relaypb.RenewRequest)) string {
 	return refusal
 }
 
-// accept checks the credentials that a relay got.
-func (r *relay) accept(h *hub, credentials *relaypb.Credentials, err error) string {
+// accept checks the credentials that an agent got.
+func (r *agent) accept(h *hub, credentials *agentpb.Credentials, err error) string {
 	h.t.Helper()
 	if err != nil {
 		return status.Convert(err).Message()
@@ -147,7 +147,7 @@ func (r *relay) accept(h *hub, credentials *relaypb.Credentials, err error) stri
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	id, err := authority.IdentifyRelay(certificate, h.now)
+	id, err := authority.IdentifyAgent(certificate, h.now)
 	if err != nil {
 		h.t.Fatalf("the hub does not accept its own certificate: %v", err)
 	}
@@ -164,7 +164,7 @@ func (r *relay) accept(h *hub, credentials *relaypb.Credentials, err error) stri
 // TestJoin joins with tokens that are good, used, late, revoked, unknown and none at all.
 func TestJoin(t *testing.T) {
 	h := newHub(t)
-	first := newRelay(t)
+	first := newAgent(t)
 	token := h.token()
 	check := func(what, want, got string) {
 		t.Helper()
@@ -173,24 +173,24 @@ func TestJoin(t *testing.T) {
 		}
 	}
 	check("a new token", "", first.join(h, token))
-	check("the same relay again, because it did not get the answer", "", first.join(h, token))
-	check("another relay with the same token", "the join token was used at "+h.now.UTC().Format(time.RFC3339), newRelay(t).join(h, token))
+	check("the same agent again, because it did not get the answer", "", first.join(h, token))
+	check("another agent with the same token", "the join token was used at "+h.now.UTC().Format(time.RFC3339), newAgent(t).join(h, token))
 
 	late := h.token()
 	h.now = h.now.Add(time.Hour)
-	check("a late token", "the join token expired at "+h.now.UTC().Format(time.RFC3339), newRelay(t).join(h, late))
-	check("the same relay again, too late", "the join token expired", first.join(h, token))
+	check("a late token", "the join token expired at "+h.now.UTC().Format(time.RFC3339), newAgent(t).join(h, late))
+	check("the same agent again, too late", "the join token expired", first.join(h, token))
 
 	revoked := h.token()
 	h.revoke()
-	check("a revoked token", "the join token is not known", newRelay(t).join(h, revoked))
-	check("a new token after the revocation", "", newRelay(t).join(h, h.token()))
+	check("a revoked token", "the join token is not known", newAgent(t).join(h, revoked))
+	check("a new token after the revocation", "", newAgent(t).join(h, h.token()))
 
-	check("no token", "this is not a join token", newRelay(t).join(h, "x"))
-	check("the token of an unknown cluster", "the join token is not known", newRelay(t).join(h, "acme/none/x"))
+	check("no token", "this is not a join token", newAgent(t).join(h, "x"))
+	check("the token of an unknown cluster", "the join token is not known", newAgent(t).join(h, "acme/none/x"))
 	deleted := h.token()
 	h.deleteCluster()
-	check("the token of a deleted cluster", "the join token is not known", newRelay(t).join(h, deleted))
+	check("the token of a deleted cluster", "the join token is not known", newAgent(t).join(h, deleted))
 
 	for _, secret := range []string{token, late, revoked, deleted} {
 		if strings.Contains(h.log.String(), secret[strings.LastIndexByte(secret, '/'):]) {
@@ -199,56 +199,56 @@ func TestJoin(t *testing.T) {
 	}
 	counted := metricstest.Values(t, h.registry)
 	maps.DeleteFunc(counted, func(_ string, n float64) bool { return n == 0 })
-	if diff := cmp.Diff(map[string]float64{"meshwright_relay_enrollments_total join issued": 3, "meshwright_relay_enrollments_total join refused": 7}, counted); diff != "" {
+	if diff := cmp.Diff(map[string]float64{"meshwright_agent_enrollments_total join issued": 3, "meshwright_agent_enrollments_total join refused": 7}, counted); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
 }
 
-// TestTokenIsUsedOnce lets many relays join with one token at the same moment.
+// TestTokenIsUsedOnce lets many agents join with one token at the same moment.
 func TestTokenIsUsedOnce(t *testing.T) {
 	h := newHub(t)
 	token := h.token()
 	var joining sync.WaitGroup
 	var joined atomic.Int64
 	for range 10 {
-		request := newRelay(t).request(t)
+		request := newAgent(t).request(t)
 		joining.Go(func() {
-			if _, err := h.Join(t.Context(), &relaypb.JoinRequest{Token: token, CertificateRequest: request}); err == nil {
+			if _, err := h.Join(t.Context(), &agentpb.JoinRequest{Token: token, CertificateRequest: request}); err == nil {
 				joined.Add(1)
 			}
 		})
 	}
 	joining.Wait()
 	if n := joined.Load(); n != 1 {
-		t.Errorf("%d relays have joined with one token", n)
+		t.Errorf("%d agents have joined with one token", n)
 	}
 }
 
 // TestRenew renews certificates that are good, expired, revoked, of another authority, and of
-// a deleted cluster, and lets others ask for the relay.
+// a deleted cluster, and lets others ask for the agent.
 func TestRenew(t *testing.T) {
-	asIs := func(*relaypb.RenewRequest) {}
+	asIs := func(*agentpb.RenewRequest) {}
 	for name, test := range map[string]struct {
-		before func(*hub) // after the relay has joined
-		change func(*relaypb.RenewRequest)
+		before func(*hub) // after the agent has joined
+		change func(*agentpb.RenewRequest)
 		want   string
 	}{
 		"valid":                 {func(*hub) {}, asIs, ""},
 		"valid for another day": {func(h *hub) { h.now = h.now.Add(89 * 24 * time.Hour) }, asIs, ""},
-		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the relay's certificate has expired"},
+		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the agent's certificate has expired"},
 		"revoked at once":       {func(h *hub) { h.now = h.now.Add(time.Second); h.revoke() }, asIs, "was revoked"},
 		"of a deleted cluster":  {(*hub).deleteCluster, asIs, "was revoked"},
 		"of another authority":  {(*hub).replaceAuthority, asIs, "of no authority that this server trusts"},
-		"signed by nobody":      {func(*hub) {}, func(r *relaypb.RenewRequest) { r.Signature = nil }, "the signature of the meshwright relay renewal is not valid"},
-		"for another key":       {func(*hub) {}, func(r *relaypb.RenewRequest) { r.CertificateRequest = newRelay(t).request(t) }, "the signature of the meshwright relay renewal is not valid"},
-		"junk":                  {func(*hub) {}, func(r *relaypb.RenewRequest) { r.Certificate = []byte("junk") }, "the certificate is not valid"},
+		"signed by nobody":      {func(*hub) {}, func(r *agentpb.RenewRequest) { r.Signature = nil }, "the signature of the meshwright agent renewal is not valid"},
+		"for another key":       {func(*hub) {}, func(r *agentpb.RenewRequest) { r.CertificateRequest = newAgent(t).request(t) }, "the signature of the meshwright agent renewal is not valid"},
+		"junk":                  {func(*hub) {}, func(r *agentpb.RenewRequest) { r.Certificate = []byte("junk") }, "the certificate is not valid"},
 		"a request that is too large": {
-			func(*hub) {}, func(r *relaypb.RenewRequest) { r.CertificateRequest = make([]byte, 5000) },
+			func(*hub) {}, func(r *agentpb.RenewRequest) { r.CertificateRequest = make([]byte, 5000) },
 			"the certificate request has 5000 bytes, and may have 4096",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h, r := newHub(t), newRelay(t)
+			h, r := newHub(t), newAgent(t)
 			if refusal := r.join(h, h.token()); refusal != "" {
 				t.Fatal(refusal)
 			}
@@ -270,7 +270,7 @@ func TestRefusalLimit(t *testing.T) {
 	h := newHub(t)
 	from := func(host string, port int, token string) string {
 		ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.ParseIP(host), Port: port}})
-		_, err := h.Join(ctx, &relaypb.JoinRequest{Token: token, CertificateRequest: newRelay(t).request(t)})
+		_, err := h.Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: newAgent(t).request(t)})
 		return fmt.Sprint(status.Code(err))
 	}
 	var got []string
@@ -286,12 +286,12 @@ func TestRefusalLimit(t *testing.T) {
 	}
 }
 
-// TestStoreUnavailable checks that a relay may try again when the store can't be reached.
+// TestStoreUnavailable checks that an agent may try again when the store can't be reached.
 func TestStoreUnavailable(t *testing.T) {
 	h := newHub(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err := h.Join(ctx, &relaypb.JoinRequest{Token: h.token(), CertificateRequest: newRelay(t).request(t)})
+	_, err := h.Join(ctx, &agentpb.JoinRequest{Token: h.token(), CertificateRequest: newAgent(t).request(t)})
 	if got := fmt.Sprint(status.Code(err)); got != "Unavailable" {
 		t.Errorf("%s, want Unavailable: %v", got, err)
 	}

@@ -9,26 +9,26 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Terms are an operator's settings for the relays of a cluster.
+// Terms are an operator's settings for the agents of a cluster.
 type Terms struct {
-	DeletionsPermittedUntil intent.Revision // see relaypb.Checkpoint
+	DeletionsPermittedUntil intent.Revision // see agentpb.Checkpoint
 	CertificatesValidFrom   time.Time       // zero: none are revoked
-	Authority               *intent.Object  // that signs the checkpoints; nil in a relay
+	Authority               *intent.Object  // that signs the checkpoints; nil in an agent
 }
 
-// New returns the checkpoint of a snapshot, for a relay that knows some types. revision is the
+// New returns the checkpoint of a snapshot, for an agent that knows some types. revision is the
 // one of the store that the snapshot is built from.
-func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revision intent.Revision, terms Terms, now time.Time) *relaypb.Checkpoint {
+func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
 	if terms.DeletionsPermittedUntil >= snap.Revision {
 		// Nothing has changed for the cluster since the permit, whatever has changed for others.
 		terms.DeletionsPermittedUntil = max(terms.DeletionsPermittedUntil, revision)
 	}
-	c := &relaypb.Checkpoint{
+	c := &agentpb.Checkpoint{
 		Cluster: snap.Cluster.ClusterName(), StoreId: storeID, Revision: uint64(revision), IssuedAt: timestamppb.New(now),
 		DeletionsPermittedUntil: uint64(terms.DeletionsPermittedUntil),
 	}
@@ -40,14 +40,14 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revis
 		if set.Len() == 0 || !types.Has(t.ID) {
 			continue
 		}
-		c.Types = append(c.Types, &relaypb.TypeVersion{Type: t.GroupKind(), Version: set.Version()})
+		c.Types = append(c.Types, &agentpb.TypeVersion{Type: t.GroupKind(), Version: set.Version()})
 		c.IstioRevision = cmp.Or(c.IstioRevision, set.IstioRevision()) // the same for all that have one
 	}
 	return c
 }
 
 // TermsOf returns the terms in a checkpoint.
-func TermsOf(c *relaypb.Checkpoint) Terms {
+func TermsOf(c *agentpb.Checkpoint) Terms {
 	terms := Terms{DeletionsPermittedUntil: intent.Revision(c.DeletionsPermittedUntil)}
 	if c.CertificatesValidFrom != nil {
 		terms.CertificatesValidFrom = c.CertificatesValidFrom.AsTime()
@@ -60,11 +60,11 @@ var ErrReplaced = errors.New("there is a newer configuration already")
 
 // ErrUnknownType says that a hub of a newer release has resources that this release can't
 // have.
-var ErrUnknownType = errors.New("this release of the relay does not know a type that the cluster should have, and has to be upgraded")
+var ErrUnknownType = errors.New("this release of the agent does not know a type that the cluster should have, and has to be upgraded")
 
 // Match returns an error unless a snapshot has exactly the resources that a checkpoint
 // describes.
-func Match(c *relaypb.Checkpoint, snap *snapshot.Snapshot) error {
+func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	if name := snap.Cluster.ClusterName(); c.Cluster != name {
 		return fmt.Errorf("the configuration is for cluster %s, not for %s", c.Cluster, name)
 	}

@@ -1,21 +1,21 @@
-// Package checkpoint makes and checks the checkpoints of relays. A checkpoint says which
-// resources a cluster should have at a revision of the store, by their hashes. With it, a
-// relay knows that it has all of an update and nothing else, also after hours on its disk.
+// Package checkpoint makes and checks the checkpoints of agents. A checkpoint says which
+// resources a cluster should have at a revision of the store, by their hashes. With it, an
+// agent knows that it has all of an update and nothing else, also after hours on its disk.
 //
-// It also holds the constants that both ends of the link between a relay and its hub share.
-// relay.proto describes that link.
+// It also holds the constants that both ends of the link between an agent and its hub share.
+// agent.proto describes that link.
 package checkpoint
 
-// TypeURL is the type to which a relay subscribes last.
-const TypeURL = "type.googleapis.com/meshwright.relay.v1.SignedCheckpoint"
+// TypeURL is the type to which an agent subscribes last.
+const TypeURL = "type.googleapis.com/meshwright.agent.v1.SignedCheckpoint"
 
-// These are the keys of gRPC metadata of a relay's stream.
+// These are the keys of gRPC metadata of an agent's stream.
 const (
-	// VersionKey marks the stream of a relay. A relay sends the versions of the link that
+	// VersionKey marks the stream of an agent. An agent sends the versions of the link that
 	// it speaks, separated by commas. The hub answers with the one that they use.
-	VersionKey = "meshwright-relay-version"
-	// ClusterKey has the cluster whose configuration a relay asks for, provider/cluster.
-	// Without it the relay gets that of the cluster in its certificate.
+	VersionKey = "meshwright-agent-version"
+	// ClusterKey has the cluster whose configuration an agent asks for, provider/cluster.
+	// Without it the agent gets that of the cluster in its certificate.
 	ClusterKey = "meshwright-cluster"
 )
 

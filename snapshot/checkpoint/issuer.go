@@ -9,7 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -22,26 +22,26 @@ type Issuer struct {
 	Now         func() time.Time
 }
 
-// Terms returns the stored settings for the relays of a snapshot's cluster.
+// Terms returns the stored settings for the agents of a snapshot's cluster.
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	set := i.Store.Set()
 	return Terms{
-		DeletionsPermittedUntil: set.Relay(snap.Cluster).DeletionsPermittedUntil,
-		CertificatesValidFrom:   set.RelayCertificatesValidFrom(snap.Cluster),
-		Authority:               set.Get(intent.RelayAuthorityPath),
+		DeletionsPermittedUntil: set.Agent(snap.Cluster).DeletionsPermittedUntil,
+		CertificatesValidFrom:   set.AgentCertificatesValidFrom(snap.Cluster),
+		Authority:               set.Get(intent.AgentAuthorityPath),
 	}
 }
 
 // Checkpoint returns the signed checkpoint of a snapshot, which is built from a revision of
-// the store, for a relay that knows some types.
-func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*relaypb.SignedCheckpoint, error) {
+// the store, for an agent that knows some types.
+func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
 	set := i.Store.Set()
 	authority, err := i.Authorities.Authority(set)
 	if err != nil {
 		return nil, fmt.Errorf("sign a checkpoint: %w", err)
 	}
 	if authority == nil {
-		return nil, errors.New("the store has no relay authority any more")
+		return nil, errors.New("the store has no agent authority any more")
 	}
 	text, err := proto.Marshal(New(snap, types, set.StoreID(), revision, terms, i.Now()))
 	if err != nil {
@@ -51,5 +51,5 @@ func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, re
 	if err != nil {
 		return nil, err
 	}
-	return &relaypb.SignedCheckpoint{Checkpoint: text, Signature: signature}, nil
+	return &agentpb.SignedCheckpoint{Checkpoint: text, Signature: signature}, nil
 }

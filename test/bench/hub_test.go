@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/relaypb"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/meshwright"
@@ -132,7 +132,7 @@ func (h *hub) addServices(n int) func(change int) {
 	return func(change int) { h.write(rule(change%n, change)) }
 }
 
-// allowRegions lets the first relay of each region get the configuration of the others.
+// allowRegions lets the first agent of each region get the configuration of the others.
 func (h *hub) allowRegions(shops, perRegion int) {
 	var writes []write
 	for i := range shops {
@@ -142,8 +142,8 @@ func (h *hub) allowRegions(shops, perRegion int) {
 	h.write(writes...)
 }
 
-// relays returns a fleet of relays that have joined. Each has a connection for some shops.
-func (h *hub) relays(shops, perConnection int) *edges.Fleet {
+// agents returns a fleet of agents that have joined. Each has a connection for some shops.
+func (h *hub) agents(shops, perConnection int) *edges.Fleet {
 	showing := func(own ...tls.Certificate) grpc.DialOption {
 		return grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: h.authority.Pool, ServerName: "localhost", Certificates: own}))
 	}
@@ -153,14 +153,14 @@ func (h *hub) relays(shops, perConnection int) *edges.Fleet {
 	var options []grpc.DialOption
 	for i := 0; i < shops; i += perConnection {
 		key := accesstest.NewKey(h)
-		request := &relaypb.JoinRequest{CertificateRequest: accesstest.CertificateRequest(h, key)}
+		request := &agentpb.JoinRequest{CertificateRequest: accesstest.CertificateRequest(h, key)}
 		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), request))
-		joined, err := relaypb.NewEnrollmentClient(conn).Join(h.Context(), request)
+		joined, err := agentpb.NewEnrollmentClient(conn).Join(h.Context(), request)
 		h.check(err)
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
 	}
 	return &edges.Fleet{
-		Addrs: []string{h.node.TLSAddr()}, Protocol: edges.Relay, Types: allTypes, PerConnection: perConnection,
+		Addrs: []string{h.node.TLSAddr()}, Protocol: edges.Agent, Types: allTypes, PerConnection: perConnection,
 		Credentials: func(i int) grpc.DialOption { return options[i] },
 	}
 }

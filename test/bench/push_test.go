@@ -188,11 +188,11 @@ func TestB4(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		protocol edges.Protocol
-	}{{ours + ", relay", edges.Relay}, {ours + ", delta", edges.Delta}, {peers.LinearCache, edges.Delta}, {peers.Naive, edges.StateOfTheWorld}} {
+	}{{ours + ", agent", edges.Agent}, {ours + ", delta", edges.Delta}, {peers.LinearCache, edges.Delta}, {peers.Naive, edges.StateOfTheWorld}} {
 		run(t, part, c.name, func(r row) {
 			p := r.newPushes(c.protocol, 1, 10_000, route)
-			if c.protocol == edges.Relay {
-				p.fleet = p.hub.relays(1, 1)
+			if c.protocol == edges.Agent {
+				p.fleet = p.hub.agents(1, 1)
 			}
 			p.fleet.Resumes = c.protocol != edges.StateOfTheWorld
 			p.sync("first sync")

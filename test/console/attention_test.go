@@ -41,7 +41,7 @@ func TestGenerationProblems(t *testing.T) {
 	p.see("Incomplete")
 }
 
-// TestUnverifiedEdge checks that a relay without an istiod needs attention, and that no page calls
+// TestUnverifiedEdge checks that an agent without an istiod needs attention, and that no page calls
 // its objects accepted.
 func TestUnverifiedEdge(t *testing.T) {
 	authority := accesstest.NewAuthority(t)
@@ -49,12 +49,12 @@ func TestUnverifiedEdge(t *testing.T) {
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
-	meshwright.NewRelay(t, "--hub", node.TLSAddr(), "--hub-ca", authority.CAFile, "--join-token", node.JoinToken(t, "edge/shop-1")).Launch(t)
+	meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--hub-ca", authority.CAFile, "--join-token", node.JoinToken(t, "edge/shop-1")).Launch(t)
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
 	p.see("1 is unverified")
-	p.see("no istiod is connected to the relay")
+	p.see("no istiod is connected to the agent")
 	p.checkAccessibility("fleet with an unverified edge")
 	p.click("edge/shop-1")
 	p.see("Nothing shows that the configuration is in effect")

@@ -216,7 +216,7 @@ func (m *migration) checkAmbient() {
 		m.Fatal(err)
 	}
 	if report, err := reader.Compare(m.Context(), snapshot.NewMirror().Next(nil, istiodCluster, 0, nil)); err != nil || report.Istiods[0].Ztunnels == 0 {
-		m.Errorf("a relay would not see the ztunnel: %v %v", report, err)
+		m.Errorf("an agent would not see the ztunnel: %v %v", report, err)
 	}
 }
 

@@ -59,22 +59,22 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 		{"{ cluster: edge/shop-1, server: 'https://meshwright.example:9018', serverCA: ca, verifyKey: signing, credentials: { serviceAccountAudience: meshwright }, channel: all, clusterConfiguration: { region: eu } }", `ClusterRole/meshwright-installer-meshwright-installer ClusterRoleBinding/meshwright-installer-meshwright-installer
 			ConfigMap/meshwright-installer-cluster Deployment/meshwright-installer Role/meshwright-installer RoleBinding/meshwright-installer ServiceAccount/meshwright-installer`},
 	},
-	"meshwright-relay": {
-		{"{ hubs: ['hub.example:15012'], joinToken: token }", "Deployment/meshwright-relay NetworkPolicy/meshwright-relay PersistentVolumeClaim/meshwright-relay Service/meshwright-relay ServiceAccount/meshwright-relay"},
+	"meshwright-agent": {
+		{"{ hubs: ['hub.example:15012'], joinToken: token }", "Deployment/meshwright-agent NetworkPolicy/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
-certificate: relay
+certificate: agent
 clusters: [edge/shop-2]
 storage: { persistent: false }
 service: { type: LoadBalancer, annotations: { example.com/pool: edges } }
 networkPolicy: { xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }], http: [{ namespaceSelector: { matchLabels: { team: monitoring } } }] }
 serviceMonitor: { enabled: true, labels: { release: prometheus } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }
-settings: { log-level: debug }`, `Deployment/meshwright-relay NetworkPolicy/meshwright-relay PrometheusRule/meshwright-relay Service/meshwright-relay
-			Service/meshwright-relay-metrics ServiceAccount/meshwright-relay ServiceMonitor/meshwright-relay`},
-		// The volume was kept, and belongs to the relay again.
-		{"{ hubs: ['hub.example:15012'], networkPolicy: { enabled: false } }", "Deployment/meshwright-relay PersistentVolumeClaim/meshwright-relay Service/meshwright-relay ServiceAccount/meshwright-relay"},
+settings: { log-level: debug }`, `Deployment/meshwright-agent NetworkPolicy/meshwright-agent PrometheusRule/meshwright-agent Service/meshwright-agent
+			Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
+		// The volume was kept, and belongs to the agent again.
+		{"{ hubs: ['hub.example:15012'], networkPolicy: { enabled: false } }", "Deployment/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
 	},
 }
 

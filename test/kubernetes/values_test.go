@@ -50,7 +50,7 @@ func TestPrepareCluster(t *testing.T) {
 		shell.Run(t, block.Commands...)
 	}
 	shell.Exec(t, `set -o pipefail
-		meshwright cluster values edge/depot --config-source relay.istio-system.svc:15010 |
+		meshwright cluster values edge/depot --config-source agent.istio-system.svc:15010 |
 		helm install canary $ISTIO/manifests/charts/istio-control/istio-discovery --namespace istio-system --values -`)
 	for _, gateway := range []string{"cross", "entry", "exit"} {
 		shell.Exec(t, "meshwright cluster values edge/depot --gateway "+gateway+
@@ -96,7 +96,7 @@ func TestPrepareCluster(t *testing.T) {
 		{"the example's gateway", get("service/eastwestgateway", ports), "LoadBalancer 15021:15021 15443:15443"},
 		{"its label", label("eastwestgateway", "istio"), "eastwestgateway"},
 
-		{"the relay's address", depot.ConfigSources[0].Address, "xds://relay.istio-system.svc:15010"},
+		{"the agent's address", depot.ConfigSources[0].Address, "xds://agent.istio-system.svc:15010"},
 		{"DNS capture in the ambient profile", depot.DefaultConfig.ProxyMetadata["ISTIO_META_DNS_CAPTURE"], "true"},
 		{"the trust domain", depot.TrustDomain, "depot.example"},
 		{"the root namespace", depot.RootNamespace, "mesh-root"},

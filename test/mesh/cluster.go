@@ -25,7 +25,7 @@ type ClusterConfig struct {
 	EastWestIP   string // default: a free address
 	IngressIP    string // default: a free address
 	ConfigSource string // of istiod; default: the hub, at NAME.edge.example
-	HasRelay     bool   // One cluster of a mesh from [NewReplicated] may have a relay.
+	HasAgent     bool   // One cluster of a mesh from [NewReplicated] may have an agent.
 
 	hasRecord bool // The hub knows the cluster already.
 }
@@ -41,7 +41,7 @@ var standardClusters = map[string]ClusterConfig{
 type Cluster struct {
 	ClusterConfig // with its defaults
 	*Host
-	Relay *meshwright.Relay // nil without HasRelay
+	Agent *meshwright.Agent // nil without HasAgent
 	WANIP string            // of its node, from which its pods call other clusters
 
 	mesh      *Mesh
@@ -118,8 +118,8 @@ func (c *Cluster) start(t testing.TB) {
 	if !c.hasRecord {
 		c.mesh.Apply(t, c.Record())
 	}
-	if c.HasRelay {
-		c.startRelay(t)
+	if c.HasAgent {
+		c.startAgent(t)
 	}
 	c.Host = newHost(t, nodeIP)
 	runInRoot(t, fmt.Sprintf(`ip link add %s master %s up type veth peer wan netns %[1]s

@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// NewReplicated is like [New], with a hub of three nodes that also serves relays.
+// NewReplicated is like [New], with a hub of three nodes that also serves agents.
 func NewReplicated(t testing.TB) *Mesh {
 	t.Helper()
 	m := newMesh(t, t.Cleanup)
@@ -31,7 +31,7 @@ func NewReplicated(t testing.TB) *Mesh {
 	for _, node := range m.nodes {
 		node.WaitReady(t)
 	}
-	m.Hub, m.relayFlags = m.nodes[0], []string{"--hub", strings.Join(tlsAddrs, ","), "--hub-ca", authority.CAFile}
+	m.Hub, m.agentFlags = m.nodes[0], []string{"--hub", strings.Join(tlsAddrs, ","), "--hub-ca", authority.CAFile}
 	return m
 }
 
@@ -56,12 +56,12 @@ func (m *Mesh) Nodes(t testing.TB) (nodes []*meshwright.Node) {
 	return nodes
 }
 
-// startRelay enrolls a relay for the cluster, and makes it the source of istiod's configuration.
-func (c *Cluster) startRelay(t testing.TB) {
+// startAgent enrolls an agent for the cluster, and makes it the source of istiod's configuration.
+func (c *Cluster) startAgent(t testing.TB) {
 	t.Helper()
 	m := c.mesh
-	c.Relay = meshwright.NewRelay(t, append([]string{"--insecure", "--xds-addr", m.HubIP + ":15020", "--join-token", m.Hub.JoinToken(t, "edge/"+c.Name)}, m.relayFlags...)...)
-	c.Relay.Launch(t)
-	c.Relay.WaitReady(t)
+	c.Agent = meshwright.NewAgent(t, append([]string{"--insecure", "--xds-addr", m.HubIP + ":15020", "--join-token", m.Hub.JoinToken(t, "edge/"+c.Name)}, m.agentFlags...)...)
+	c.Agent.Launch(t)
+	c.Agent.WaitReady(t)
 	c.ConfigSource = "xds://" + m.HubIP + ":15020"
 }

@@ -24,7 +24,7 @@ type Mesh struct {
 
 	nodeIPs    []string           // at which the hub's nodes serve xDS
 	nodes      []*meshwright.Node // of a replicated hub
-	relayFlags []string           // lead a relay to a replicated hub
+	agentFlags []string           // lead an agent to a replicated hub
 
 	mu       sync.Mutex // guards the fields below
 	clusters map[string]*Cluster

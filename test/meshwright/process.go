@@ -10,7 +10,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// program is the process of a node or a relay.
+// program is the process of a node or an agent.
 type program struct{ *process.Process }
 
 func (p program) start(t testing.TB, args []string) {

@@ -28,7 +28,7 @@ func TestPods(t *testing.T) {
 	}{
 		{"Image", s.importImage},
 		{"Hub", s.installHub},
-		{"Relay", s.installRelay},
+		{"Agent", s.installAgent},
 		{"Installer", s.installInstaller},
 		{"HandOver", s.handOver},
 		{"LeaderDeleted", s.deleteLeader},
@@ -57,7 +57,7 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	s := &site{repository: repository.Path(t, "")}
-	for _, page := range []string{"deployment", "relay", "installer", "import", "gitops"} {
+	for _, page := range []string{"deployment", "agent", "installer", "import", "gitops"} {
 		s.blocks = append(s.blocks, doctest.Blocks(t, "docs/"+page+".md")...)
 	}
 	istio, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "istio.io/istio").Output()
@@ -156,8 +156,8 @@ func (s *site) installHub(t *testing.T) {
 // istiodConfig prints the configuration that the istiod pod uses.
 const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
 
-func (s *site) installRelay(t *testing.T) {
-	s.follow(t, "helm install relay")
+func (s *site) installAgent(t *testing.T) {
+	s.follow(t, "helm install agent")
 	s.follow(t, "helm install istiod")
 	s.await(t, istiodConfig, `catalog\.shop\.mesh\.internal`)
 	s.allowPath(t, "/first")
@@ -265,7 +265,7 @@ func (s *site) loseVolume(t *testing.T) {
 	})
 }
 
-// loseMajority recovers from one volume. While no hub runs, the relay and istiod restart together.
+// loseMajority recovers from one volume. While no hub runs, the agent and istiod restart together.
 func (s *site) loseMajority(t *testing.T) {
 	s.await(t, "meshwright members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
 	s.Run(t, `kubectl -n meshwright delete persistentvolumeclaim data-meshwright-{1,2} --wait=false

@@ -14,13 +14,13 @@ import (
 )
 
 // TestSteadyCalls changes the intents and breaks the control plane while calls go on, and no call may
-// fail. Cluster a has a relay, and the istiod of b dials the three nodes of the hub.
+// fail. Cluster a has an agent, and the istiod of b dials the three nodes of the hub.
 //
 // It does not run in parallel: the hub gives istiod a second to tell its proxies, and other tests
 // could keep the machine busy for longer.
 func TestSteadyCalls(t *testing.T) {
 	m := mesh.NewReplicated(t)
-	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", Region: "north", Zone: "north-1", HasRelay: true})
+	a := m.AddCluster(t, mesh.ClusterConfig{Name: "a", Region: "north", Zone: "north-1", HasAgent: true})
 	b := m.Cluster(t, "b")
 	for _, c := range []*mesh.Cluster{a, b} {
 		c.Service(t, "catalog", servicePort("http", 80, 8080), servicePort("tcp", 5432, 9090))
@@ -99,13 +99,13 @@ func TestSteadyCalls(t *testing.T) {
 		nodes[0].WaitReady(t)
 	}, v1, v2)
 	step("adding a routing rule with the next leader", split(0), v1)
-	step("restarting the relay", func() {
-		a.Relay.Kill()
-		a.Relay.Launch(t)
-		a.Relay.WaitReady(t)
+	step("restarting the agent", func() {
+		a.Agent.Kill()
+		a.Agent.Launch(t)
+		a.Agent.WaitReady(t)
 		addOutbound("weather")
 	}, v1)
-	step("removing the routing rule through the restarted relay", removeRule, v1, v2)
+	step("removing the routing rule through the restarted agent", removeRule, v1, v2)
 	step("moving the service", move("b"), onB)
 	step("moving the service back", move("a"), v1, v2)
 	step("revoking another client", func() {

@@ -33,8 +33,8 @@ type Requirement string
 // The requirements. Each includes those before it.
 const (
 	Acknowledged  Requirement = "acknowledged"    // istiod has received the objects, and the installer has applied them
-	Accepted      Requirement = "accepted"        // istiod uses the objects, if a relay can tell
-	ProxiesInSync Requirement = "proxies-in-sync" // a relay reports that all proxies have them
+	Accepted      Requirement = "accepted"        // istiod uses the objects, if an agent can tell
+	ProxiesInSync Requirement = "proxies-in-sync" // an agent reports that all proxies have them
 )
 
 // Absence says how a wave treats clusters that are not connected.

@@ -13,35 +13,35 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const clusterLong = `Print the values for a cluster's Istio, and manage its relays: which may join, whose certificates stay valid, and
+const clusterLong = `Print the values for a cluster's Istio, and manage its agents: which may join, whose certificates stay valid, and
 whether they may delete most of the cluster's objects.`
 
-const tokenLong = `Print a join token for a relay. The relay exchanges it for a certificate, which it renews by itself. A token is good for
-one relay. The server can't show it again.
+const tokenLong = `Print a join token for an agent. The agent exchanges it for a certificate, which it renews by itself. A token is good for
+one agent. The server can't show it again.
 
 The token alone goes to standard output, and the rest to standard error.`
 
-const revokeLong = `Revoke the certificates of a cluster's relays, and its join tokens. The relays lose their connection at once, and the
-cluster keeps the configuration that it has. To let a relay in again, start it with a new join token.`
+const revokeLong = `Revoke the certificates of a cluster's agents, and its join tokens. The agents lose their connection at once, and the
+cluster keeps the configuration that it has. To let an agent in again, start it with a new join token.`
 
-const permitDeletesLong = `Let the relays of a cluster apply an update that deletes most of the cluster's objects. A relay takes such an update for
+const permitDeletesLong = `Let the agents of a cluster apply an update that deletes most of the cluster's objects. An agent takes such an update for
 a mistake and holds it back. The permit is for all updates up to now.`
 
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "cluster",
-		Short:   "Print a cluster's values for Istio, and manage its relays",
+		Short:   "Print a cluster's values for Istio, and manage its agents",
 		Long:    clusterLong,
 		Example: "  meshwright cluster values edge/shop-1\n  meshwright cluster token edge/shop-1",
 		Args:    cobra.NoArgs,
 		RunE:    cli.ShowHelp,
 	}
 	cmd.AddCommand(newValues(conn), newJoinToken(conn),
-		newRelayChange(conn, "revoke", (*client.Client).RevokeRelays, "Revoke the certificates of a cluster's relays", revokeLong, func(relay intent.RelaySpec) string {
-			return "revoked the certificates that were issued before " + cli.FormatTime(relay.CertificatesValidFrom)
+		newAgentChange(conn, "revoke", (*client.Client).RevokeAgents, "Revoke the certificates of a cluster's agents", revokeLong, func(agent intent.AgentSpec) string {
+			return "revoked the certificates that were issued before " + cli.FormatTime(agent.CertificatesValidFrom)
 		}),
-		newRelayChange(conn, "permit-deletes", (*client.Client).PermitDeletions, "Let relays delete most of a cluster's objects", permitDeletesLong, func(relay intent.RelaySpec) string {
-			return "permitted all deletions up to revision " + relay.DeletionsPermittedUntil.String()
+		newAgentChange(conn, "permit-deletes", (*client.Client).PermitDeletions, "Let agents delete most of a cluster's objects", permitDeletesLong, func(agent intent.AgentSpec) string {
+			return "permitted all deletions up to revision " + agent.DeletionsPermittedUntil.String()
 		}))
 	return cmd
 }
@@ -50,7 +50,7 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 	var validFor time.Duration
 	cmd := &cobra.Command{
 		Use:   "token PROVIDER/CLUSTER",
-		Short: "Print a join token for a relay",
+		Short: "Print a join token for an agent",
 		Long:  tokenLong,
 		Example: "  meshwright cluster token edge/shop-1\n" +
 			"  meshwright cluster token edge/shop-1 --valid-for 24h > token",
@@ -66,8 +66,8 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			cli.PrintWarnings(cmd.ErrOrStderr(), token.Warnings)
-			fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one relay of cluster %s join, until %s. Start the relay in the cluster:\n"+
-				"  meshwright relay --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the server's --xds-tls-addr, as the cluster reaches it.\n", token.Cluster, cli.FormatTime(token.ExpiresAt))
+			fmt.Fprintf(cmd.ErrOrStderr(), "This token lets one agent of cluster %s join, until %s. Start the agent in the cluster:\n"+
+				"  meshwright agent --hub HOST:PORT --join-token-file FILE\nHOST:PORT is the server's --xds-tls-addr, as the cluster reaches it.\n", token.Cluster, cli.FormatTime(token.ExpiresAt))
 			_, err = fmt.Fprintln(cmd.OutOrStdout(), token.Token)
 			return err
 		},
@@ -76,12 +76,12 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// relayChange is a method of the client that changes the relay record of a cluster.
-type relayChange func(*client.Client, context.Context, intent.Path) (intent.RelaySpec, error)
+// agentChange is a method of the client that changes the agent record of a cluster.
+type agentChange func(*client.Client, context.Context, intent.Path) (intent.AgentSpec, error)
 
-// newRelayChange makes a command that changes the relay record of a cluster.
+// newAgentChange makes a command that changes the agent record of a cluster.
 // describe returns the confirmation to print.
-func newRelayChange(conn *cli.Connection, name string, change relayChange, short, long string, describe func(intent.RelaySpec) string) *cobra.Command {
+func newAgentChange(conn *cli.Connection, name string, change agentChange, short, long string, describe func(intent.AgentSpec) string) *cobra.Command {
 	return conn.AddTo(&cobra.Command{
 		Use:               name + " PROVIDER/CLUSTER",
 		Short:             short,
@@ -94,11 +94,11 @@ func newRelayChange(conn *cli.Connection, name string, change relayChange, short
 			if err != nil {
 				return err
 			}
-			relay, err := change(c, cmd.Context(), cluster)
+			agent, err := change(c, cmd.Context(), cluster)
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", args[0], describe(relay))
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", args[0], describe(agent))
 			return err
 		},
 	})

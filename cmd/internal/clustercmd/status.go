@@ -118,12 +118,12 @@ func writeInstaller(w io.Writer, r *response.InstallerStatus) {
 	}
 }
 
-func writeRelay(w io.Writer, r *response.RelayStatus) {
+func writeAgent(w io.Writer, r *response.AgentStatus) {
 	if r == nil {
 		return
 	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "RELAY", "REVISION", "REPORTED", "OBJECTS", "USED", "HELD BACK")
+	cli.WriteRow(w, "AGENT", "REVISION", "REPORTED", "OBJECTS", "USED", "HELD BACK")
 	if len(r.Istiods) == 0 { // no istiod could be asked
 		cli.WriteRow(w, r.Version, r.Revision, cli.FormatTime(r.At), r.Objects, nil, r.HeldBack)
 		return
@@ -169,7 +169,7 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 		cli.WriteRow(w, t.Type, state, formatVersionTime(t.Sent), formatVersionTime(t.Acknowledged))
 	}
 	writeInstaller(w, s.Installer)
-	writeRelay(w, s.Relay)
+	writeAgent(w, s.Agent)
 	writeDNSNames(w, s.DNSNames)
 	writeProblems(w, "PROBLEM", s.Problems)
 	writeProblems(w, "WARNING", s.Warnings)

@@ -34,7 +34,7 @@ func newValues(conn *cli.Connection) *cobra.Command {
 		Short: "Print the values for Istio's Helm charts",
 		Long:  valuesLong,
 		Example: "  meshwright cluster values edge/shop-1 --config-source-ca ca.crt > istiod.yaml\n" +
-			"  meshwright cluster values edge/shop-1 --config-source relay.istio-system.svc:15010 > istiod.yaml\n" +
+			"  meshwright cluster values edge/shop-1 --config-source agent.istio-system.svc:15010 > istiod.yaml\n" +
 			"  meshwright cluster values edge/shop-1 --gateway istio-eastwestgateway > gateway.yaml",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
@@ -67,9 +67,9 @@ func newValues(conn *cli.Connection) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&gateway, "gateway", "", "The `name` of a gateway in the cluster's record.")
-	cmd.Flags().StringVar(&source.address, "config-source", "", "The `HOST:PORT` of the relay or the hub, as istiod reaches it. "+
+	cmd.Flags().StringVar(&source.address, "config-source", "", "The `HOST:PORT` of the agent or the hub, as istiod reaches it. "+
 		"The default is the record's first authority, with port 15010, or 15012 for TLS.")
-	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "", "The PEM `file` of the CA that issued the certificate of the relay or the hub. With it, istiod uses TLS.")
+	cmd.Flags().StringVar(&source.caFile, "config-source-ca", "", "The PEM `file` of the CA that issued the certificate of the agent or the hub. With it, istiod uses TLS.")
 	return conn.AddTo(cmd)
 }
 
@@ -131,7 +131,7 @@ func istiodValues(name string, record *intent.ClusterSpec, source configSource) 
 	return values, nil
 }
 
-// configSource is the hub or the relay from which istiod pulls its configuration.
+// configSource is the hub or the agent from which istiod pulls its configuration.
 type configSource struct{ address, caFile string }
 
 // entry returns the source as an entry of meshConfig.configSources.
@@ -148,14 +148,14 @@ func (s configSource) entry(authorities []string) (chartValues, error) {
 	}
 	if s.address == "" {
 		if len(authorities) == 0 {
-			return nil, fmt.Errorf("its record has no authorities: add the host name that istiod dials, or name a relay with --config-source")
+			return nil, fmt.Errorf("its record has no authorities: add the host name that istiod dials, or name an agent with --config-source")
 		}
 		s.address = net.JoinHostPort(authorities[0], port)
 	}
 	host, port, err := net.SplitHostPort(s.address)
 	number, _ := strconv.Atoi(port) // CheckPort refuses the 0 of a mistake.
 	if err != nil || field.CheckHostOrIP(host) != "" || field.CheckPort(number) != "" {
-		return nil, fmt.Errorf("--config-source: %q is not HOST:PORT, such as relay.istio-system.svc:15010", s.address)
+		return nil, fmt.Errorf("--config-source: %q is not HOST:PORT, such as agent.istio-system.svc:15010", s.address)
 	}
 	entry.set("address", "xds://"+s.address)
 	return entry, nil

@@ -25,7 +25,7 @@ import (
 const waitLong = `Wait until each cluster has the objects of an intent, or until an object is deleted.
 
 A cluster is in sync when its istiod has acknowledged the objects of the intent, or its installer has
-applied them. Behind a relay, the relay has to report that istiod has them: until then the cluster is Sent or
+applied them. Behind an agent, the agent has to report that istiod has them: until then the cluster is Sent or
 Unverified. The command fails as soon as a cluster rejects an object, and when the time is over. Then it prints the
 status of the intent.`
 

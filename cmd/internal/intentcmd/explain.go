@@ -47,7 +47,7 @@ func newExplain() *cobra.Command {
 }
 
 // explainedKinds are the kinds that users write.
-var explainedKinds = append(slices.Clone(intent.Kinds), intent.KindRelayAuthority)
+var explainedKinds = append(slices.Clone(intent.Kinds), intent.KindAgentAuthority)
 
 // shortName is how users call a kind: inbound, access-point, group.
 func shortName(k intent.Kind) string {

@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 )
 
-// newAuthenticator creates the authenticator. Relays have credentials even if nobody needs
+// newAuthenticator creates the authenticator. Agents have credentials even if nobody needs
 // any.
 func (n *Node) newAuthenticator(context.Context) error {
 	c := n.config

@@ -24,7 +24,7 @@ type Config struct {
 	RESTAddr string
 	// XDSAddr has one or more host:port for istiods without TLS.
 	XDSAddr string
-	// XDSTLSAddr is the host:port for relays and istiods over TLS. It is open if there is an
+	// XDSTLSAddr is the host:port for agents and istiods over TLS. It is open if there is an
 	// XDSCert.
 	XDSTLSAddr string
 	// RaftAddr is the host:port for the other members of the store.
@@ -192,7 +192,7 @@ func DefaultConfig() Config {
 // requiresRESTCredentials reports whether REST clients must have credentials.
 func (c Config) requiresRESTCredentials() bool { return c.RESTClientCA != "" || c.OIDCIssuer != "" }
 
-// requiresXDSCredentials reports whether clients need credentials for xDS over TLS. Relays
+// requiresXDSCredentials reports whether clients need credentials for xDS over TLS. Agents
 // always have one, and a stock istiod can't have any: it is served on this machine, and with
 // Insecure, unless XDSClientCA is set.
 func (c Config) requiresXDSCredentials() bool {

@@ -20,7 +20,7 @@ func (n *Node) listenXDS(context.Context) error {
 	sc.CertFile, sc.KeyFile, sc.ClientCAFile = c.XDSCert, c.XDSKey, c.XDSClientCA
 	sc.Authenticator, sc.RequireCredentials = n.authenticator, c.requiresXDSCredentials()
 	sc.MaxStreams, sc.MaxConnections = c.MaxStreams, c.MaxStreams+sc.MaxConnections-sc.MaxStreams
-	n.serveRelays(&sc)
+	n.serveAgents(&sc)
 	if n.xds, err = server.New(sc); err != nil {
 		return err
 	}

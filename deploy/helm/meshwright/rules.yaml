@@ -78,7 +78,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "In {{ $value }} clusters, nothing shows that the configuration is in effect."
-          description: "A relay has no istiod or can't ask it, or no installer has reported. `meshwright status` names the clusters and the reasons."
+          description: "An agent has no istiod or can't ask it, or no installer has reported. `meshwright status` names the clusters and the reasons."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-cluster-is-unverified
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
@@ -126,9 +126,9 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "In {{ $value }} clusters, the relay keeps an older configuration."
+          summary: "In {{ $value }} clusters, the agent keeps an older configuration."
           description: "The current one looks like a mistake, because it deletes a large part of the objects."
-          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-relay-holds-an-update-back
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-agent-holds-an-update-back
       - alert: MeshwrightIntentNotGenerated
         expr: max without (instance, pod) (meshwright_snapshot_problems) > 0
         for: 15m

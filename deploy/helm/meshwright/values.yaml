@@ -41,7 +41,7 @@ rest:
     annotations: {}
 
 xds:
-  # Serve only clusters with a certificate or a token. A relay has one; a stock istiod does not.
+  # Serve only clusters with a certificate or a token. An agent has one; a stock istiod does not.
   requireCredentials: false
   # Serve istiods without TLS as well, on port 15010.
   plaintext: false

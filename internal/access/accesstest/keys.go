@@ -26,7 +26,7 @@ func NewKey(t testing.TB) *ecdsa.PrivateKey {
 	return key
 }
 
-// CertificateRequest returns the request with which a relay asks for the certificate of a key.
+// CertificateRequest returns the request with which an agent asks for the certificate of a key.
 func CertificateRequest(t testing.TB, key *ecdsa.PrivateKey) []byte {
 	t.Helper()
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)

@@ -82,7 +82,7 @@ func NewDelta(ctx context.Context, t testing.TB, client discovery.AggregatedDisc
 func (d *Delta) Ask(typeURL string, have map[string]string) {
 	d.t.Helper()
 	d.Send(&discovery.DeltaDiscoveryRequest{
-		TypeUrl: typeURL, InitialResourceVersions: have, ResourceNamesSubscribe: []string{"*"}, Node: &core.Node{Id: "relay"},
+		TypeUrl: typeURL, InitialResourceVersions: have, ResourceNamesSubscribe: []string{"*"}, Node: &core.Node{Id: "agent"},
 	})
 }
 

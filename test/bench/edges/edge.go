@@ -39,7 +39,7 @@ func (e *edge) follow(ctx context.Context, conn *grpc.ClientConn) error {
 	f, service := e.fleet, &discovery.AggregatedDiscoveryService_ServiceDesc
 	method, types := &service.Streams[min(f.Protocol, Delta)], f.Types
 	options := []grpc.CallOption{grpc.ForceCodecV2(codec{encoding.GetCodecV2("proto")}), grpc.MaxCallRecvMsgSize(1 << 30)}
-	if f.Protocol == Relay {
+	if f.Protocol == Agent {
 		ctx = metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, "edge/"+Name(e.number))
 		options, types = append(options, grpc.UseCompressor(server.Compressor)), append(slices.Clip(types), checkpoint.TypeURL)
 	}
@@ -60,7 +60,7 @@ func (e *edge) follow(ctx context.Context, conn *grpc.ClientConn) error {
 		if err := stream.RecvMsg(e); err != nil {
 			return err
 		}
-		if f.Protocol == Relay && e.typeURL != checkpoint.TypeURL {
+		if f.Protocol == Agent && e.typeURL != checkpoint.TypeURL {
 			continue
 		}
 		for ; e.seen > 0; e.seen, e.next = e.seen-1, e.next+1 {
@@ -113,7 +113,7 @@ func (e *edge) rememberVersions(response []byte) error {
 		}
 		r := lastFields(value)
 		version := string(r[versionField])
-		if t, _ := resource.TypeByURL(e.typeURL); e.fleet.Protocol == Relay {
+		if t, _ := resource.TypeByURL(e.typeURL); e.fleet.Protocol == Agent {
 			o, err := resource.Decode(t, r[bodyField], "")
 			if err != nil {
 				return err

@@ -20,11 +20,11 @@ import (
 // Protocol is the protocol of an edge.
 type Protocol int
 
-// These are the protocols of an istiod, of other xDS clients, and of a relay.
+// These are the protocols of an istiod, of other xDS clients, and of an agent.
 const (
 	StateOfTheWorld Protocol = iota
 	Delta
-	Relay
+	Agent
 )
 
 // Mark returns the text by which edges recognize a change, which has to put it into an object. Changes are

@@ -28,9 +28,9 @@ function findings(status, items) {
     const named = items.filter(({ kind, metadata }) => kind === kindOf(type.type) && type.rejected.message.includes(metadata.name));
     add('refused', `Istiod rejects the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap(originsOf))]);
   }
-  const { relay, installer } = status;
-  if (relay?.heldBack) add('refused', 'The relay keeps an older configuration', relay.heldBack);
-  for (const object of relay?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
+  const { agent, installer } = status;
+  if (agent?.heldBack) add('refused', 'The agent keeps an older configuration', agent.heldBack);
+  for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
   }
@@ -70,22 +70,22 @@ function facts(status, cluster) {
     ['Labels', Object.entries(metadata.labels ?? {}).map((pair) => h('code.tag', pair.join('=')))],
     [status.connectivity === 'Disconnected' ? 'Disconnected since' : 'Connected', status.since && ago(status.since)],
     ['From', connection?.address && `${connection.address}${connection.member ? ` to ${connection.member}` : ''}`],
-    ['Data plane', status.relay?.dataPlane ?? spec.dataPlane],
-    ['Istio', status.relay?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
+    ['Data plane', status.agent?.dataPlane ?? spec.dataPlane],
+    ['Istio', status.agent?.istiods.map(({ version }) => version).join(', ') || spec.istio?.version],
   ];
   return h('dl.facts', pairs.filter(([, value]) => value?.length || value instanceof Node).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 }
 
-function relayPanel(relay) {
-  const usage = relay.istiods.length ? `The istiods use ${count(relay.used)} of ${count(relay.objects, 'object')}.` : 'No istiod has told it which objects it uses.';
-  return panel('Relay', h('p', `Release ${relay.version}, reported `, ago(relay.at), `. ${usage}`),
-    relay.istiods.length > 0 && table('Istiods', ['Istiod', 'Release', 'Proxies that are up to date'], relay.istiods.map((istiod) => h('tr',
+function agentPanel(agent) {
+  const usage = agent.istiods.length ? `The istiods use ${count(agent.used)} of ${count(agent.objects, 'object')}.` : 'No istiod has told it which objects it uses.';
+  return panel('Agent', h('p', `Release ${agent.version}, reported `, ago(agent.at), `. ${usage}`),
+    agent.istiods.length > 0 && table('Istiods', ['Istiod', 'Release', 'Proxies that are up to date'], agent.istiods.map((istiod) => h('tr',
       h('th', { scope: 'row' }, istiod.name), h('td', istiod.version), h('td', `${count(istiod.syncedProxies)} of ${count(istiod.proxies)}`)))));
 }
 
 /** Returns why an object is not in use, or null. */
 function complaintAbout(object, status) {
-  const unused = status.relay?.unused.find((named) => isSame(object, named));
+  const unused = status.agent?.unused.find((named) => isSame(object, named));
   const failed = status.installer?.objects.find((named) => isSame(object, named));
   return unused?.message ?? failed?.message ?? null;
 }
@@ -144,12 +144,12 @@ export async function render({ main, rest, signal }) {
   const head = h('header.edge-head');
   const wrong = h('div');
   const left = h('div');
-  const relay = h('div');
+  const agent = h('div');
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
   const changes = panel('History', h('div', 'Loading…'));
   const outage = panel('Outage', onDemand('Show the impact of losing this edge', `${path}/outage`, signal, describeOutage));
-  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, panel('Objects', search, objects)), h('div', relay, outage, changes))));
+  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, panel('Objects', search, objects)), h('div', agent, outage, changes))));
 
   let status;
   let cluster;
@@ -194,7 +194,7 @@ export async function render({ main, rest, signal }) {
       const found = findings(status, bundle.items);
       fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
       fill(left, panel('Delivery', delivery(status, bundle.items)));
-      fill(relay, status.relay && relayPanel(status.relay));
+      fill(agent, status.agent && agentPanel(status.agent));
       showObjects();
     } while (isOutdated && !signal.aborted);
     isLoading = false;

@@ -1,0 +1,34 @@
+package intent
+
+import (
+	"math"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// AgentSpec is the agent record of a cluster: its join tokens and revocations.
+type AgentSpec struct {
+	JoinTokens              []JoinToken `json:"joinTokens,omitempty"`              // the oldest first
+	CertificatesValidFrom   time.Time   `json:"certificatesValidFrom,omitzero"`    // those that were issued earlier are revoked
+	DeletionsPermittedUntil Revision    `json:"deletionsPermittedUntil,omitempty"` // see agent.proto
+}
+
+// JoinToken is a token with which one agent can join.
+type JoinToken struct {
+	Hash      string    `json:"hash,omitempty"` // SHA-256 of the token; nobody can read the token itself
+	ExpiresAt time.Time `json:"expiresAt"`
+	UsedAt    time.Time `json:"usedAt,omitzero"`
+	UsedBy    string    `json:"usedBy,omitempty"` // SHA-256 of the agent's public key
+}
+
+func (r *AgentSpec) normalize() {}
+
+func (r *AgentSpec) validate(*field.Violations) {}
+
+// AgentPath returns the path of the agent record of a cluster.
+func AgentPath(cluster Path) Path { return cluster + "/agent" }
+
+// ThisRevision stands for the revision that a command makes, in its agent records. Nobody
+// knows that revision before the command is applied.
+const ThisRevision Revision = math.MaxUint64

@@ -1,0 +1,68 @@
+package intent
+
+import (
+	"slices"
+)
+
+// AgentReport is the status of a cluster's istiods, as its agent reports it.
+type AgentReport struct {
+	Version  string         `json:"version"`            // of the agent's program
+	Istiods  []Istiod       `json:"istiods"`            // that the agent could ask
+	Objects  int            `json:"objects"`            // that they were sent
+	Used     int            `json:"used"`               // by all istiods
+	Unused   []UnusedObject `json:"unused"`             // the first of them, at most MaxFailures
+	HeldBack string         `json:"heldBack,omitempty"` // why the agent keeps an older configuration
+
+	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
+	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
+
+	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
+}
+
+// Istiod is an istiod as an agent sees it.
+type Istiod struct {
+	Name          string `json:"name"`
+	Version       string `json:"version"` // its release
+	Proxies       int    `json:"proxies"`
+	SyncedProxies int    `json:"syncedProxies"` // have the newest configuration of this istiod
+}
+
+// UnusedObject is an object that an istiod does not use as it was sent. The
+// message says why.
+type UnusedObject struct {
+	FailedObject
+	State UnusedState `json:"state"`
+}
+
+// UnusedState says why an istiod does not use an object.
+type UnusedState string
+
+// The states.
+const (
+	Dropped  UnusedState = "Dropped"  // it ignores the object, or a part of it
+	Shadowed UnusedState = "Shadowed" // it uses an object of the same name from another source
+)
+
+// UnusedCount counts the objects that an istiod does not use. Without an istiod
+// nothing is known.
+func (r *AgentReport) UnusedCount() int {
+	if r == nil || len(r.Istiods) == 0 {
+		return 0
+	}
+	return r.Objects - r.Used
+}
+
+// Failures returns the first objects that an istiod does not use. The report may be nil.
+func (r *AgentReport) Failures() (out []FailedObject) {
+	if r != nil {
+		for _, u := range r.Unused {
+			out = append(out, u.FailedObject)
+		}
+	}
+	return out
+}
+
+// HasProxiesInSync reports whether there is an istiod, and all proxies have its configuration.
+func (r *AgentReport) HasProxiesInSync() bool {
+	return len(r.Istiods) > 0 && !slices.ContainsFunc(r.Istiods, func(i Istiod) bool { return i.SyncedProxies < i.Proxies })
+}

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/server/agent"
+)
+
+const agentLong = `Run an agent in a member cluster, beside its istiods. It gets the cluster's configuration from a hub, and serves it to
+the istiods, also while no hub can be reached, and after a restart. A hub is a Meshwright server, or another agent.
+
+The agent joins once, with a token from ` + "`meshwright cluster token PROVIDER/CLUSTER`" + `. It then renews its certificate by
+itself. Each flag can also be set by the environment variable in brackets, or in the YAML file that --config names.`
+
+// agentOptions are the flags that are not part of the agent's configuration.
+type agentOptions struct {
+	config   agent.Config
+	logLevel string
+}
+
+func newAgent(env cli.Environment) *cobra.Command {
+	o := agentOptions{config: agent.DefaultConfig(), logLevel: "info"}
+	var file string
+	flags, fileFlag := o.flags(), cli.ConfigFlag(&file)
+	cmd := &cobra.Command{
+		Use:   "agent",
+		Short: "Run an agent in a member cluster",
+		Long:  agentLong,
+		Example: "  meshwright agent --hub hub-0.example:15012,hub-1.example:15012 --join-token-file token\n" +
+			"  meshwright agent --hub hub.example:15012 --data-dir /var/lib/meshwright-agent",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := cli.ReadSettings(flags, fileFlag, env, &file); err != nil {
+				return err
+			}
+			if err := o.finish(cmd); err != nil {
+				return cli.Usagef("%w", err)
+			}
+			return agent.Run(cmd.Context(), o.config)
+		},
+	}
+	cmd.Flags().SortFlags = false
+	cmd.Flags().AddFlagSet(fileFlag)
+	cmd.Flags().AddFlagSet(flags)
+	return cmd
+}
+
+// flags makes the flags, each with an environment variable.
+func (o *agentOptions) flags() *pflag.FlagSet {
+	c := &o.config
+	flags := pflag.NewFlagSet("agent", pflag.ContinueOnError)
+	flags.SortFlags = false
+	text := func(value *string, name, usage string) { flags.StringVar(value, name, *value, usage) }
+	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
+
+	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of servers, or of other agents.")
+	text(&c.HubCA, "hub-ca", "PEM `file` of the authority that issues the hubs' certificates. The agent reads it again when it changes. By default any authority that this machine trusts may.")
+	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
+	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
+	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")
+
+	list(&c.XDSAddrs, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
+	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for istiods and for other agents over TLS. It needs --xds-cert.")
+	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The agent reads it again when it changes.")
+	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
+	text(&c.HTTPAddr, "http-addr", "The `address` of /healthz, /readyz, /status and /metrics.")
+	flags.BoolVar(&c.Insecure, "insecure", c.Insecure, "Allow addresses that other machines can reach. The agent does not authenticate istiods and HTTP callers.")
+
+	list(&c.Clusters, "clusters", "More `clusters` (PROVIDER/CLUSTER) whose agents use this one as their hub, separated by commas. This agent needs the role edge for each.")
+	flags.IntVar(&c.MaxDeletions, "max-deletions", c.MaxDeletions, "The `percentage` of the resources of a kind that an update may delete without a permit. 100 sets no limit.")
+	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. The agent reports which objects they use.")
+	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` of a service account token, which istiod asks for unless it runs on the same host.")
+	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
+	cli.AddVariables(flags)
+	return flags
+}
+
+// finish completes and checks the configuration.
+func (o *agentOptions) finish(cmd *cobra.Command) error {
+	var level slog.Level
+	if err := level.UnmarshalText([]byte(o.logLevel)); err != nil {
+		return fmt.Errorf("--log-level %q: must be debug, info, warn or error", o.logLevel)
+	}
+	o.config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), level)).With("component", "agent")
+	o.config.Istiods.AgentVersion = version
+	if err := o.config.Validate(); err != nil {
+		return err
+	}
+	return o.config.CheckFiles()
+}

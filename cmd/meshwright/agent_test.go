@@ -1,0 +1,225 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/atomicfile"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
+
+// testHub is a node that has the example fleet, and serves agents.
+type testHub struct {
+	t         *testing.T
+	node      *node.Node
+	dataDir   string
+	addr      string // for agents
+	authority *accesstest.Authority
+}
+
+func startHub(t *testing.T) *testHub {
+	t.Helper()
+	h := &testHub{t: t, dataDir: t.TempDir(), addr: "127.0.0.1:0", authority: accesstest.NewAuthority(t)}
+	h.start()
+	t.Cleanup(h.stop)
+	h.mustRun("", "apply", "-f", "../../deploy/example/fleet.yaml")
+	return h
+}
+
+// start starts the node at the address that it had, with a new certificate.
+func (h *testHub) start() {
+	h.t.Helper()
+	n, err := startNode(h.t.Context(), h.dataDir, func(c *node.Config) {
+		c.XDSTLSAddr = h.addr
+		c.XDSCert, c.XDSKey = h.authority.ServerFiles()
+	})
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.node, h.addr = n, n.XDSTLSAddr()
+}
+
+func (h *testHub) stop() {
+	if err := h.node.Stop(); err != nil {
+		h.t.Error(err)
+	}
+}
+
+func (h *testHub) url() string { return "http://" + h.node.RESTAddr() }
+
+// mustRun runs a command against the hub, and returns its output.
+func (h *testHub) mustRun(stdin string, args ...string) string {
+	h.t.Helper()
+	return mustRun(h.t, stdin, cli.Environment{"MESHWRIGHT_SERVER": h.url()}, args...)
+}
+
+// newToken returns a join token as the command prints it, with a newline.
+func (h *testHub) newToken(cluster string) string {
+	h.t.Helper()
+	return h.mustRun("", "cluster", "token", cluster)
+}
+
+// agentProcess is a running agent.
+type agentProcess struct {
+	*program
+	url string // of its HTTP pages
+}
+
+// agentArgs returns the command line of an agent of the hub. Later flags win.
+func (h *testHub) agentArgs(flags ...string) []string {
+	return append([]string{"agent", "--hub", h.addr, "--hub-ca", h.authority.CAFile, "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0"}, flags...)
+}
+
+// startAgent starts an agent that keeps its data below dir.
+func (h *testHub) startAgent(dir string, env cli.Environment, flags ...string) agentProcess {
+	h.t.Helper()
+	p := startProcess(h.t, dir, env, h.agentArgs(flags...)...)
+	return agentProcess{p, "http://" + p.waitForLog("HTTP is served")["addr"].(string)}
+}
+
+// joinAgent returns the directory of a stopped agent that has a certificate and the
+// configuration of edge/shop-1.
+func (h *testHub) joinAgent() (dir string) {
+	h.t.Helper()
+	dir = h.t.TempDir()
+	r := h.startAgent(dir, nil, "--join-token", h.newToken("edge/shop-1"))
+	r.waitUntilConnected("edge/shop-1")
+	r.stop()
+	return dir
+}
+
+func (r agentProcess) waitUntilConnected(cluster string) {
+	r.t.Helper()
+	waitForPage(r.t, r.url+"/status", `"cluster":"`+cluster+`","connected":true`)
+}
+
+func (r agentProcess) waitUntilReady() {
+	r.t.Helper()
+	waitForPage(r.t, r.url+"/readyz", `{"status":"ready"}`)
+}
+
+// replaceFile replaces a file at once, as Kubernetes does with those of a Secret.
+func replaceFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := atomicfile.Write(path, []byte(text)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestJoinTokenWithNewline passes the output of `cluster token` to an agent in each possible way.
+func TestJoinTokenWithNewline(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	token := func() string { return h.newToken("edge/shop-1") }
+	for _, r := range []agentProcess{
+		h.startAgent(t.TempDir(), nil, "--join-token", token()),
+		h.startAgent(t.TempDir(), cli.Environment{"MESHWRIGHT_JOIN_TOKEN": token()}),
+		h.startAgent(t.TempDir(), nil, "--join-token-file", testfile.Temp(t, token())),
+		h.startAgent(t.TempDir(), nil, "--config", testfile.Temp(t, "join-token: |\n  "+token())),
+	} {
+		r.waitUntilConnected("edge/shop-1")
+	}
+}
+
+// TestJoinInBackground starts a revoked agent with a new token while no hub answers. It serves
+// its stored configuration at once, and joins when the hub is back.
+func TestJoinInBackground(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	dir := h.joinAgent()
+	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	token := h.newToken("edge/shop-1")
+	h.stop()
+
+	r := h.startAgent(dir, nil, "--join-token", token)
+	r.waitUntilReady()
+	r.waitForLog("xDS is served")
+	r.waitForLog("the agent can't join yet")
+	h.start()
+	r.waitForLog("the agent has joined")
+	r.waitUntilConnected("edge/shop-1")
+	r.stop()
+}
+
+// TestJoinOtherCluster starts an agent with a token for another cluster than that of its
+// certificate. It serves nothing until it has joined as that cluster.
+func TestJoinOtherCluster(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	dir, token := h.joinAgent(), h.newToken("edge/shop-2")
+	h.stop()
+
+	r := h.startAgent(dir, nil, "--join-token", token)
+	waitForPage(t, r.url+"/readyz", "not ready", "the agent can't join yet")
+	h.start()
+	r.waitUntilConnected("edge/shop-2")
+}
+
+// TestJoinTokenFileIsReadAgain replaces the token file of a running agent that was revoked.
+// Neither a missing file nor an unusable token keeps the agent from serving.
+func TestJoinTokenFileIsReadAgain(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	dir := h.joinAgent()
+	r := h.startAgent(dir, nil, "--join-token-file", "token")
+	r.waitForLog("the join token can't be read", "no such file")
+	r.waitUntilConnected("edge/shop-1")
+	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	waitForPage(t, r.url+"/status", "revoked")
+
+	file := filepath.Join(dir, "token")
+	replaceFile(t, file, "no token")
+	r.waitForLog("the hub refuses the join token: the agent goes on with its old certificate")
+	replaceFile(t, file, h.newToken("edge/shop-2"))
+	r.waitForLog("the new join token is for another cluster")
+	r.waitUntilReady()
+	token := h.newToken("edge/shop-1")
+	replaceFile(t, file, token)
+	r.waitUntilConnected("edge/shop-1")
+	if strings.Contains(r.stdout.String(), strings.TrimSpace(token)) {
+		t.Error("the join token is in the log")
+	}
+}
+
+// TestHubCAIsReadAgain gives the hub a certificate of another CA, and then replaces the file of
+// --hub-ca. A file that can't be used changes nothing.
+func TestHubCAIsReadAgain(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	file := h.authority.CAFile
+	r := h.startAgent(h.joinAgent(), nil)
+	r.waitUntilConnected("edge/shop-1")
+	h.stop()
+	h.authority = accesstest.NewAuthority(t)
+	h.start()
+	waitForPage(t, r.url+"/status", "certificate signed by unknown authority")
+
+	replaceFile(t, file, "half a file")
+	r.waitForLog("the changed certificate files can't be used: the old ones stay in use", "holds no PEM certificate")
+	replaceFile(t, file, testfile.Read(t, h.authority.CAFile))
+	r.waitUntilConnected("edge/shop-1")
+}
+
+// TestUnwritableDirectoryKeepsToken checks that an agent which can't store a certificate exits
+// before it uses up its token.
+func TestUnwritableDirectoryKeepsToken(t *testing.T) {
+	t.Parallel()
+	h, dir := startHub(t), t.TempDir()
+	// Permissions don't stop root, so a directory is in the way of the agent's first write.
+	testfile.Write(t, filepath.Join(dir, "agent-data", "identity.pem.probe", "obstacle"), "")
+	token := h.newToken("edge/shop-1")
+	checkFailure(t, h.startAgent(dir, nil, "--join-token", token).wait(), cli.ExitRefused, "--data-dir: the agent can't store its certificate")
+	h.startAgent(t.TempDir(), nil, "--join-token", token).waitUntilReady()
+}
+
+// TestStopWhileJoining checks that SIGTERM is no failure for an agent that waits for a hub.
+func TestStopWhileJoining(t *testing.T) {
+	t.Parallel()
+	p := startProcess(t, t.TempDir(), nil, "agent", "--hub", "127.0.0.1:1", "--join-token", "edge/shop-1/X", "--http-addr", "127.0.0.1:0")
+	p.waitForLog("the agent can't join yet")
+	p.stop()
+}

@@ -1,0 +1,41 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/server"
+	"github.com/meshwright/meshwright/server/enrollment"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+)
+
+// newEnrollment creates the server that issues certificates to agents.
+func (n *Node) newEnrollment(context.Context) error {
+	n.enrollment = enrollment.New(enrollment.Config{
+		Store: n.store, Authorities: &n.authorities, Logger: n.componentLogger("enrollment"), Registerer: n.registry, Now: time.Now,
+	})
+	return nil
+}
+
+// serveAgents makes the xDS server a hub.
+func (n *Node) serveAgents(c *server.Config) {
+	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: time.Now}
+	c.AgentAuthority, c.Degraded = n.agentAuthority, n.store.Degraded
+	c.RegisterServices = func(r grpc.ServiceRegistrar) {
+		agentpb.RegisterEnrollmentServer(r, n.enrollment)
+		agentpb.RegisterReportsServer(r, n.xds)
+	}
+}
+
+// agentAuthority returns the current agent authority, or nil if the store has none.
+func (n *Node) agentAuthority() *access.Authority {
+	authority, err := n.authorities.Authority(n.store.Set())
+	if err != nil {
+		n.log.Error("agents are not served", "error", err)
+	}
+	return authority
+}

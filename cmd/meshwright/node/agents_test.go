@@ -1,0 +1,250 @@
+package node
+
+import (
+	"crypto/ecdsa"
+	"crypto/tls"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"testing"
+
+	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/testing/grpctest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/server/agent"
+)
+
+// edge is an agent in the cluster a.
+type edge struct {
+	t           *testing.T
+	servers     *accesstest.Authority
+	key         *ecdsa.PrivateKey
+	certificate [][]byte // empty before the agent has joined
+}
+
+func newEdge(t *testing.T, servers *accesstest.Authority) *edge {
+	return &edge{t: t, servers: servers, key: accesstest.NewKey(t)}
+}
+
+// dial connects to a hub with the certificate that the agent has.
+func (e *edge) dial(n *Node) *grpc.ClientConn {
+	e.t.Helper()
+	config := &tls.Config{RootCAs: e.servers.Pool, ServerName: "localhost"}
+	if len(e.certificate) > 0 {
+		config.Certificates = []tls.Certificate{{Certificate: e.certificate, PrivateKey: e.key}}
+	}
+	return grpctest.Dial(e.t, n.XDSTLSAddr(), grpc.WithTransportCredentials(credentials.NewTLS(config)))
+}
+
+// join exchanges a token for a certificate, and returns the status of the answer.
+func (e *edge) join(n *Node, token string) string {
+	e.t.Helper()
+	return e.prepareJoin(n, token)()
+}
+
+// prepareJoin returns a function that joins, and may run in any goroutine.
+func (e *edge) prepareJoin(n *Node, token string) func() string {
+	e.t.Helper()
+	request := accesstest.CertificateRequest(e.t, e.key)
+	client := agentpb.NewEnrollmentClient(e.dial(n))
+	return func() string {
+		issued, err := client.Join(e.t.Context(), &agentpb.JoinRequest{Token: token, CertificateRequest: request})
+		if err == nil {
+			e.certificate = [][]byte{issued.Certificate}
+		}
+		return status.Code(err).String()
+	}
+}
+
+// subscribe opens an xDS stream. It returns the status with which the hub refuses it, or OK
+// after the first response.
+func (e *edge) subscribe(n *Node) (discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient, string) {
+	e.t.Helper()
+	stream, err := discovery.NewAggregatedDiscoveryServiceClient(e.dial(n)).StreamAggregatedResources(e.t.Context())
+	if err != nil {
+		e.t.Fatal(err)
+	}
+	_ = stream.Send(&discovery.DiscoveryRequest{TypeUrl: "networking.istio.io/v1/VirtualService", Node: &core.Node{Id: "agent"}}) // Recv tells why not
+	_, err = stream.Recv()
+	return stream, status.Code(err).String()
+}
+
+// joinToken asks for a join token for the cluster a.
+func joinToken(t *testing.T, n *Node) string {
+	t.Helper()
+	var answer struct{ Token string }
+	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", clusterURL+"/join-tokens", `{}`)), &answer); err != nil {
+		t.Fatal(err)
+	}
+	return answer.Token
+}
+
+// TestAgent lets an agent join, revokes it, lets it join again, and deletes its cluster.
+func TestAgent(t *testing.T) {
+	servers := accesstest.NewAuthority(t)
+	c, log := testConfig(t), &process.Log{}
+	c.XDSCert, c.XDSKey = servers.ServerFiles()
+	c.XDSTLSAddr, c.LogOutput = "0.0.0.0:0", log // which others can reach, so that the server serves only clients with credentials
+	n := start(t, c)
+	putCluster(t, n)
+	token := joinToken(t, n)
+	first, second := newEdge(t, servers), newEdge(t, servers)
+	var got []string
+	note := func(what, answer string) { got = append(got, what+": "+answer) }
+	subscribe := func(what string, e *edge) discovery.AggregatedDiscoveryService_StreamAggregatedResourcesClient {
+		stream, answer := e.subscribe(n)
+		note(what, answer)
+		return stream
+	}
+	note("joins", first.join(n, token))
+	note("another one with its token", second.join(n, token))
+	stream := subscribe("is served", first)
+	mustCall(t, n, 200, "POST", clusterURL+"/revoke-agents", "")
+	_, err := stream.Recv()
+	note("is revoked", status.Code(err).String())
+	subscribe("comes back", first)
+	note("joins again with the revoked certificate", first.join(n, joinToken(t, n)))
+	stream = subscribe("is served again", first)
+	mustCall(t, n, 204, "DELETE", clusterURL, "")
+	_, err = stream.Recv()
+	note("its cluster is deleted", fmt.Sprint(err != nil))
+	putCluster(t, n)
+	subscribe("its cluster is created again", first)
+	want := []string{
+		"joins: OK",
+		"another one with its token: Unauthenticated",
+		"is served: OK",
+		"is revoked: Unauthenticated",
+		"comes back: Unauthenticated",
+		"joins again with the revoked certificate: OK",
+		"is served again: OK",
+		"its cluster is deleted: true",
+		"its cluster is created again: Unauthenticated",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the agent's life (-want +got):\n%s", diff)
+	}
+	if strings.Contains(log.String(), token) {
+		t.Error("the join token is in the log")
+	}
+}
+
+// TestAgentProgram runs the program itself, which joins and then keeps its certificate.
+func TestAgentProgram(t *testing.T) {
+	servers := accesstest.NewAuthority(t)
+	c := testConfig(t)
+	c.XDSCert, c.XDSKey = servers.ServerFiles()
+	n := start(t, c)
+	putCluster(t, n)
+	rc := agent.DefaultConfig()
+	rc.Hubs, rc.HubCA, rc.DataDir, rc.Token = []string{n.XDSTLSAddr()}, servers.CAFile, t.TempDir(), joinToken(t, n)
+	rc.XDSAddrs, rc.HTTPAddr, rc.Logger = []string{"127.0.0.1:0"}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
+	for range 2 {
+		r, err := agent.Start(t.Context(), rc)
+		if err != nil {
+			t.Fatal(err)
+		}
+		waitForStatus(t, n, clusterURL, `"connectivity":"Connected"`)
+		if err := r.Stop(); err != nil {
+			t.Error(err)
+		}
+		waitForStatus(t, n, clusterURL, `"connectivity":"Disconnected"`)
+		rc.Token = ""
+	}
+}
+
+// TestAgentOfSeveralHubs lets two agents join with one token at different nodes, and revokes
+// the winner at a third one.
+func TestAgentOfSeveralHubs(t *testing.T) {
+	servers := accesstest.NewAuthority(t)
+	nodes := threeNodesOf(t, servers)
+	putCluster(t, nodes[0])
+	token := joinToken(t, nodes[0])
+	agents := []*edge{newEdge(t, servers), newEdge(t, servers)}
+	answers := make([]string, len(agents))
+	var joining sync.WaitGroup
+	for i, r := range agents {
+		join := r.prepareJoin(nodes[i+1], token)
+		joining.Go(func() { answers[i] = join() })
+	}
+	joining.Wait()
+	winner := agents[0]
+	if answers[1] == "OK" {
+		winner = agents[1]
+	}
+	if all := strings.Join(answers, " "); all != "OK Unauthenticated" && all != "Unauthenticated OK" {
+		t.Fatalf("the agents got %s, want one of them to join", all)
+	}
+	stream, answer := winner.subscribe(nodes[2])
+	if answer != "OK" {
+		t.Fatalf("the agent got %s", answer)
+	}
+	mustCall(t, nodes[0], 200, "POST", clusterURL+"/revoke-agents", "")
+	if _, err := stream.Recv(); status.Code(err).String() != "Unauthenticated" {
+		t.Errorf("the stream of the revoked agent: %v", err)
+	}
+}
+
+// TestAgentReport checks that the status of a cluster shows its agent's report, also
+// after a restart, and that no other client can report on it.
+func TestAgentReport(t *testing.T) {
+	servers := accesstest.NewAuthority(t)
+	c := testConfig(t)
+	c.XDSCert, c.XDSKey = servers.ServerFiles()
+	n := start(t, c)
+	putCluster(t, n)
+	mustCall(t, n, 201, "PUT", "/v2/cluster-providers/edge/clusters/b", `{"metadata":{"name":"b"}}`)
+	agent := newEdge(t, servers)
+	if answer := agent.join(n, joinToken(t, n)); answer != "OK" {
+		t.Fatalf("join: %s", answer)
+	}
+	send := func(e *edge, change func(*agentpb.ReportRequest)) string {
+		t.Helper()
+		report := &agentpb.ReportRequest{
+			Cluster: "edge/a", Revision: 2, AgentVersion: "1.4.0", Resources: 40, Accepted: 15, HeldBack: strings.Repeat("x", 1000),
+			Istiods: []*agentpb.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}},
+		}
+		for range 25 {
+			report.Unused = append(report.Unused, &agentpb.UnusedResource{Kind: "Gateway", Namespace: "shop", Name: "web", State: agentpb.UnusedResource_SHADOWED, Reason: "why"})
+		}
+		change(report)
+		_, err := agentpb.NewReportsClient(e.dial(n)).Report(t.Context(), report)
+		return status.Code(err).String()
+	}
+	got := []string{
+		send(agent, func(*agentpb.ReportRequest) {}),
+		send(newEdge(t, servers), func(*agentpb.ReportRequest) {}),
+		send(agent, func(r *agentpb.ReportRequest) { r.Cluster = "edge/b" }),
+		send(agent, func(r *agentpb.ReportRequest) { r.Cluster = "" }),
+		send(agent, func(r *agentpb.ReportRequest) { r.Accepted = 41 }),
+		send(agent, func(r *agentpb.ReportRequest) { r.Version = strings.Repeat("x", 1000) }),
+	}
+	if diff := cmp.Diff([]string{"OK", "Unauthenticated", "PermissionDenied", "InvalidArgument", "InvalidArgument", "InvalidArgument"}, got); diff != "" {
+		t.Errorf("answers (-want +got):\n%s", diff)
+	}
+	mustStop(t, n)
+	n = start(t, c)
+	var status struct{ Agent *intent.AgentReport }
+	mustGet(t, n, clusterURL+"/status", &status)
+	want := &intent.AgentReport{
+		Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 15,
+		HeldBack: strings.Repeat("x", 300),
+	}
+	for range intent.MaxFailures {
+		want.Unused = append(want.Unused, intent.UnusedObject{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "why"}, State: intent.Shadowed})
+	}
+	if diff := cmp.Diff(want, status.Agent); diff != "" {
+		t.Errorf("the report after a restart (-want +got):\n%s", diff)
+	}
+}

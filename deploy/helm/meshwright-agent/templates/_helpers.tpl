@@ -1,0 +1,23 @@
+{{- define "meshwright-agent.name" -}}
+{{- if contains "agent" .Release.Name }}{{ .Release.Name | trunc 53 | trimSuffix "-" }}{{ else }}{{ .Release.Name | trunc 36 | trimSuffix "-" }}-meshwright-agent{{ end }}
+{{- end }}
+
+{{- /* The port for istiods, which is also its name. */}}
+{{- define "meshwright-agent.port" -}}
+{{ if .Values.certificate }}{ name: xds-tls, port: 15012 }{{ else }}{ name: xds, port: 15010 }{{ end }}
+{{- end }}
+
+{{- /* The agent's settings, by the names of its flags. */}}
+{{- define "meshwright-agent.settings" -}}
+{{- /* The agent is insecure because the NetworkPolicy restricts access to its ports. */}}
+{{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" true }}
+{{- if .Values.hubCA }}{{ $_ := set $s "hub-ca" "/etc/meshwright/hub/ca.crt" }}{{ end }}
+{{- if .Values.certificate }}
+{{- $_ := merge $s (dict "xds-tls-addr" ":15012" "xds-cert" "/etc/meshwright/certificate/tls.crt" "xds-key" "/etc/meshwright/certificate/tls.key") }}
+{{- else }}
+{{- $_ := set $s "xds-addr" ":15010" }}
+{{- end }}
+{{- with .Values.istiods }}{{ $_ := merge $s (dict "istiod" . "istiod-token-file" "/etc/meshwright/istiod/token") }}{{ end }}
+{{- with .Values.clusters }}{{ $_ := set $s "clusters" . }}{{ end }}
+{{- mergeOverwrite $s .Values.settings | toYaml }}
+{{- end }}

@@ -1,0 +1,90 @@
+{{- $name := include "meshwright-agent.name" . }}
+{{- $port := include "meshwright-agent.port" . | fromYaml }}
+{{- if and .Values.clusters (not .Values.certificate) }}{{ fail "clusters needs a certificate: other agents connect over TLS" }}{{ end }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
+spec:
+  replicas: 1
+  strategy: { type: Recreate } # the volume is for one pod at a time
+  selector:
+    matchLabels: {{- include "meshwright.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "meshwright.podLabels" . | nindent 8 }}
+        # A proxy needs istiod to start, and istiod needs the agent.
+        sidecar.istio.io/inject: "false"
+        istio.io/dataplane-mode: none
+      {{- with .Values.podAnnotations }}
+      annotations: {{- include "meshwright.strings" . | nindent 8 }}
+      {{- end }}
+    spec:
+      automountServiceAccountToken: false
+      {{- include "meshwright.pod" . | nindent 6 }}
+      containers:
+        - name: agent
+          {{- include "meshwright.container" . | nindent 10 }}
+          args:
+            - agent
+            {{- include "meshwright.flags" (include "meshwright-agent.settings" . | fromYaml) | indent 12 }}
+          {{- if or .Values.joinToken .Values.env }}
+          env:
+            {{- with .Values.joinToken }}
+            - name: MESHWRIGHT_JOIN_TOKEN
+              valueFrom: { secretKeyRef: { name: {{ . }}, key: token, optional: true } }
+            {{- end }}
+            {{- include "meshwright.env" . | indent 12 }}
+          {{- end }}
+          ports:
+            - { name: {{ $port.name }}, containerPort: {{ $port.port }} }
+            - { name: http, containerPort: 15020 }
+          livenessProbe:
+            httpGet: { path: /healthz, port: http }
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 5
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/meshwright }
+            {{- if .Values.istiods }}
+            - { name: istiod, mountPath: /etc/meshwright/istiod, readOnly: true }
+            {{- end }}
+            {{- if .Values.hubCA }}
+            - { name: hub, mountPath: /etc/meshwright/hub, readOnly: true }
+            {{- end }}
+            {{- if .Values.certificate }}
+            - { name: certificate, mountPath: /etc/meshwright/certificate, readOnly: true }
+            {{- end }}
+      volumes:
+        - name: data
+          {{- if .Values.storage.persistent }}
+          persistentVolumeClaim: { claimName: {{ $name }} }
+          {{- else }}
+          emptyDir: {}
+          {{- end }}
+        {{- if .Values.istiods }}
+        - name: istiod
+          projected:
+            defaultMode: 0440
+            sources:
+              - serviceAccountToken: { path: token, expirationSeconds: 3600, audience: istio-ca }
+        {{- end }}
+        {{- if .Values.hubCA }}
+        - name: hub
+          secret:
+            secretName: {{ .Values.hubCA }}
+            defaultMode: 0440
+            items: [{ key: ca.crt, path: ca.crt }]
+        {{- end }}
+        {{- if .Values.certificate }}
+        - name: certificate
+          secret: { secretName: {{ .Values.certificate }}, defaultMode: 0440 }
+        {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}

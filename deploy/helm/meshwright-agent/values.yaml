@@ -1,0 +1,93 @@
+# The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or of other agents. The agent
+# uses one of them, and fails over to the next.
+hubs: []
+# Secret with ca.crt, the CA that issued the hubs' certificates. The default is the public CAs.
+hubCA: ""
+
+# Secret whose key `token` holds a join token: `meshwright cluster token PROVIDER/CLUSTER` prints
+# one. Once the agent has joined, it no longer needs the Secret.
+joinToken: ""
+
+storage:
+  # Keep the certificate and the last configuration on a volume. Without it they are lost with
+  # the pod: the next one needs a new join token, and a reachable hub.
+  persistent: true
+  size: 1Gi
+  className: "" # the default is the cluster's
+
+# Secret with tls.crt and tls.key. With it istiods use TLS on port 15012, and plaintext on port
+# 15010 without it.
+certificate: ""
+
+# The monitoring ports of the istiods. The agent reads which objects they use, and reports that.
+# They serve only callers from their own namespace, so install the agent there. An empty list
+# disables this. To reach each of several replicas, name a headless Service.
+istiods: ["http://istiod.istio-system:15014"]
+
+# More clusters, as provider/cluster, whose agents use this one as their hub. They need
+# `certificate` above, a route to the Service, and an entry in networkPolicy.xds.
+clusters: []
+service:
+  type: ClusterIP
+  annotations: {}
+
+# Who may reach the agent, as a NetworkPolicy's `from`. An empty list allows everyone.
+networkPolicy:
+  enabled: true
+  xds:
+    - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: istio-system } }
+      podSelector: { matchLabels: { app: istiod } }
+  http: [] # health, status and metrics
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  labels: {}
+# The alerts of docs/agent.md, for the Prometheus Operator.
+prometheusRule:
+  enabled: false
+  labels: {}
+
+# More agent settings, by flag name: see `meshwright agent --help`. They override the chart's.
+settings: {}
+#  max-deletions: 80
+
+image:
+  repository: localhost/meshwright # the name that `make image` gives it
+  tag: "" # the default is the chart's appVersion
+  digest: "" # sha256:…, which overrides the tag
+  pullPolicy: IfNotPresent # with Always, a machine that can't reach the registry starts no pod
+imagePullSecrets: []
+
+resources:
+  requests: { cpu: 10m, memory: 64Mi }
+  limits: { memory: 512Mi }
+
+# More environment variables, in the format of a container's `env`.
+env: []
+
+serviceAccount:
+  create: true
+  name: "" # the default is the name of the chart's other objects
+  annotations: {}
+
+# These meet the restricted Pod Security Standard. Where the cluster assigns user IDs, as
+# OpenShift does, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL] }
+
+podLabels: {}
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ""

@@ -1,7 +1,0 @@
-apiVersion: v2
-name: meshwright-relay
-description: Serves Meshwright's configuration to this cluster's istiods, even while Meshwright is unreachable
-type: application
-version: 0.1.0
-appVersion: 0.1.0
-kubeVersion: ">=1.30.0-0"

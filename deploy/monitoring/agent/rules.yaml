@@ -1,0 +1,1 @@
+../../helm/meshwright-agent/rules.yaml

@@ -1,1 +1,0 @@
-../../helm/meshwright-relay/rules.yaml

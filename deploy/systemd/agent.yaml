@@ -1,0 +1,11 @@
+# /etc/meshwright/agent.yaml on a machine of the cluster.
+data-dir: /var/lib/meshwright-agent
+
+hub: [hub-1.example:15012, hub-2.example:15012, hub-3.example:15012]
+hub-ca: /etc/meshwright/hub-ca.pem
+join-token-file: /etc/meshwright/join-token
+
+# Istiod runs in a pod, so it needs an address of this machine. The agent does not authenticate
+# its clients: let only the cluster's pods reach this port.
+insecure: true
+xds-addr: :15010

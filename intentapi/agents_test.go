@@ -1,0 +1,151 @@
+package intentapi_test
+
+import (
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+)
+
+const agentPath = clustersPath + "/edge-1/agent"
+
+// cluster creates a cluster.
+func (s *server) cluster(name string) {
+	s.t.Helper()
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`"}}`)
+}
+
+// TestJoinToken makes a join token, and looks for it, for its hash and for the key of the
+// agent authority in everything that the server says afterwards.
+func TestJoinToken(t *testing.T) {
+	s := start(t)
+	s.cluster("edge-1")
+	events := s.events(t.Context(), "?sinceRevision=1")
+	s.must(404, "GET", "/v2/agent-authority", "")
+	before := time.Now().Truncate(time.Millisecond)
+	created := s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{}`)
+	if created.header.Get("Cache-Control") != "no-store" {
+		t.Error("the response may be stored")
+	}
+	var token struct {
+		Cluster, Token string
+		ExpiresAt      time.Time
+	}
+	parseInto(t, created.body, &token)
+	if expires := token.ExpiresAt.Sub(before); token.Cluster != "acme/edge-1" || expires < time.Hour || expires > time.Hour+time.Minute {
+		t.Errorf("the token is for cluster %s and expires after %s", token.Cluster, expires)
+	}
+	cluster, hash := access.ParseJoinToken(token.Token)
+	diff(t, "the cluster in the token", intent.ClusterPath("acme", "edge-1"), cluster)
+	diff(t, "the token in the store", []intent.JoinToken{{Hash: hash, ExpiresAt: token.ExpiresAt}}, s.store.Set().Agent(cluster).JoinTokens)
+	authority := s.store.Set().Get(intent.AgentAuthorityPath)
+	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"168h"}}`)
+	if s.store.Set().Get(intent.AgentAuthorityPath) != authority {
+		t.Error("the second token has replaced the agent authority")
+	}
+
+	key := authority.Spec.(*intent.AgentAuthoritySpec).PrivateKey
+	secrets := []string{token.Token, hash, strings.Split(key, "\n")[1]}
+	for what, answer := range map[string]string{
+		"agent":       s.must(200, "GET", agentPath, "").body,
+		"authority":   s.must(200, "GET", "/v2/agent-authority", "").body,
+		"cluster":     s.must(200, "GET", clustersPath+"/edge-1", "").body,
+		"audit":       s.must(200, "GET", "/v2/audit", "").body,
+		"first event": next(t, events).Data, "second event": next(t, events).Data, "third event": next(t, events).Data,
+		"log": s.log.String(),
+	} {
+		for _, secret := range secrets {
+			if strings.Contains(answer, secret) {
+				t.Errorf("%s shows a secret: %s", what, answer)
+			}
+		}
+		if !strings.Contains(answer, "agent") && what != "cluster" {
+			t.Errorf("%s says nothing of agents: %s", what, answer)
+		}
+	}
+}
+
+func TestJoinTokenRefuses(t *testing.T) {
+	s := start(t)
+	s.cluster("edge-1")
+	s.must(404, "POST", clustersPath+"/none/join-tokens", `{}`)
+	s.must(400, "POST", clustersPath+"/edge-1/join-tokens", `{"validFor":"1h"}`)
+	for _, validFor := range []string{"", "1", "-1h", "169h"} {
+		s.must(422, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"`+validFor+`"}}`)
+	}
+	s.must(404, "POST", clustersPath+"/none/revoke-agents", "")
+	s.must(404, "POST", clustersPath+"/none/permit-deletes", "")
+	s.must(400, "POST", "/v2/transactions", tx(op("PUT", agentPath, `,"body":{"metadata":{"name":"agent"},"spec":{}}`)))
+}
+
+// TestConcurrentJoinTokens makes many tokens at the same time in a store that has no agent
+// authority yet. None may be lost.
+func TestConcurrentJoinTokens(t *testing.T) {
+	s := start(t)
+	s.cluster("edge-1")
+	const n = 20
+	var requests sync.WaitGroup
+	for range n {
+		requests.Go(func() {
+			if r := s.raw("POST", clustersPath+"/edge-1/join-tokens", `{}`); r.status != 201 {
+				t.Errorf("status %d: %s", r.status, r.body)
+			}
+		})
+	}
+	requests.Wait()
+	diff(t, "tokens", n, len(s.store.Set().Agent(intent.ClusterPath("acme", "edge-1")).JoinTokens))
+}
+
+// TestAgentDecisions revokes the agents of a cluster twice within a second, and permits
+// deletions.
+func TestAgentDecisions(t *testing.T) {
+	s := start(t)
+	s.cluster("edge-1")
+	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{}`)
+	agent := func() intent.AgentSpec { return s.store.Set().Agent(intent.ClusterPath("acme", "edge-1")) }
+	var last time.Time
+	for range 2 {
+		now := time.Now().Truncate(time.Second)
+		s.must(200, "POST", clustersPath+"/edge-1/revoke-agents", "")
+		if from := agent().CertificatesValidFrom; from.Before(now) || !from.After(last) || len(agent().JoinTokens) > 0 {
+			t.Errorf("revoked at %s, after %s: %+v", now, last, agent())
+		}
+		last = agent().CertificatesValidFrom
+	}
+	permitted := s.must(200, "POST", clustersPath+"/edge-1/permit-deletes", "")
+	diff(t, "the agent record", permitted.body, s.must(200, "GET", agentPath, "").body)
+	diff(t, "permitted until", s.store.Set().Revision(), agent().DeletionsPermittedUntil)
+	diff(t, "revoked before", last, agent().CertificatesValidFrom)
+}
+
+func newAgentAuthority(t testing.TB) *intent.AgentAuthoritySpec {
+	return accesstest.SpecOf(t, accesstest.NewAgentAuthority(t, time.Now()))
+}
+
+func agentAuthorityBody(t testing.TB, spec *intent.AgentAuthoritySpec) string {
+	t.Helper()
+	return encode(t, map[string]any{"metadata": map[string]any{"name": "agent-authority"}, "spec": spec})
+}
+
+// TestAgentAuthority brings an authority, and replaces it with another one while the
+// certificates of the first one still count.
+func TestAgentAuthority(t *testing.T) {
+	s := start(t)
+	first, second := newAgentAuthority(t), newAgentAuthority(t)
+	answer := s.must(201, "PUT", "/v2/agent-authority", agentAuthorityBody(t, first)).body
+	if !strings.Contains(answer, `"privateKey":"sha256:`) {
+		t.Errorf("the answer has no fingerprint: %s", answer)
+	}
+	s.must(422, "PUT", "/v2/agent-authority", agentAuthorityBody(t, &intent.AgentAuthoritySpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
+	both := &intent.AgentAuthoritySpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
+	s.must(200, "PUT", "/v2/agent-authority", agentAuthorityBody(t, both))
+	// Later the old certificate goes, by somebody who does not have the key.
+	shown := s.must(200, "GET", "/v2/agent-authority", "").decoded(t).(map[string]any)
+	shown["spec"].(map[string]any)["certificate"] = second.Certificate
+	s.must(200, "PUT", "/v2/agent-authority", encode(t, shown))
+	diff(t, "the authority", second, s.store.Set().Get(intent.AgentAuthorityPath).Spec.(*intent.AgentAuthoritySpec))
+}

@@ -1,0 +1,78 @@
+package access
+
+import (
+	"crypto/x509"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// MaxAgentClockSkew is how much the clocks of hubs may differ. A certificate that is valid
+// from a little later than now is accepted.
+const MaxAgentClockSkew = 5 * time.Minute
+
+// ErrRevoked is the error for a certificate that was revoked.
+const ErrRevoked CredentialError = "the client certificate was revoked: start the agent with a new join token"
+
+// ErrAgentExpired is the error for the certificate of an agent that has expired.
+const ErrAgentExpired CredentialError = "the agent's certificate has expired: start the agent with a new join token"
+
+// AgentName is the name of a cluster's agents, a SPIFFE ID.
+func AgentName(cluster intent.Path) string {
+	return "spiffe://" + edgeTrustDomain + edgePath + cluster.ClusterName()
+}
+
+// IdentifyAgent returns the identity in a client certificate that the authority has issued.
+// [Identity.IsRevoked] says whether the certificate still counts.
+func (a *Authority) IdentifyAgent(certificate *x509.Certificate, now time.Time) (*Identity, error) {
+	id, err := identityFromCertificate(certificate)
+	if err != nil {
+		return nil, err
+	}
+	// An authority that somebody has brought may have issued certificates for other purposes.
+	if id.edgeCluster == "" || !strings.HasPrefix(id.Name, "spiffe://"+edgeTrustDomain+"/") {
+		return nil, CredentialError("the client certificate is not that of an agent")
+	}
+	authorities := x509.NewCertPool()
+	for _, c := range a.Certificates {
+		authorities.AddCert(c)
+	}
+	if early := certificate.NotBefore.Sub(now); early > 0 && early < MaxAgentClockSkew {
+		now = certificate.NotBefore
+	}
+	chains, err := certificate.Verify(x509.VerifyOptions{Roots: authorities, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	var invalid x509.CertificateInvalidError
+	switch {
+	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
+		return nil, ErrAgentExpired
+	case err != nil:
+		return nil, CredentialError("the client certificate is of no authority that this server trusts")
+	}
+	id.agentAuthority = chains[0][len(chains[0])-1]
+	return id, nil
+}
+
+// IsRevoked reports whether a certificate that gives the role edge does not count any more,
+// by the content of a store: its cluster's agents were revoked after it was issued. The
+// certificate of an agent is also revoked when its cluster is deleted, and when it is not of
+// the current authority, which is nil if there is none.
+func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
+	cluster := intent.ParseClusterName(i.edgeCluster)
+	switch {
+	case i.edgeCluster == "":
+		return false
+	case i.agentAuthority == nil:
+		return i.issuedAt.Before(set.Agent(cluster).CertificatesValidFrom)
+	case authority == nil || !slices.ContainsFunc(authority.Certificates, i.agentAuthority.Equal):
+		return true
+	}
+	return set.Get(cluster) == nil || i.issuedAt.Before(set.AgentCertificatesValidFrom(cluster))
+}
+
+// EdgeCluster returns the cluster for which the certificate itself gives the role edge, or
+// "".
+func (i *Identity) EdgeCluster() intent.Path { return intent.ParseClusterName(i.edgeCluster) }

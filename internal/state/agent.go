@@ -1,0 +1,53 @@
+package state
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Agent returns the agent record of a cluster. It is empty before the
+// first one can join.
+func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
+	if o := s.Get(intent.AgentPath(cluster)); o != nil {
+		return *o.Spec.(*intent.AgentSpec)
+	}
+	return intent.AgentSpec{}
+}
+
+// AgentCertificatesValidFrom returns the time before which the agent authority must have
+// issued no certificate that is valid for a cluster. It is not earlier than the cluster
+// itself: the agents of a deleted cluster do not belong to a new one of the same name.
+func (s *Set) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
+	from := s.Agent(cluster).CertificatesValidFrom
+	if o := s.Get(cluster); o != nil && o.Metadata.CreatedAt.After(from) {
+		from = o.Metadata.CreatedAt.Truncate(time.Second) // certificates have no fractions of seconds
+	}
+	return from
+}
+
+// HasSameAgents reports whether nothing that decides about agents differs between two
+// versions of a Set. It takes the same short time for any number of agents.
+func (s *Set) HasSameAgents(other *Set) bool {
+	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentAuthority) == other.tree(intent.KindAgentAuthority)
+}
+
+// PutAgent returns the operation that replaces the agent record of a cluster. It fails
+// with [intent.Precondition] if that has changed since s.
+func (s *Set) PutAgent(cluster intent.Path, spec intent.AgentSpec) intent.Op {
+	p := intent.AgentPath(cluster)
+	op := intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: &spec}, IfNoneMatch: true}
+	if old := s.Get(p); old != nil {
+		op.IfNoneMatch, op.IfMatch = false, []string{old.Metadata.ResourceVersion}
+	}
+	return op
+}
+
+// permitDeletions replaces [intent.ThisRevision] in an agent record.
+func (tx *txn) permitDeletions(o *intent.Object) {
+	if spec, ok := o.Spec.(*intent.AgentSpec); ok && spec.DeletionsPermittedUntil == intent.ThisRevision {
+		changed := *spec
+		changed.DeletionsPermittedUntil = tx.next.revision
+		o.Spec = &changed
+	}
+}

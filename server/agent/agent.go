@@ -1,0 +1,201 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/lifecycle"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// Agent is a running agent.
+type Agent struct {
+	config   Config
+	log      *slog.Logger
+	metrics  *metrics
+	registry *prometheus.Registry
+	identity *identityFile
+	upstream *upstream
+	joiner   *joiner
+	mirror   *snapshot.Mirror
+	http     net.Listener
+
+	downstream *downstream // nil before the agent has joined
+
+	needsRenewal chan struct{} // wakes renewCertificates when the hub has another authority
+
+	running *errgroup.Group
+	cancel  context.CancelFunc
+
+	mu    sync.Mutex // guards links
+	links []*link    // empty before the agent has joined
+}
+
+// Run starts an agent, and returns when ctx has ended or the agent has failed.
+func Run(ctx context.Context, c Config) error {
+	a, err := Start(ctx, c)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		return nil // the agent was stopped while it waited for a hub
+	}
+	if err != nil {
+		return err
+	}
+	return a.Wait()
+}
+
+// Start starts an agent. It returns when the agent has a certificate and serves istiods,
+// whether a hub answers or not. Only an agent without a certificate for its cluster waits for a
+// hub. The agent runs until ctx ends or [Agent.Stop] is called.
+func Start(ctx context.Context, c Config) (*Agent, error) {
+	if err := c.Validate(); err != nil {
+		return nil, err
+	}
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	identity := &identityFile{path: c.identityPath()}
+	metrics := newMetrics(registry, identity)
+	upstream, err := newUpstream(c, identity, trafficMeter{metrics.traffic})
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	a := &Agent{
+		config: c, log: c.Logger, registry: registry, metrics: metrics,
+		identity: identity, upstream: upstream, mirror: snapshot.NewMirror(), cancel: cancel,
+		joiner:       &joiner{config: c, upstream: upstream, identity: identity, log: c.Logger},
+		needsRenewal: make(chan struct{}, 1),
+	}
+	a.running, ctx = errgroup.WithContext(ctx)
+	if err := a.startComponents(ctx); err != nil {
+		return nil, errors.Join(err, a.Stop())
+	}
+	return a, nil
+}
+
+// startComponents starts the components in the order in which they need each other.
+func (a *Agent) startComponents(ctx context.Context) error {
+	if err := os.MkdirAll(a.config.DataDir, 0o700); err != nil {
+		return fmt.Errorf("--data-dir: %w", err)
+	}
+	if err := a.identity.load(); err != nil {
+		return err
+	}
+	if err := a.serveHTTP(ctx); err != nil {
+		return err
+	}
+	isReady := a.mirror.Advanced() // is closed with the first configuration
+	a.running.Go(func() error {
+		return lifecycle.NotifySystemd(ctx, isReady, "http://"+a.HTTPAddr().String()+"/healthz", a.log)
+	})
+	if err := a.joiner.enroll(ctx); err != nil {
+		return err
+	}
+	if err := a.openConfigurations(); err != nil {
+		return err
+	}
+	a.running.Go(func() error { return a.downstream.server.Run(ctx) })
+	a.running.Go(func() error { return a.joiner.run(ctx) })
+	a.running.Go(func() error { return a.renewCertificates(ctx) })
+	a.running.Go(func() error { return a.report(ctx) })
+	for _, l := range a.startedLinks() {
+		a.running.Go(func() error { return l.run(ctx) })
+	}
+	return nil
+}
+
+// Wait returns when the agent has stopped: nil if it was asked to, else the reason.
+func (a *Agent) Wait() error {
+	err := a.running.Wait()
+	a.cancel()
+	a.upstream.close()
+	return err
+}
+
+// Stop stops the agent and waits for it.
+func (a *Agent) Stop() error {
+	a.cancel()
+	return a.Wait()
+}
+
+// XDSAddr is the first address for istiods without TLS, or nil.
+func (a *Agent) XDSAddr() net.Addr { return a.downstream.server.Addr() }
+
+// XDSTLSAddr is the address for istiods and agents over TLS, or nil.
+func (a *Agent) XDSTLSAddr() net.Addr { return a.downstream.server.TLSAddr() }
+
+// HTTPAddr is the address for health, metrics and status.
+func (a *Agent) HTTPAddr() net.Addr { return a.http.Addr() }
+
+func (a *Agent) startedLinks() []*link {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.links
+}
+
+// serveHTTP serves health, metrics and status until ctx ends.
+func (a *Agent) serveHTTP(ctx context.Context) (err error) {
+	if a.http, err = net.Listen("tcp", a.config.HTTPAddr); err != nil {
+		return fmt.Errorf("listen for HTTP: %w", err)
+	}
+	a.log.Info("HTTP is served", "addr", a.http.Addr().String())
+	srv := &http.Server{Handler: a.newHandler(a.registry), ReadHeaderTimeout: 10 * time.Second, ReadTimeout: time.Minute, WriteTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
+	context.AfterFunc(ctx, func() { _ = srv.Close() }) // nobody waits for these answers
+	a.running.Go(func() error {
+		if err := srv.Serve(a.http); !errors.Is(err, http.ErrServerClosed) {
+			return fmt.Errorf("serve HTTP: %w", err)
+		}
+		return nil
+	})
+	return nil
+}
+
+// openConfigurations prepares the link of each cluster, publishes its last known good
+// configuration, and opens the addresses for istiods.
+func (a *Agent) openConfigurations() error {
+	served := []intent.Path{a.identity.current.Load().cluster}
+	for _, name := range a.config.Clusters {
+		if p := intent.ParseClusterName(name); !slices.Contains(served, p) {
+			served = append(served, p)
+		}
+	}
+	store, err := newServedClusters(served)
+	if err != nil {
+		return err
+	}
+	a.downstream = &downstream{agent: a, configurations: map[intent.Path]*configuration{}}
+	var links []*link
+	for _, cluster := range served {
+		file, err := openLastKnownGood(a.config.DataDir, cluster)
+		if err != nil {
+			return err
+		}
+		log := a.log.With("cluster", cluster.ClusterName())
+		c := &configuration{
+			cluster: cluster, mirror: a.mirror, served: store, file: file, identity: a.identity,
+			maxDeletions: a.config.MaxDeletions, metrics: a.metrics, log: log,
+		}
+		c.load()
+		a.downstream.configurations[cluster] = c
+		links = append(links, &link{
+			upstream: a.upstream, configuration: c, needsRenewal: a.needsRenewal, log: log,
+			status: &linkStatus{gauge: a.metrics.connected.WithLabelValues(cluster.ClusterName()), log: log, now: a.config.now},
+		})
+	}
+	a.mu.Lock()
+	a.links = links
+	a.mu.Unlock()
+	return a.downstream.listen(store)
+}

@@ -1,0 +1,141 @@
+package agent
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// BenchmarkAgents changes one of 100 resources that 1,000 agents have. The agents run in a
+// process of their own, so that the CPU time of this one is the hub's. An operation ends
+// when the last agent has applied and stored the change.
+func BenchmarkAgents(b *testing.B) {
+	const agents, resources = 1000, 100
+	store := fleettest.NewMemoryStore()
+	for i := range agents {
+		store.MustApply(b, fleettest.PutOp(b, fleettest.ClusterPath(i), fleettest.ClusterSpec(i), "fleet", "all"))
+	}
+	store.MustApply(b, fleettest.PutOp(b, fleettest.GroupPath(0), &intent.GroupSpec{Namespace: "shop"}), fleettest.PutOp(b, fleettest.GroupPath(0)+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}))
+	change := func(i, version int) {
+		op := route(b, i, fmt.Sprint("v", version))
+		op.Object.Spec.(*intent.IstioResourceSpec).Clusters = intent.ClusterChoice{Selector: &intent.Selector{MatchLabels: map[string]string{"fleet": "all"}}}
+		store.MustApply(b, op)
+	}
+	for i := range resources {
+		change(i, 0)
+	}
+	f := newFleet(b, store)
+	h := f.startHub("")
+
+	dir, err := os.MkdirTemp("/dev/shm", "agents-") // each agent of a real fleet has a disk of its own
+	if err != nil {
+		dir = b.TempDir()
+	}
+	b.Cleanup(func() { _ = os.RemoveAll(dir) })
+	for i := range agents {
+		data := filepath.Join(dir, fmt.Sprint(i))
+		if err := os.MkdirAll(data, 0o700); err != nil {
+			b.Fatal(err)
+		}
+		f.writeIdentity(data, fleettest.ClusterPath(i))
+	}
+	memory := func() uint64 {
+		runtime.GC()
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		return m.HeapAlloc + m.StackInuse
+	}
+	before := memory()
+	cmd := exec.CommandContext(b.Context(), os.Args[0])
+	cmd.Env = append(os.Environ(), fleetVariable+"="+strings.Join([]string{dir, h.addr, f.servers.CAFile}, " "))
+	cmd.Stderr = os.Stderr
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		b.Fatal(err)
+	}
+	start := time.Now()
+	process.Start(b, cmd)
+	lines := bufio.NewScanner(out)
+	wait := func() {
+		if !lines.Scan() {
+			b.Fatal("the agents have ended")
+		}
+	}
+	wait()
+	connected, perAgent := time.Since(start), float64(memory()-before)/agents
+	version, used := 0, metricstest.CPUTime(b)
+	for b.Loop() {
+		version++
+		change(version%resources, version)
+		wait()
+	}
+	b.ReportMetric(float64((metricstest.CPUTime(b)-used).Microseconds())/1e3/float64(b.N), "hub-cpu-ms/op")
+	b.ReportMetric(perAgent/1e3, "hub-kB/agent")
+	b.ReportMetric(connected.Seconds(), "first-sync-s")
+}
+
+// fleetVariable makes the test's program run many agents instead of the tests: its value is
+// the directory with their data, the hub, and the file of its authority.
+const fleetVariable = "AGENT_TEST_FLEET"
+
+// simulateAgents runs an agent without servers for each directory. It writes a line whenever
+// all of them have applied one update more.
+func simulateAgents(settings string) {
+	fields := strings.Fields(settings)
+	dirs, err := filepath.Glob(filepath.Join(fields[0], "*"))
+	if err != nil {
+		panic(err)
+	}
+	log, m := slog.New(slog.DiscardHandler), newMetrics(prometheus.NewRegistry(), &identityFile{})
+	for _, dir := range dirs {
+		identity := &identityFile{path: filepath.Join(dir, "identity.pem")}
+		if err := identity.load(); err != nil {
+			panic(err)
+		}
+		c := DefaultConfig()
+		c.Hubs, c.HubCA = []string{fields[1]}, fields[2]
+		up, err := newUpstream(c, identity, trafficMeter{m.traffic})
+		if err != nil {
+			panic(err)
+		}
+		cluster := identity.current.Load().cluster
+		file, err := openLastKnownGood(dir, cluster)
+		if err != nil {
+			panic(err)
+		}
+		served, err := newServedClusters([]intent.Path{cluster})
+		if err != nil {
+			panic(err)
+		}
+		l := &link{
+			upstream: up, log: log, status: &linkStatus{gauge: m.connected.WithLabelValues(""), log: log, now: time.Now},
+			configuration: &configuration{
+				cluster: cluster, mirror: snapshot.NewMirror(), served: served, file: file, identity: identity, maxDeletions: 100, metrics: m, log: log,
+			},
+		}
+		go func() { panic(l.run(context.Background())) }()
+	}
+	for round := 1; ; round++ {
+		for testutil.ToFloat64(m.updates.WithLabelValues("applied")) < float64(round*len(dirs)) {
+			time.Sleep(time.Millisecond)
+		}
+		fmt.Println(round)
+	}
+}

@@ -1,0 +1,184 @@
+package agent
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+// Config says how an agent runs. Each field is a flag of `meshwright agent`. Certificates,
+// keys and authorities are PEM files.
+type Config struct {
+	// Hubs has the host:port of each hub: the TLS port for xDS of a server, or of another
+	// agent.
+	Hubs []string
+	// HubCA issues the certificates of the hubs. By default an authority that this machine
+	// trusts does.
+	HubCA string
+	// Token is a join token. The agent exchanges it for a certificate, unless it has done so
+	// already.
+	Token string
+	// TokenFile has the token instead. The agent reads it again while it runs.
+	TokenFile string
+	// DataDir has the certificate and the last configuration.
+	DataDir string
+
+	// XDSAddrs has the host:port for istiods without TLS.
+	XDSAddrs []string
+	// XDSTLSAddr is the host:port for istiods and for other agents over TLS. It is open if
+	// there is an XDSCert.
+	XDSTLSAddr string
+	// XDSCert and XDSKey are for XDSTLSAddr.
+	XDSCert, XDSKey string
+	// HTTPAddr is the host:port for health, metrics and status.
+	HTTPAddr string
+	// Insecure allows addresses that other machines can reach. Only other agents have to
+	// identify themselves: istiods and HTTP callers can't.
+	Insecure bool
+
+	// Clusters has more clusters that the agent serves, provider/cluster: those of the agents
+	// that use this one as their hub. Its certificate needs the role edge for each.
+	Clusters []string
+	// Istiods names the istiods whose configuration the agent reads back.
+	Istiods istiod.Config
+	// MaxDeletions is how much an update may delete of a type without a permit, in percent.
+	MaxDeletions int
+
+	// Logger takes the log. It is no flag.
+	Logger *slog.Logger
+
+	// Tests set these.
+	now            func() time.Time
+	connectTimeout time.Duration // of the first attempt
+}
+
+// maxClusters bounds the streams of an agent: a hub takes 256 on a connection.
+const maxClusters = 200
+
+// DefaultConfig returns the configuration of an agent that only its own machine can reach.
+func DefaultConfig() Config {
+	return Config{
+		DataDir:  "./agent-data",
+		XDSAddrs: []string{"127.0.0.1:15010"}, XDSTLSAddr: "127.0.0.1:15012", HTTPAddr: "127.0.0.1:15020",
+		MaxDeletions: 50, Istiods: istiod.DefaultConfig(),
+		now: time.Now, connectTimeout: 5 * time.Second,
+	}
+}
+
+// Validate returns an error that names the first setting with an unusable value.
+func (c Config) Validate() error {
+	if len(c.Hubs) == 0 {
+		return errors.New("--hub must name at least one hub, host:port")
+	}
+	for _, addr := range c.Hubs {
+		if err := checkAddr("--hub", addr); err != nil {
+			return err
+		}
+	}
+	if c.Token != "" && c.TokenFile != "" {
+		return errors.New("--join-token and --join-token-file can't both be given")
+	}
+	for _, addr := range c.XDSAddrs {
+		if err := c.checkListener("--xds-addr", addr); err != nil {
+			return err
+		}
+	}
+	if err := c.checkListener("--http-addr", c.HTTPAddr); err != nil {
+		return err
+	}
+	if (c.XDSCert == "") != (c.XDSKey == "") {
+		return errors.New("--xds-cert and --xds-key go together")
+	}
+	if c.XDSCert != "" {
+		if err := c.checkListener("--xds-tls-addr", c.XDSTLSAddr); err != nil {
+			return err
+		}
+	} else if len(c.XDSAddrs) == 0 {
+		return errors.New("--xds-addr must name an address, unless there is an --xds-cert")
+	}
+	for _, name := range c.Clusters {
+		if intent.ParseClusterName(name) == "" {
+			return fmt.Errorf("--clusters: %q is not the name of a cluster, provider/cluster", name)
+		}
+	}
+	if len(c.Clusters) > maxClusters {
+		return fmt.Errorf("--clusters has %d clusters, and an agent can serve %d: start another one", len(c.Clusters), maxClusters)
+	}
+	if c.MaxDeletions < 1 || c.MaxDeletions > 100 {
+		return fmt.Errorf("--max-deletions must be from 1 to 100 percent, is %d", c.MaxDeletions)
+	}
+	if err := c.Istiods.Validate(); err != nil {
+		return fmt.Errorf("--%w", err)
+	}
+	if c.DataDir == "" {
+		return errors.New("--data-dir must name a directory")
+	}
+	return nil
+}
+
+// CheckFiles reads every file that a valid configuration names. The error names the flag of
+// the first one that can't be used.
+func (c Config) CheckFiles() error {
+	if c.HubCA != "" {
+		if _, err := access.ReadCAFile(c.HubCA); err != nil {
+			return fmt.Errorf("--hub-ca: %w", err)
+		}
+	}
+	if c.XDSCert != "" {
+		if _, err := tls.LoadX509KeyPair(c.XDSCert, c.XDSKey); err != nil {
+			return fmt.Errorf("--xds-cert and --xds-key: %w", err)
+		}
+	}
+	if file := c.Istiods.TokenFile; file != "" {
+		if _, err := access.ReadSecret(file); err != nil {
+			return fmt.Errorf("--istiod-token-file: %w", err)
+		}
+	}
+	if _, err := os.Stat(c.identityPath()); err == nil {
+		return nil // an agent that has joined serves without its token
+	}
+	_, err := c.readToken()
+	return err
+}
+
+func (c Config) identityPath() string { return filepath.Join(c.DataDir, "identity.pem") }
+
+// readToken returns the join token, or "" if there is none.
+func (c Config) readToken() (string, error) {
+	if c.TokenFile == "" {
+		return c.Token, nil
+	}
+	token, err := access.ReadSecret(c.TokenFile)
+	if err != nil {
+		return "", fmt.Errorf("--join-token-file: %w", err)
+	}
+	return token, nil
+}
+
+func checkAddr(setting, addr string) error {
+	if _, err := access.ParseHost(addr); err != nil {
+		return fmt.Errorf("%s: %q must be host:port", setting, addr)
+	}
+	return nil
+}
+
+// checkListener refuses an address at which other machines could read the configuration,
+// unless that is intended.
+func (c Config) checkListener(setting, addr string) error {
+	if err := checkAddr(setting, addr); err != nil {
+		return err
+	}
+	if host, _, _ := net.SplitHostPort(addr); c.Insecure || access.IsLocalHost(host) {
+		return nil
+	}
+	return fmt.Errorf("%s: other machines could reach %s without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure", setting, addr)
+}

@@ -1,0 +1,277 @@
+package agent
+
+import (
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// configuration is the desired state of one cluster. Each update is checked, then written to
+// disk, then published.
+type configuration struct {
+	cluster      intent.Path
+	mirror       *snapshot.Mirror
+	served       *servedClusters
+	file         *lastKnownGood
+	identity     *identityFile
+	maxDeletions int
+	metrics      *metrics
+	log          *slog.Logger
+
+	mu       sync.Mutex // guards the rest
+	current  *version   // nil before the first update
+	previous *version   // a stream may still be about to send it
+	heldBack string     // why the last update was refused, "" if it was not
+	resync   bool       // the next stream has to bring everything
+}
+
+// version is the configuration at one checkpoint.
+type version struct {
+	snap       *snapshot.Snapshot
+	signed     *agentpb.SignedCheckpoint
+	checkpoint *agentpb.Checkpoint
+}
+
+// errOutOfStep says that an update does not lead from the agent's configuration to the
+// hub's. The agent then asks for everything.
+var errOutOfStep = errors.New("the agent and its hub are out of step, and the agent asks for everything again")
+
+// errNotStored says that an update can't be written to the disk. The agent then asks for it
+// again.
+var errNotStored = errors.New("the configuration can't be stored")
+
+// errUnknownAuthority says that the hub signs with a key that the agent does not know. The
+// agent then asks for the current authorities.
+var errUnknownAuthority = errors.New("the agent does not know the authority that has signed the configuration")
+
+// errHubBehind says that the agent has a newer configuration than its hub. The agent then asks
+// another one.
+var errHubBehind = errors.New("the hub is behind")
+
+// load publishes the last known good configuration. A file that can't be trusted is
+// reported, and not used.
+func (c *configuration) load() {
+	stored, err := c.file.read(c.identity.current.Load().authorities, c.cluster)
+	if err == nil && stored == nil {
+		return
+	}
+	if err == nil {
+		var next *version
+		if next, err = c.build(nil, stored.checkpoint, stored.signed, stored.updates); err == nil {
+			c.publish(next)
+			c.log.Info("the last configuration is served until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
+			return
+		}
+	}
+	c.metrics.refusedFiles.Inc()
+	c.mu.Lock()
+	c.heldBack = "the stored configuration can't be used: " + err.Error()
+	c.mu.Unlock()
+	c.log.Error("the stored configuration can't be used, and the cluster gets none before a hub answers", "file", c.file.path, "error", err.Error())
+}
+
+// apply applies an update: the responses for the types that have changed, and the
+// checkpoint that followed them. The error says why the agent keeps its configuration.
+func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses []*discovery.DeltaDiscoveryResponse) error {
+	next, err := c.check(last, responses)
+	if err == nil {
+		err = c.file.write(next)
+	}
+	result := "applied"
+	switch {
+	case err == nil:
+		c.publish(next)
+	case errors.Is(err, errHubBehind): // which is no news for an operator
+		result = "out of step"
+	case errors.Is(err, errOutOfStep):
+		result = "out of step"
+		c.mu.Lock()
+		c.resync = true
+		c.mu.Unlock()
+		c.log.Warn(errOutOfStep.Error(), "error", err.Error())
+	default:
+		result = "held back"
+		c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(1)
+		c.mu.Lock()
+		c.heldBack = err.Error()
+		c.mu.Unlock()
+		c.log.Error("an update is held back, and the cluster keeps its configuration", "error", err.Error())
+	}
+	c.metrics.updates.WithLabelValues(result).Inc()
+	return err
+}
+
+// check returns the configuration after an update, if the agent may apply it.
+func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses []*discovery.DeltaDiscoveryResponse) (*version, error) {
+	signed := &agentpb.SignedCheckpoint{}
+	if len(last.Resources) != 1 {
+		return nil, errors.New("the hub sent no checkpoint")
+	}
+	if err := last.Resources[0].Resource.UnmarshalTo(signed); err != nil {
+		return nil, fmt.Errorf("decode the checkpoint: %w", err)
+	}
+	described, err := verify(signed, c.identity.current.Load().authorities)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnknownAuthority, err)
+	}
+	updates := map[resource.TypeID]snapshot.TypeUpdate{}
+	for _, response := range responses {
+		t, known := resource.TypeByURL(response.TypeUrl)
+		if !known {
+			return nil, fmt.Errorf("the hub sent the type %q, which the agent did not ask for", response.TypeUrl)
+		}
+		update := snapshot.TypeUpdate{Removed: response.RemovedResources}
+		for _, r := range response.Resources {
+			o, err := decode(t, r.Resource, described.IstioRevision)
+			if err != nil {
+				return nil, err
+			}
+			update.Changed = append(update.Changed, o)
+		}
+		updates[t.ID] = update
+	}
+	c.mu.Lock()
+	old, resync := c.current, c.resync
+	c.mu.Unlock()
+	from := old
+	if resync {
+		from = nil
+	}
+	next, err := c.build(from, described, signed, updates)
+	if errors.Is(err, checkpoint.ErrUnknownType) {
+		return nil, err // to ask again would not help
+	}
+	if err != nil && from == nil {
+		return nil, err // the hub has sent everything, and would send the same again
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errOutOfStep, err)
+	}
+	if old == nil {
+		return next, nil
+	}
+	isSameStore := described.StoreId == old.checkpoint.StoreId
+	if isSameStore && described.Revision < old.checkpoint.Revision {
+		return nil, fmt.Errorf("%w: it is at revision %d, and the agent has revision %d already", errHubBehind, described.Revision, old.checkpoint.Revision)
+	}
+	// A permit covers the updates up to its revision. When an agent is there already, whatever is
+	// deleted next has no cause in the store.
+	isPermitted := described.DeletionsPermittedUntil >= described.Revision && (!isSameStore || old.checkpoint.Revision < described.DeletionsPermittedUntil)
+	if !isPermitted {
+		if err := checkpoint.CheckDeletions(old.snap, next.snap, c.maxDeletions); err != nil {
+			return nil, fmt.Errorf("the update to revision %d is held back, because %w: if that is right, run `meshwright cluster permit-deletes %s`", described.Revision, err, c.cluster.ClusterName())
+		}
+	}
+	return next, nil
+}
+
+// build returns the configuration that follows from an older one, or from nothing, if that
+// matches the checkpoint.
+func (c *configuration) build(from *version, described *agentpb.Checkpoint, signed *agentpb.SignedCheckpoint, updates map[resource.TypeID]snapshot.TypeUpdate) (*version, error) {
+	var old *snapshot.Snapshot
+	if from != nil {
+		old = from.snap
+	}
+	revision := intent.Revision(described.Revision)
+	if current := c.latest(); current != nil {
+		revision = max(revision, current.snap.Revision) // a new store starts again, and istiods never get an older revision
+	}
+	snap := c.mirror.Next(old, c.cluster, revision, updates)
+	if err := checkpoint.Match(described, snap); err != nil {
+		return nil, err
+	}
+	return &version{snap: snap, signed: signed, checkpoint: described}, nil
+}
+
+// publish makes a configuration the current one.
+func (c *configuration) publish(next *version) {
+	c.mu.Lock()
+	c.current, c.previous, c.heldBack, c.resync = next, c.current, "", false
+	c.mu.Unlock()
+	if err := c.served.setTerms(c.cluster, checkpoint.TermsOf(next.checkpoint)); err != nil {
+		c.log.Error("the terms of the hub can't be passed on", "error", err.Error()) // can't happen: they are valid
+	}
+	c.mirror.Publish(next.snap)
+	c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(0)
+	c.metrics.revision.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.checkpoint.Revision))
+	c.metrics.resources.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.snap.Len()))
+}
+
+// maxListBytes is how long the list of a type's resources may be. A hub takes requests of
+// 4 MiB. Tests change it.
+var maxListBytes = 3 << 20
+
+// fingerprints lists the resources that the agent has, by type, so that a hub sends only the
+// others. If there are too many, it lists none, and the hub sends everything.
+func (c *configuration) fingerprints() map[resource.TypeID]map[string]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.current == nil || c.resync {
+		return nil
+	}
+	all := map[resource.TypeID]map[string]string{}
+	for _, t := range resource.XDSTypes {
+		have, size := map[string]string{}, 0
+		for o := range c.current.snap.XDSResources(t.ID).All() {
+			name, fingerprint := o.FullName(), o.Fingerprint()
+			have[name] = fingerprint
+			size += len(name) + len(fingerprint) + 10 // protobuf takes as much for an entry
+		}
+		if size > maxListBytes {
+			c.resync = true
+			return nil
+		}
+		all[t.ID] = have
+	}
+	return all
+}
+
+// latest returns the current version, or nil if there is none.
+func (c *configuration) latest() *version {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.current
+}
+
+// refusal returns why the last update was held back, or "".
+func (c *configuration) refusal() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.heldBack
+}
+
+// versionOf returns the version that has a snapshot, or nil if it is too old.
+func (c *configuration) versionOf(snap *snapshot.Snapshot) *version {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, v := range []*version{c.current, c.previous} {
+		if v != nil && v.snap == snap {
+			return v
+		}
+	}
+	return nil
+}
+
+// verify returns the content of a checkpoint if one of the authorities has signed it.
+func verify(signed *agentpb.SignedCheckpoint, authorities []*x509.Certificate) (*agentpb.Checkpoint, error) {
+	if err := access.VerifySignature(authorities, access.CheckpointSignature, signed.GetCheckpoint(), signed.GetSignature()); err != nil {
+		return nil, err
+	}
+	described := &agentpb.Checkpoint{}
+	if err := proto.Unmarshal(signed.Checkpoint, described); err != nil {
+		return nil, fmt.Errorf("decode the checkpoint: %w", err)
+	}
+	return described, nil
+}

@@ -1,0 +1,248 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/server"
+	"github.com/meshwright/meshwright/server/enrollment"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// testStore is the store of the test's hubs.
+type testStore struct{ *fleettest.MemoryStore }
+
+func (testStore) WaitCurrent(context.Context) error { return nil }
+
+func (testStore) Barrier(context.Context) error { return nil }
+
+func (s testStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
+	return state.Result{}, s.Apply(c.Ops...)
+}
+
+// fleet is a store with hubs that serve it, and the credentials for agents to join them.
+type fleet struct {
+	t         testing.TB
+	store     testStore
+	authority *access.Authority
+	servers   *accesstest.Authority
+
+	maxRequestBytes int // of the hubs; 0: as usual
+}
+
+var errCutOff = errors.New("the hub is cut off from the others")
+
+func newFleet(t testing.TB, store *fleettest.MemoryStore) *fleet {
+	t.Helper()
+	authority := accesstest.NewAgentAuthority(t, time.Now())
+	store.MustApply(t, putAuthority(t, authority))
+	return &fleet{t: t, store: testStore{store}, authority: authority, servers: accesstest.NewAuthority(t)}
+}
+
+// putAuthority returns the operation that stores an agent authority.
+func putAuthority(t testing.TB, authority *access.Authority) intent.Op {
+	t.Helper()
+	return fleettest.PutOp(t, intent.AgentAuthorityPath, accesstest.SpecOf(t, authority))
+}
+
+// hub is a running xDS server.
+type hub struct {
+	addr      string
+	snapshots *snapshot.Cache
+	tracker   *clusters.Tracker
+	isCutOff  atomic.Bool // from the other hubs
+	stop      func()
+}
+
+// startHub starts a hub. Without an address it chooses one.
+func (f *fleet) startHub(addr string) *hub {
+	f.t.Helper()
+	addr = cmp.Or(addr, "127.0.0.1:0")
+	log := slog.New(slog.DiscardHandler)
+	cache := snapshot.DefaultConfig()
+	cache.Source, cache.Logger = f.store, log
+	h := &hub{snapshots: snapshot.New(cache), tracker: clusters.NewTracker(clusters.TrackerConfig{Store: f.store})}
+	c := server.DefaultConfig()
+	c.Snapshots, c.Store, c.Tracker, c.Logger = h.snapshots, f.store, h.tracker, log
+	c.Checkpoints = &checkpoint.Issuer{Store: f.store, Authorities: &access.AuthorityCache{}, Now: time.Now}
+	c.TLSAddr, c.ShutdownTimeout = addr, 0
+	authorities := &access.AuthorityCache{}
+	c.AgentAuthority = func() *access.Authority {
+		if current, err := authorities.Authority(f.store.Set()); err == nil && current != nil {
+			return current
+		}
+		return f.authority
+	}
+	if _, isTest := f.t.(*testing.T); isTest {
+		c.RecheckInterval, c.AdmissionTimeout, c.CatchUpTimeout = 50*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond
+	}
+	c.CertFile, c.KeyFile = f.servers.ServerFiles()
+	c.Degraded = func() error {
+		if h.isCutOff.Load() {
+			return errCutOff
+		}
+		return nil
+	}
+	c.MaxRequestBytes = cmp.Or(f.maxRequestBytes, c.MaxRequestBytes)
+	var err error
+	if c.Resolver, err = clusters.NewResolver(f.store, ""); err != nil {
+		f.t.Fatal(err)
+	}
+	if c.Authenticator, err = access.New(access.Config{Logger: log, Now: time.Now}); err != nil {
+		f.t.Fatal(err)
+	}
+	var xds *server.Server
+	c.RegisterServices = func(services grpc.ServiceRegistrar) {
+		agentpb.RegisterReportsServer(services, xds)
+		agentpb.RegisterEnrollmentServer(services, enrollment.New(enrollment.Config{
+			Store: f.store, Authorities: authorities, Logger: log, Registerer: prometheus.NewRegistry(), Now: time.Now,
+		}))
+	}
+	if xds, err = server.New(c); err != nil {
+		f.t.Fatal(err)
+	}
+	if err := xds.Listen(); err != nil {
+		f.t.Fatal(err)
+	}
+	h.addr = xds.TLSAddr().String()
+	h.stop = background.Run(f.t, h.snapshots.Run, xds.Run)
+	return h
+}
+
+// config returns the configuration of an agent that has joined for a cluster.
+func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
+	f.t.Helper()
+	c := DefaultConfig()
+	c.DataDir, c.HubCA, c.Logger = f.t.TempDir(), f.servers.CAFile, slog.New(slog.DiscardHandler)
+	c.XDSAddrs, c.HTTPAddr = []string{"127.0.0.1:0"}, "127.0.0.1:0"
+	for _, h := range hubs {
+		c.Hubs = append(c.Hubs, h.addr)
+	}
+	f.writeIdentity(c.DataDir, cluster)
+	return c
+}
+
+func (f *fleet) writeIdentity(dir string, cluster intent.Path) {
+	f.t.Helper()
+	key := accesstest.NewKey(f.t)
+	certificate, err := f.authority.IssueEdgeCertificate(cluster.ClusterName(), &key.PublicKey, time.Now())
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	file := &identityFile{path: filepath.Join(dir, "identity.pem")}
+	if err := file.store(&identity{cluster: cluster, certificate: certificate, key: key, authorities: f.authority.Certificates}); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// startAgent starts an agent, which stops with the test at the latest.
+func startAgent(t testing.TB, c Config) *Agent {
+	t.Helper()
+	r, err := Start(context.Background(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = r.Stop() })
+	return r
+}
+
+// startInSync starts an agent, and waits until it has the hub's configuration.
+func (f *fleet) startInSync(c Config, h *hub) *Agent {
+	f.t.Helper()
+	r := startAgent(f.t, c)
+	f.waitInSync(r, h)
+	return r
+}
+
+// startHubAndAgent starts a hub, and an agent of cluster 1 that is in sync with it.
+func (f *fleet) startHubAndAgent() (*hub, *Agent) {
+	f.t.Helper()
+	h := f.startHub("")
+	return h, f.startInSync(f.config(fleettest.ClusterPath(1), h), h)
+}
+
+func mustStop(t testing.TB, r *Agent) {
+	t.Helper()
+	if err := r.Stop(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// permitDeletions lets the agent of cluster 1 apply the deletions so far.
+func (f *fleet) permitDeletions() {
+	f.t.Helper()
+	f.store.MustApply(f.t, f.store.Set().PutAgent(fleettest.ClusterPath(1), intent.AgentSpec{DeletionsPermittedUntil: intent.ThisRevision}))
+}
+
+// waitInSync waits until an agent has the current configuration of its cluster.
+func (f *fleet) waitInSync(r *Agent, h *hub) {
+	f.t.Helper()
+	own := r.startedLinks()[0].configuration.cluster
+	wait.True(f.t, "the agent is in sync", func() bool {
+		want, got := h.snapshots.Build(f.store.Set(), own), r.mirror.Snapshot(own)
+		return got != nil && versions(want) == versions(got)
+	})
+}
+
+// versions returns the versions of all types that have resources.
+func versions(snap *snapshot.Snapshot) string {
+	out := ""
+	for _, t := range resource.XDSTypes {
+		if set := snap.XDSResources(t.ID); set.Len() > 0 {
+			out += t.Kind + " " + set.Version() + "\n"
+		}
+	}
+	return out
+}
+
+// connectIstiod subscribes to the VirtualServices of an agent like a stock istiod.
+func connectIstiod(t *testing.T, r *Agent) *xdstest.Istiod {
+	t.Helper()
+	istiod := xdstest.NewIstiod(t.Context(), t, xdstest.Dial(t, r.XDSAddr().String()))
+	istiod.Ask("networking.istio.io/v1/VirtualService")
+	return istiod
+}
+
+// region returns the configuration of an agent of cluster 0 that is the hub for agents of
+// others.
+func (f *fleet) region(others []int, hubs ...*hub) Config {
+	f.t.Helper()
+	c := f.config(fleettest.ClusterPath(0), hubs...)
+	c.XDSTLSAddr = "127.0.0.1:0"
+	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
+	for _, i := range others {
+		c.Clusters = append(c.Clusters, fleettest.ClusterPath(i).ClusterName())
+	}
+	return c
+}
+
+// regionRole returns the operation that lets the agent of cluster 0 have the configuration
+// of another cluster.
+func regionRole(t *testing.T, i int) intent.Op {
+	t.Helper()
+	return fleettest.PutOp(t, intent.Path(fmt.Sprint("/v2/role-bindings/region-", i)), &intent.RoleBindingSpec{
+		Role: intent.Edge, Cluster: fleettest.ClusterPath(i).ClusterName(), Subjects: []intent.Subject{{User: "spiffe://meshwright/edge/edge/c0"}},
+	})
+}

@@ -1,0 +1,165 @@
+package agent
+
+import (
+	"crypto/ecdsa"
+	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/hex"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"sync/atomic"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/atomicfile"
+)
+
+// identity is the certificate of an agent with its key, and the authorities of its hub.
+type identity struct {
+	cluster     intent.Path
+	certificate *x509.Certificate
+	key         *ecdsa.PrivateKey
+	authorities []*x509.Certificate // issue the agents' certificates, and sign checkpoints
+	tokenHash   string              // of the join token that the agent has used
+}
+
+// identityFile keeps the identity in one PEM file: the certificate, its key, and the
+// authorities. The cluster and the hash of the token are headers of the certificate.
+type identityFile struct {
+	path    string
+	current atomic.Pointer[identity] // nil before the agent has joined
+
+	// replacing is held during a join or a renewal, so that the renewal of an old certificate
+	// can't undo a join.
+	replacing sync.Mutex
+}
+
+const (
+	clusterHeader = "Cluster"
+	tokenHeader   = "Join-Token-SHA256"
+)
+
+// load reads the file. It returns no error if there is none yet.
+func (f *identityFile) load() error {
+	text, err := os.ReadFile(f.path)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("read the agent's certificate: %w", err)
+	}
+	id, err := parseIdentity(text)
+	if err != nil {
+		return fmt.Errorf("%s can't be used: %w: remove it, and start the agent with a new join token", f.path, err)
+	}
+	f.current.Store(id)
+	return nil
+}
+
+// checkWritable returns an error if store would fail.
+func (f *identityFile) checkWritable() error {
+	probe := f.path + ".probe"
+	if err := atomicfile.Write(probe, []byte{0}); err != nil {
+		return fmt.Errorf("--data-dir: the agent can't store its certificate: %w", err)
+	}
+	return os.Remove(probe)
+}
+
+// expiration returns when the certificate expires, in Unix time, or 0 if there is none.
+func (f *identityFile) expiration() float64 {
+	if id := f.current.Load(); id != nil {
+		return float64(id.certificate.NotAfter.Unix())
+	}
+	return 0
+}
+
+func parseIdentity(text []byte) (*identity, error) {
+	id := &identity{}
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		switch block.Type {
+		case "PRIVATE KEY":
+			key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
+			if err != nil {
+				return nil, errors.New("it has no valid key") // the error may quote the key
+			}
+			id.key, _ = key.(*ecdsa.PrivateKey)
+		case "CERTIFICATE":
+			certificate, err := x509.ParseCertificate(block.Bytes)
+			if err != nil {
+				return nil, err
+			}
+			if id.certificate != nil {
+				id.authorities = append(id.authorities, certificate)
+				continue
+			}
+			id.certificate, id.tokenHash = certificate, block.Headers[tokenHeader]
+			id.cluster = intent.ParseClusterName(block.Headers[clusterHeader])
+		}
+	}
+	if id.certificate == nil || id.key == nil || len(id.authorities) == 0 || id.cluster == "" {
+		return nil, errors.New("it is not complete")
+	}
+	if !id.key.PublicKey.Equal(id.certificate.PublicKey) {
+		return nil, errors.New("the key does not belong to the certificate")
+	}
+	return id, nil
+}
+
+// store replaces the identity, in the file first.
+func (f *identityFile) store(id *identity) error {
+	key, err := x509.MarshalPKCS8PrivateKey(id.key)
+	if err != nil {
+		return fmt.Errorf("encode the agent's key: %w", err)
+	}
+	text := pem.EncodeToMemory(&pem.Block{
+		Type: "CERTIFICATE", Bytes: id.certificate.Raw,
+		Headers: map[string]string{clusterHeader: id.cluster.ClusterName(), tokenHeader: id.tokenHash},
+	})
+	text = append(text, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
+	for _, authority := range id.authorities {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw})...)
+	}
+	if err := atomicfile.Write(f.path, text); err != nil {
+		return fmt.Errorf("store the agent's certificate: %w", err)
+	}
+	f.current.Store(id)
+	return nil
+}
+
+// newIdentity returns the identity for the credentials that a hub has issued.
+func newIdentity(c *agentpb.Credentials, key *ecdsa.PrivateKey, tokenHash string) (*identity, error) {
+	id := &identity{cluster: intent.ParseClusterName(c.Cluster), key: key, tokenHash: tokenHash}
+	var err error
+	if id.certificate, err = x509.ParseCertificate(c.Certificate); err != nil {
+		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
+	}
+	for _, der := range c.Authorities {
+		authority, err := x509.ParseCertificate(der)
+		if err != nil {
+			return nil, fmt.Errorf("the hub sent an invalid authority: %w", err)
+		}
+		id.authorities = append(id.authorities, authority)
+	}
+	if id.cluster == "" || len(id.authorities) == 0 || !key.PublicKey.Equal(id.certificate.PublicKey) {
+		return nil, errors.New("the hub sent credentials that are not complete, or not for this agent")
+	}
+	return id, nil
+}
+
+// clientCertificate is the GetClientCertificate of the connections to hubs.
+func (f *identityFile) clientCertificate(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+	id := f.current.Load()
+	if id == nil { // the agent is about to join
+		return &tls.Certificate{}, nil
+	}
+	return &tls.Certificate{Certificate: [][]byte{id.certificate.Raw}, PrivateKey: id.key, Leaf: id.certificate}, nil
+}
+
+func hashToken(token string) string {
+	sum := sha256.Sum256([]byte(token))
+	return hex.EncodeToString(sum[:])
+}

@@ -1,0 +1,174 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"crypto/ecdsa"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/backoff"
+)
+
+// tokenCheckInterval is the time between two reads of the join token file.
+const tokenCheckInterval = time.Second
+
+var errNoCertificate = errors.New("the agent has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the agent with it")
+
+// joiner exchanges join tokens for certificates.
+type joiner struct {
+	config   Config
+	upstream *upstream
+	identity *identityFile
+	log      *slog.Logger
+
+	// All attempts with a token have the same key: if a hub used up the token and its answer
+	// was lost, it answers this agent again.
+	key     *ecdsa.PrivateKey
+	request []byte
+
+	unusableToken string // is not tried again
+	readFailure   string // why the token file could not be read the last time
+
+	mu      sync.Mutex // guards failure
+	failure error      // of the last attempt
+}
+
+// enroll returns when the agent knows which cluster it serves. It waits for a hub only if the
+// agent has no certificate, or a token for another cluster than that of its certificate: a
+// copy of another agent's disk must not configure this cluster. Any other token is left to run.
+func (j *joiner) enroll(ctx context.Context) error {
+	for pauses := newBackoff(); ; {
+		token := j.unusedToken()
+		if token == "" || j.canKeepCluster(token) {
+			break
+		}
+		if err := j.identity.checkWritable(); err != nil { // the token would be used up for nothing
+			return err
+		}
+		if isDecided := j.tryToken(ctx, token); !isDecided && !pauses.Wait(ctx) {
+			return ctx.Err()
+		}
+	}
+	id := j.identity.current.Load()
+	if id == nil {
+		return cmp.Or(j.lastFailure(), errNoCertificate)
+	}
+	if !j.config.now().Before(id.certificate.NotAfter) {
+		j.log.Error("the agent's certificate has expired: the cluster keeps its last configuration until the agent has joined with a new token", "notAfter", id.certificate.NotAfter)
+	}
+	return nil
+}
+
+// run joins with each new token while the agent serves, until ctx ends.
+func (j *joiner) run(ctx context.Context) error {
+	for pauses := newBackoff(); ; {
+		pause := tokenCheckInterval
+		switch token := j.unusedToken(); {
+		case token == "" && j.config.TokenFile == "":
+			return nil
+		case token == "":
+			pauses.Reset()
+		case !j.canKeepCluster(token):
+			j.unusableToken = token
+			j.log.Error("the new join token is for another cluster: restart the agent to use it", "cluster", j.identity.current.Load().cluster.ClusterName())
+		case !j.tryToken(ctx, token):
+			pause = pauses.Next()
+		}
+		if !backoff.Sleep(ctx, pause) {
+			return nil
+		}
+	}
+}
+
+// unusedToken returns the configured token, or "" if there is none that is worth an attempt.
+func (j *joiner) unusedToken() string {
+	token, err := j.config.readToken()
+	if text := errorText(err); text != j.readFailure { // each reason is logged once
+		if j.readFailure = text; err != nil {
+			j.log.Warn("the join token can't be read", "error", text)
+		}
+	}
+	if id := j.identity.current.Load(); token == j.unusableToken || id != nil && id.tokenHash == hashToken(token) {
+		return ""
+	}
+	return token
+}
+
+// canKeepCluster reports whether the agent has a certificate, and a token names no other
+// cluster than that.
+func (j *joiner) canKeepCluster(token string) bool {
+	id := j.identity.current.Load()
+	cluster, _ := access.ParseJoinToken(token)
+	return id != nil && (cluster == "" || cluster == id.cluster)
+}
+
+// tryToken makes one attempt to join. It returns true if a hub has accepted or refused the
+// token, and false if another attempt is needed.
+func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
+	err := j.exchangeToken(ctx, token)
+	var failure error
+	switch status.Code(err) {
+	case codes.OK:
+		isDecided = true
+	case codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound:
+		isDecided, j.unusableToken = true, token
+		failure = fmt.Errorf("the hub refuses the join token: %s", reasonOf(err))
+		if j.identity.current.Load() != nil { // the old one may still be good
+			j.log.Error("the hub refuses the join token: the agent goes on with its old certificate", "error", reasonOf(err))
+		}
+	default:
+		failure = fmt.Errorf("the agent can't join yet: %s", reasonOf(err))
+		if ctx.Err() == nil {
+			j.log.Warn("the agent can't join yet, and tries again", "error", reasonOf(err))
+		}
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.failure = failure
+	return isDecided
+}
+
+// lastFailure returns why the last attempt has failed, or nil.
+func (j *joiner) lastFailure() error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.failure
+}
+
+// exchangeToken gets a certificate for a token, and stores it.
+func (j *joiner) exchangeToken(ctx context.Context, token string) (err error) {
+	if j.key == nil {
+		if j.key, j.request, err = newCertificateRequest(); err != nil {
+			return err
+		}
+	}
+	j.identity.replacing.Lock()
+	defer j.identity.replacing.Unlock()
+	return j.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		defer j.upstream.abandon(conn) // the next connection shows the new certificate, or leads to another hub
+		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: j.request})
+		if err != nil {
+			return err
+		}
+		id, err := newIdentity(credentials, j.key, hashToken(token))
+		if err != nil {
+			return err
+		}
+		if err := j.identity.store(id); err != nil {
+			return err
+		}
+		j.key, j.request = nil, nil
+		j.log.Info("the agent has joined", "cluster", id.cluster.ClusterName(), "certificateNotAfter", id.certificate.NotAfter)
+		return nil
+	})
+}

@@ -1,0 +1,177 @@
+package agent
+
+import (
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/klauspost/compress/zstd"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/atomicfile"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// lastKnownGood is the file with the last configuration of a cluster: an
+// agentpb.LastKnownGood, compressed by zstd. It is replaced as a whole. The signed checkpoint
+// in it vouches for its content.
+//
+// A second file has the revision of the last configuration, so that nobody can put an older
+// file back.
+type lastKnownGood struct {
+	path         string
+	revisionPath string
+}
+
+// fileEncoder is for the files of all clusters, because it takes megabytes.
+var fileEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
+	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
+})
+
+func openLastKnownGood(dataDir string, cluster intent.Path) (*lastKnownGood, error) {
+	dir := filepath.Join(dataDir, filepath.FromSlash(cluster.ClusterName()))
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, fmt.Errorf("make the directory of a cluster: %w", err)
+	}
+	f := &lastKnownGood{path: filepath.Join(dir, "last-known-good"), revisionPath: filepath.Join(dir, "revision")}
+	atomicfile.RemovePartial(f.path)
+	atomicfile.RemovePartial(f.revisionPath)
+	return f, nil
+}
+
+// storedConfiguration is the content of the file.
+type storedConfiguration struct {
+	signed     *agentpb.SignedCheckpoint
+	checkpoint *agentpb.Checkpoint
+	updates    map[resource.TypeID]snapshot.TypeUpdate // that lead there from nothing
+}
+
+// read returns the content of the file, or nil if there is none. It checks the signature,
+// the cluster and the revision. The caller has to check that the resources are those of the
+// checkpoint.
+func (f *lastKnownGood) read(authorities []*x509.Certificate, cluster intent.Path) (*storedConfiguration, error) {
+	data, err := os.ReadFile(f.path)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	file, err := decodeLastKnownGood(data)
+	if err != nil {
+		return nil, err
+	}
+	out := &storedConfiguration{signed: file.Checkpoint, updates: map[resource.TypeID]snapshot.TypeUpdate{}}
+	if out.checkpoint, err = verify(file.Checkpoint, authorities); err != nil {
+		return nil, err
+	}
+	if out.checkpoint.Cluster != cluster.ClusterName() {
+		return nil, fmt.Errorf("the file belongs to cluster %s", out.checkpoint.Cluster)
+	}
+	if err := f.checkRevision(out.checkpoint); err != nil {
+		return nil, err
+	}
+	for _, stored := range file.Types {
+		group, kind, _ := strings.Cut(stored.Type, "/")
+		t, known := resource.TypeByGroupKind(group, kind)
+		if !known {
+			return nil, fmt.Errorf("the file has the type %q, which this release does not know", stored.Type)
+		}
+		update := snapshot.TypeUpdate{}
+		for _, encoded := range stored.Resources {
+			o, err := resource.Decode(t, encoded, out.checkpoint.IstioRevision)
+			if err != nil {
+				return nil, err
+			}
+			update.Changed = append(update.Changed, o)
+		}
+		out.updates[t.ID] = update
+	}
+	return out, nil
+}
+
+// decodeLastKnownGood decodes the content of the file.
+func decodeLastKnownGood(data []byte) (*agentpb.LastKnownGood, error) {
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(4*maxMessageSize))
+	if err != nil {
+		return nil, fmt.Errorf("prepare the decompression: %w", err)
+	}
+	defer decoder.Close()
+	plain, err := decoder.DecodeAll(data, nil)
+	if err != nil {
+		return nil, fmt.Errorf("the file is damaged: %w", err)
+	}
+	file := &agentpb.LastKnownGood{}
+	if err := proto.Unmarshal(plain, file); err != nil {
+		return nil, fmt.Errorf("the file is damaged: %w", err)
+	}
+	return file, nil
+}
+
+// checkRevision refuses a configuration that is older than the last one that was written.
+func (f *lastKnownGood) checkRevision(c *agentpb.Checkpoint) error {
+	text, err := os.ReadFile(f.revisionPath)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	number, storeID, _ := strings.Cut(strings.TrimSuffix(string(text), "\n"), " ")
+	revision, err := strconv.ParseUint(number, 10, 64)
+	if err != nil {
+		return fmt.Errorf("%s is damaged", f.revisionPath)
+	}
+	if storeID == c.StoreId && c.Revision < revision {
+		return fmt.Errorf("the file is of revision %d, but the agent has had revision %d: somebody has put an older file back", c.Revision, revision)
+	}
+	return nil
+}
+
+// write replaces the file.
+func (f *lastKnownGood) write(v *version) error {
+	file := &agentpb.LastKnownGood{Checkpoint: v.signed}
+	for _, t := range resource.XDSTypes {
+		stored := &agentpb.StoredType{Type: t.GroupKind()}
+		for o := range v.snap.XDSResources(t.ID).All() {
+			stored.Resources = append(stored.Resources, o.Encoded)
+		}
+		if len(stored.Resources) > 0 {
+			file.Types = append(file.Types, stored)
+		}
+	}
+	plain, err := proto.Marshal(file)
+	if err != nil {
+		return fmt.Errorf("encode the configuration: %w", err)
+	}
+	encoder, err := fileEncoder()
+	if err != nil {
+		return fmt.Errorf("prepare the compression: %w", err)
+	}
+	// The revision is written last: after a crash it may be too low, but never too high.
+	if err = atomicfile.Write(f.path, encoder.EncodeAll(plain, nil)); err == nil {
+		err = atomicfile.Write(f.revisionPath, fmt.Appendf(nil, "%d %s\n", v.checkpoint.Revision, v.checkpoint.StoreId))
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %w", errNotStored, err)
+	}
+	return nil
+}
+
+// decode reads a resource as a hub sends it.
+func decode(t *resource.Type, body *anypb.Any, revision string) (*resource.Resource, error) {
+	encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(body)
+	if err != nil {
+		return nil, fmt.Errorf("read a resource of kind %s: %w", t.Kind, err)
+	}
+	return resource.Decode(t, encoded, revision)
+}

@@ -1,0 +1,219 @@
+package agent
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// FuzzDecodeLastKnownGood checks that a file is refused, or decoded to a value that would be written
+// again.
+func FuzzDecodeLastKnownGood(f *testing.F) {
+	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
+	if err != nil {
+		f.Fatal(err)
+	}
+	plain, err := proto.Marshal(&agentpb.LastKnownGood{
+		Checkpoint: &agentpb.SignedCheckpoint{Checkpoint: []byte("a"), Signature: []byte("b")},
+		Types:      []*agentpb.StoredType{{Type: "networking.istio.io/Gateway", Resources: [][]byte{[]byte("c")}}},
+	})
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(encoder.EncodeAll(plain, nil))
+	f.Add([]byte{})
+	f.Fuzz(func(t *testing.T, data []byte) {
+		file, err := decodeLastKnownGood(data)
+		if err != nil {
+			return
+		}
+		plain, err := proto.Marshal(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if again, err := decodeLastKnownGood(encoder.EncodeAll(plain, nil)); err != nil || !proto.Equal(file, again) {
+			t.Errorf("%v becomes %v, %v", file, again, err)
+		}
+	})
+}
+
+// TestStoredConfiguration puts files in the place of the stored configuration that must not
+// be trusted.
+func TestStoredConfiguration(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 20)
+	h := f.startHub("")
+	c, other := f.config(fleettest.ClusterPath(1), h), f.config(fleettest.ClusterPath(0), h)
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	read := func(path string) []byte { return []byte(testfile.Read(t, path)) }
+	run := func(c Config) { mustStop(t, f.startInSync(c, h)) }
+	run(c)
+	run(other)
+	older := read(path)
+	putRoutes(t, f, "second", 1, 1)
+	run(c)
+	good := read(path)
+	h.stop()
+
+	flipped := bytes.Clone(good)
+	flipped[len(flipped)/2] ^= 4
+	for name, test := range map[string]struct {
+		data []byte
+		want string // in the agent's status; "" if the file is good
+	}{
+		"as it was":    {good, ""},
+		"flipped bit":  {flipped, "damaged"},
+		"truncated":    {good[:len(good)-100], "damaged"},
+		"empty":        {nil, "signature"},
+		"other":        {read(filepath.Join(other.DataDir, "edge", "c0", "last-known-good")), "belongs to cluster edge/c0"},
+		"an older one": {older, "an older file"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			testfile.Write(t, path, test.data)
+			r := startAgent(t, c)
+			defer r.Stop()
+			if r.mirror.IsReady() != (test.want == "") {
+				t.Errorf("the agent is ready: %t", r.mirror.IsReady())
+			}
+			if status := statusOf(t, r); !strings.Contains(status, test.want) {
+				t.Errorf("status %s, want %q", status, test.want)
+			}
+			if refused := testutil.ToFloat64(r.metrics.refusedFiles); (refused > 0) != (test.want != "") {
+				t.Errorf("%v files were refused", refused)
+			}
+		})
+	}
+}
+
+// TestFullDisk checks that an agent which can't store an update keeps its configuration, and gets
+// the update again once it can.
+func TestFullDisk(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 5)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := f.startInSync(c, h)
+	before := versions(r.mirror.Snapshot(fleettest.ClusterPath(1)))
+
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	testfile.Remove(t, path)
+	testfile.Write(t, filepath.Join(path, "in the way"), "") // no file can replace it
+	putRoutes(t, f, "second", 1, 1)
+	waitForStatus(t, r, "the agent can't store the update", "can't be stored")
+	if versions(r.mirror.Snapshot(fleettest.ClusterPath(1))) != before {
+		t.Error("the agent serves a configuration that it has not stored")
+	}
+	testfile.Remove(t, path)
+	f.waitInSync(r, h)
+}
+
+// TestUnfinishedFiles checks that files which a killed agent was writing do not stay.
+func TestUnfinishedFiles(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	dir := filepath.Join(c.DataDir, "edge", "c1")
+	for _, name := range []string{".last-known-good1234", ".revision1234"} {
+		testfile.Write(t, filepath.Join(dir, name), "half of it")
+	}
+	f.startInSync(c, h)
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		if strings.HasPrefix(file.Name(), ".") {
+			t.Errorf("%s is still there", file.Name())
+		}
+	}
+}
+
+var kills = flag.Int("kills", 10, "how often TestKill kills the agent")
+
+// configVariable makes the test's program run an agent with this configuration instead of
+// the tests.
+const configVariable = "AGENT_TEST_CONFIG"
+
+// TestKill kills an agent again and again while updates flow. Each time, its stored configuration
+// must be whole, and not older than before.
+func TestKill(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "route", 1, 100)
+	h := f.startHub("")
+	cluster := fleettest.ClusterPath(1)
+	c := f.config(cluster, h)
+	c.Logger = nil // it can't be passed on
+	text, err := json.Marshal(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var changing sync.WaitGroup
+	changing.Go(func() {
+		for i := 0; ctx.Err() == nil; i++ {
+			if err := f.store.Apply(route(t, 1+i%100, fmt.Sprint("changed", i))); err != nil {
+				t.Error(err)
+			}
+			backoff.Sleep(ctx, 2*time.Millisecond)
+		}
+	})
+	defer changing.Wait()
+	defer stop()
+
+	identity := &identityFile{path: filepath.Join(c.DataDir, "identity.pem")}
+	if err := identity.load(); err != nil {
+		t.Fatal(err)
+	}
+	file, err := openLastKnownGood(c.DataDir, cluster)
+	if err != nil {
+		t.Fatal(err)
+	}
+	last, agent := uint64(0), process.New(t)
+	for i := range *kills {
+		cmd := exec.Command(os.Args[0])
+		cmd.Env = append(os.Environ(), configVariable+"="+string(text))
+		agent.Exec(t, cmd)
+		// The kill comes at any moment after the first new configuration is stored.
+		wait.True(t, "the agent has stored a newer configuration", func() bool {
+			stored, err := file.read(identity.current.Load().authorities, cluster)
+			return err == nil && stored != nil && stored.checkpoint.Revision > last
+		})
+		time.Sleep(time.Duration(rand.IntN(20_000)) * time.Microsecond)
+		agent.Kill()
+
+		stored, err := file.read(identity.current.Load().authorities, cluster)
+		if err != nil {
+			t.Fatalf("after kill %d: %v", i, err)
+		}
+		whole := &configuration{cluster: cluster, mirror: snapshot.NewMirror()}
+		if _, err := whole.build(nil, stored.checkpoint, stored.signed, stored.updates); err != nil {
+			t.Fatalf("after kill %d: %v", i, err)
+		}
+		if stored.checkpoint.Revision < last {
+			t.Fatalf("after kill %d, the stored revision is %d, and was %d before", i, stored.checkpoint.Revision, last)
+		}
+		last = stored.checkpoint.Revision
+	}
+}

@@ -1,0 +1,136 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+
+	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	rpcstatus "google.golang.org/genproto/googleapis/rpc/status"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// link keeps a stream open that brings the configuration of one cluster. agent.proto
+// describes the stream.
+type link struct {
+	upstream      *upstream
+	configuration *configuration
+	needsRenewal  chan<- struct{} // asks for a certificate, and with it for the hub's authorities
+	log           *slog.Logger
+	status        *linkStatus
+}
+
+// run follows the hubs until ctx ends. When one fails it goes on with the next at once, and
+// pauses only after all have failed.
+func (l *link) run(ctx context.Context) error {
+	pauses, failed := newBackoff(), 0
+	for ctx.Err() == nil {
+		conn, err := l.upstream.connection()
+		if err != nil {
+			return err
+		}
+		wasServed, err := l.follow(ctx, conn)
+		if ctx.Err() != nil {
+			l.upstream.release(conn)
+			return nil //nolint:nilerr // The agent was asked to stop.
+		}
+		l.status.disconnected(err)
+		if errors.Is(err, errUnknownAuthority) {
+			select {
+			case l.needsRenewal <- struct{}{}:
+			default: // somebody has asked already
+			}
+		}
+		if !needsUpdateAgain(err) || errors.Is(err, errHubBehind) { // else the hub has not failed
+			l.upstream.abandon(conn)
+		}
+		l.upstream.release(conn)
+		if wasServed {
+			pauses.Reset()
+			failed = 0
+		}
+		if failed++; failed%len(l.upstream.hubs) == 0 {
+			if !pauses.Wait(ctx) {
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+// needsUpdateAgain reports whether the agent has to connect again after it has refused an
+// update: a hub does not repeat an update on the same stream.
+func needsUpdateAgain(err error) bool {
+	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownAuthority) || errors.Is(err, errHubBehind)
+}
+
+// follow opens a stream, and applies its updates until it ends. wasServed says that the
+// hub has sent an update which the agent does not need again.
+func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed bool, err error) {
+	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx,
+		checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, l.configuration.cluster.ClusterName()))
+	defer cancel()
+	stream, err := discovery.NewAggregatedDiscoveryServiceClient(conn).DeltaAggregatedResources(ctx)
+	if err != nil {
+		return false, err
+	}
+	if err := l.subscribe(stream); err != nil {
+		_, err = stream.Recv() // has the reason
+		return false, err
+	}
+	var updates []*discovery.DeltaDiscoveryResponse
+	for {
+		response, err := stream.Recv()
+		if err != nil {
+			return wasServed, err
+		}
+		if response.TypeUrl != checkpoint.TypeURL {
+			updates = append(updates, response)
+			continue
+		}
+		answer := &discovery.DeltaDiscoveryRequest{TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce}
+		refusal := l.configuration.apply(response, updates)
+		if refusal != nil {
+			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.FailedPrecondition), Message: refusal.Error()}
+		}
+		updates = nil
+		if err := stream.Send(answer); err != nil {
+			_, err = stream.Recv()
+			return wasServed, err
+		}
+		if needsUpdateAgain(refusal) {
+			return wasServed, refusal
+		}
+		if !wasServed {
+			l.upstream.resetTimeouts()
+			l.status.connected()
+			wasServed = true
+		}
+	}
+}
+
+// subscribe asks for all types, and says which resources the agent has.
+func (l *link) subscribe(stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse]) error {
+	name, _ := os.Hostname() // helps only to recognize the agent
+	request := &discovery.DeltaDiscoveryRequest{Node: &core.Node{Id: name}}
+	have := l.configuration.fingerprints()
+	for _, t := range resource.XDSTypes {
+		request.TypeUrl, request.InitialResourceVersions = t.APIVersion()+"/"+t.Kind, have[t.ID]
+		if err := stream.Send(request); err != nil {
+			return err
+		}
+		request = &discovery.DeltaDiscoveryRequest{}
+	}
+	return stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: checkpoint.TypeURL})
+}
+
+// reasonOf returns why a stream ended, for people.
+func reasonOf(err error) string { return status.Convert(err).Message() }

@@ -1,0 +1,80 @@
+package agent
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"google.golang.org/grpc/metadata"
+
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+)
+
+// TestThreeDaysAway checks that an agent that was away for three days and 10,000 changes gets
+// one update, after which both sides have the same.
+func TestThreeDaysAway(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 100)
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), h)
+	r := f.startInSync(c, h)
+	mustStop(t, r)
+	h.stop()
+
+	for i := range 10_000 {
+		f.store.MustApply(t, route(t, 1+i%120, fmt.Sprint("day", i)))
+	}
+	c.now = func() time.Time { return time.Now().Add(3 * 24 * time.Hour) }
+	r = startAgent(t, c)
+	h = f.startHub(h.addr)
+	f.waitInSync(r, h)
+	if updates := testutil.ToFloat64(r.metrics.updates.WithLabelValues("applied")); updates != 1 {
+		t.Errorf("the agent applied %v updates, want one", updates)
+	}
+}
+
+// TestOlderAgent checks that an agent that knows only some types gets a checkpoint for these.
+func TestOlderAgent(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	putRoutes(t, f, "first", 1, 2)
+	c := f.config(fleettest.ClusterPath(1), f.startHub(""))
+	identity := &identityFile{path: filepath.Join(c.DataDir, "identity.pem")}
+	if err := identity.load(); err != nil {
+		t.Fatal(err)
+	}
+	up, err := newUpstream(c, identity, trafficMeter{newMetrics(prometheus.NewRegistry(), identity).traffic})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer up.close()
+	conn, err := up.connection()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version)
+	older := xdstest.NewDelta(ctx, t, discovery.NewAggregatedDiscoveryServiceClient(conn))
+	older.Ask("networking.istio.io/v1/VirtualService", nil)
+	older.Ask(checkpoint.TypeURL, nil)
+	last := older.Next()
+	for last.TypeUrl != checkpoint.TypeURL {
+		last = older.Next()
+	}
+	signed := &agentpb.SignedCheckpoint{}
+	if err := last.Resources[0].Resource.UnmarshalTo(signed); err != nil {
+		t.Fatal(err)
+	}
+	described, err := verify(signed, f.authority.Certificates)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(described.Types) != 1 || described.Types[0].Type != "networking.istio.io/VirtualService" {
+		t.Errorf("the checkpoint has the types %v", described.Types)
+	}
+}

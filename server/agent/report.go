@@ -1,0 +1,72 @@
+package agent
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/backoff"
+)
+
+const (
+	reportInterval = 3 * time.Second  // between two looks at the istiods
+	repeatInterval = 10 * time.Minute // after which a report without news is sent again
+)
+
+// report tells the hub which objects the istiods of the agent's own cluster
+// use, whenever that has changed.
+func (a *Agent) report(ctx context.Context) error {
+	reader, err := istiod.New(a.config.Istiods)
+	if err != nil {
+		return err
+	}
+	own := a.downstream.configurations[a.identity.current.Load().cluster]
+	var sent *agentpb.ReportRequest
+	var sentAt, linkSince time.Time
+	failure := ""
+	for backoff.Sleep(ctx, reportInterval) {
+		current := own.latest()
+		if current == nil {
+			continue
+		}
+		ackErr := checkAcknowledgments(a.downstream.tracker.Status(own.cluster), current.snap, len(a.config.Istiods.URLs) > 0)
+		next, err := reader.Compare(ctx, current.snap)
+		if text := errorText(err); text != failure && ctx.Err() == nil { // each reason is logged once
+			if failure = text; err != nil {
+				a.log.Warn("the agent can't read back an istiod's configuration", "error", text)
+			}
+		}
+		next.Revision, next.HeldBack = current.checkpoint.Revision, own.refusal()
+		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
+		// A hub that has failed may not have stored the last report, so each new link gets it again.
+		since := a.clusterStatus(a.startedLinks()[0]).Since
+		if proto.Equal(next, sent) && time.Since(sentAt) < repeatInterval && since.Equal(linkSince) {
+			continue
+		}
+		if err := a.sendReport(ctx, next); err == nil {
+			sent, sentAt, linkSince = next, time.Now(), since
+		} else if ctx.Err() == nil {
+			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))
+		}
+	}
+	return nil
+}
+
+func errorText(err error) string {
+	if err == nil {
+		return ""
+	}
+	return strings.ToValidUTF8(err.Error(), "") // protobuf refuses other strings
+}
+
+func (a *Agent) sendReport(ctx context.Context, report *agentpb.ReportRequest) error {
+	return a.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		_, err := agentpb.NewReportsClient(conn).Report(ctx, report)
+		return err
+	})
+}

@@ -1,0 +1,164 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	grpcbackoff "google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/stats"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/server"
+)
+
+const (
+	// maxDoublings bounds how often failures double the timeouts. A connection takes three
+	// round trips, for TCP, TLS and HTTP/2. Its timeout grows from 5 to 40 seconds.
+	maxDoublings = 3
+
+	// maxMessageSize bounds the resources of one type.
+	maxMessageSize = 256 << 20
+)
+
+// upstream is the connection to a hub. All links and calls share it. Agents begin with a
+// random one of several hubs, which spreads them, and go on to the next when one fails.
+//
+// The timeouts are short at first, so that a silent hub costs little time. Each failure doubles
+// them, because the cause may be a slow link.
+type upstream struct {
+	hubs           []string
+	hubCA          *access.CertificateReloader
+	identity       *identityFile
+	options        []grpc.DialOption
+	initialTimeout time.Duration // for a connection
+
+	mu       sync.Mutex // guards the rest
+	conn     *grpc.ClientConn
+	next     int                      // index in hubs
+	users    map[*grpc.ClientConn]int // of each open connection
+	failures int                      // since a hub last served the agent
+}
+
+func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upstream, error) {
+	hubCA, err := access.NewCertificateReloader(access.CertificateConfig{ServerCAFile: c.HubCA, Logger: c.Logger})
+	if err != nil {
+		return nil, fmt.Errorf("--hub-ca: %w", err)
+	}
+	hubs := slices.Clone(c.Hubs)
+	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
+	return &upstream{
+		hubs: hubs, hubCA: hubCA, identity: identity, initialTimeout: c.connectTimeout, users: map[*grpc.ClientConn]int{},
+		options: []grpc.DialOption{
+			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
+			grpc.WithStatsHandler(traffic),
+			grpc.WithDisableServiceConfig(),
+		},
+	}, nil
+}
+
+// connectTimeout returns the time that a new connection may take. The caller holds mu.
+func (u *upstream) connectTimeout() time.Duration {
+	return u.initialTimeout << min(u.failures, maxDoublings)
+}
+
+// resetTimeouts records that a hub serves the agent.
+func (u *upstream) resetTimeouts() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.failures = 0
+}
+
+// connection returns the connection to the current hub. The caller must release it.
+func (u *upstream) connection() (*grpc.ClientConn, error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.conn == nil {
+		tlsConfig := u.hubCA.CurrentConfig().Clone()
+		tlsConfig.GetClientCertificate = u.identity.clientCertificate
+		conn, err := grpc.NewClient("passthrough:///"+u.hubs[u.next], append([]grpc.DialOption{
+			grpc.WithTransportCredentials(credentials.NewTLS(tlsConfig)),
+			grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: u.connectTimeout(), Backoff: grpcbackoff.DefaultConfig}),
+			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: max(10*time.Second, u.connectTimeout())}),
+		}, u.options...)...)
+		if err != nil {
+			return nil, fmt.Errorf("connect to the hub %s: %w", u.hubs[u.next], err)
+		}
+		u.conn = conn
+	}
+	u.users[u.conn]++
+	return u.conn, nil
+}
+
+// call runs a unary call on the connection to the current hub. Its timeout includes the time to
+// connect.
+func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.ClientConn) error) error {
+	conn, err := u.connection()
+	if err != nil {
+		return err
+	}
+	defer u.release(conn)
+	u.mu.Lock()
+	timeout := u.connectTimeout() + 3*u.initialTimeout
+	u.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	err = invoke(ctx, conn)
+	if status.Code(err) == codes.DeadlineExceeded {
+		u.mu.Lock()
+		u.failures++
+		u.mu.Unlock()
+	}
+	return err
+}
+
+// release ends the use of a connection.
+func (u *upstream) release(conn *grpc.ClientConn) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.users[conn]--; u.users[conn] == 0 && conn != u.conn {
+		u.closeConnection(conn)
+	}
+}
+
+// abandon makes the next connection one to another hub, because this one has failed for the
+// caller. It stays open as long as others use it: a hub may refuse one cluster and serve the
+// rest.
+func (u *upstream) abandon(conn *grpc.ClientConn) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.conn == conn {
+		u.conn = nil
+		u.next = (u.next + 1) % len(u.hubs)
+		u.failures++
+	}
+}
+
+// close closes the current connection.
+func (u *upstream) close() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.conn != nil {
+		u.closeConnection(u.conn)
+		u.conn = nil
+	}
+}
+
+// closeConnection closes a connection. The caller holds mu.
+func (u *upstream) closeConnection(conn *grpc.ClientConn) {
+	delete(u.users, conn)
+	_ = conn.Close() // nobody uses it any more
+}
+
+// newBackoff returns the pauses between attempts after all hubs have failed: from one second
+// to half a minute, with jitter.
+func newBackoff() *backoff.Backoff { return backoff.New(time.Second, 30*time.Second) }

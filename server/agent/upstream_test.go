@@ -1,0 +1,178 @@
+package agent
+
+import (
+	"io"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+)
+
+// TestFailover checks that an agent goes on with another hub, and that a hub that comes back
+// has the agent's configuration.
+func TestFailover(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	hubs := []*hub{f.startHub(""), f.startHub(""), f.startHub("")}
+	r := startAgent(t, f.config(fleettest.ClusterPath(1), hubs...))
+	f.waitInSync(r, hubs[0])
+	for i, h := range hubs[:2] {
+		h.stop()
+		putRoutes(t, f, "after", i+1, i+1)
+		f.waitInSync(r, hubs[2])
+	}
+	hubs[2].stop()
+	putRoutes(t, f, "alone", 3, 3)
+	f.waitInSync(r, f.startHub(hubs[1].addr))
+}
+
+// TestUnreadyHub checks that an agent goes on with another hub when one does not become ready.
+func TestUnreadyHub(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	unready := &fleet{t: t, store: testStore{fleettest.NewMemoryStore()}, authority: f.authority, servers: f.servers}
+	unready.store.Ready = make(chan struct{})
+	other := unready.startHub("")
+	c := f.config(fleettest.ClusterPath(1), other, other, other, h) // it most likely begins with the other one
+	f.startInSync(c, h)
+}
+
+// TestHubBehind checks that an agent does not stay with a hub that is behind it.
+func TestHubBehind(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	h, current := f.startHub(""), f.startHub("")
+	region := startAgent(t, f.region([]int{1}, h))
+	wait.True(t, "both clusters have their configuration", func() bool { return strings.Count(statusOf(t, region), `"revision":0`) == 0 })
+	h.stop()
+	putRoutes(t, f, "second", 1, 1)
+	c := f.config(fleettest.ClusterPath(1), current)
+	r := f.startInSync(c, current)
+	mustStop(t, r)
+	behind := region.XDSTLSAddr().String()
+	c.Hubs = []string{behind, behind, behind, current.addr} // it most likely begins with the one that is behind
+	r = startAgent(t, c)
+	putRoutes(t, f, "third", 1, 1)
+	f.waitInSync(r, current)
+}
+
+// TestHubCutOff checks that an agent leaves a hub that has lost the others, and that such a hub
+// still serves an agent that has less or nothing.
+func TestHubCutOff(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	cutOff := f.startHub("")
+	c := f.config(fleettest.ClusterPath(1), cutOff)
+	r := f.startInSync(c, cutOff)
+	cutOff.isCutOff.Store(true)
+	waitForStatus(t, r, "the agent has left the hub", "may be behind")
+	mustStop(t, r)
+	putRoutes(t, f, "second", 1, 1)
+	r = startAgent(t, c)
+	f.waitInSync(r, cutOff)
+	mustStop(t, r)
+	c.Hubs = append(c.Hubs, f.startHub("").addr)
+	r = startAgent(t, c)
+	waitForStatus(t, r, "the other hub serves the agent", `"connected":true`)
+	f.startInSync(f.config(fleettest.ClusterPath(0), cutOff), cutOff)
+}
+
+// TestRefusedCluster checks that an agent which may not have one of its clusters any more
+// still serves the others without interruption.
+func TestRefusedCluster(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	h := f.startHub("")
+	r := startAgent(t, f.region([]int{1}, h))
+	wait.True(t, "both clusters are connected", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
+	own := func() time.Time {
+		s := r.startedLinks()[0].status
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.since
+	}
+	since := own()
+	f.store.MustApply(t, fleettest.RemoveOp("/v2/role-bindings/region-1"))
+	waitForStatus(t, r, "one cluster is refused", "the role edge")
+	f.store.MustApply(t, regionRole(t, 1))
+	wait.True(t, "both clusters are connected again", func() bool { return strings.Count(statusOf(t, r), `"connected":true`) == 2 })
+	if own() != since {
+		t.Error("the other cluster was interrupted")
+	}
+}
+
+// startSlowLink starts a proxy that delays everything to and from an address, as a link with a
+// round-trip time does. It returns its own address.
+func startSlowLink(t *testing.T, addr string, roundTrip time.Duration) string {
+	t.Helper()
+	lis := process.Listen(t)
+	go func() {
+		for {
+			client, err := lis.Accept()
+			if err != nil {
+				return
+			}
+			go func() {
+				time.Sleep(roundTrip) // TCP's handshake
+				server, err := net.Dial("tcp", addr)
+				if err != nil {
+					_ = client.Close()
+					return
+				}
+				go copyDelayed(server, client, roundTrip/2)
+				copyDelayed(client, server, roundTrip/2)
+			}()
+		}
+	}()
+	return lis.Addr().String()
+}
+
+// copyDelayed writes each chunk a fixed time after it was read, and closes dst at the end.
+func copyDelayed(dst io.WriteCloser, src io.Reader, delay time.Duration) {
+	type chunk struct {
+		data []byte
+		due  time.Time
+	}
+	chunks := make(chan chunk, 1000)
+	go func() {
+		defer close(chunks)
+		for {
+			data := make([]byte, 16<<10)
+			n, err := src.Read(data)
+			if err != nil {
+				return
+			}
+			chunks <- chunk{data[:n], time.Now().Add(delay)}
+		}
+	}()
+	for c := range chunks {
+		time.Sleep(time.Until(c.due))
+		_, _ = dst.Write(c.data) // the other direction notices a closed connection
+	}
+	_ = dst.Close()
+}
+
+// TestSlowLink lets an agent join and get its configuration over a link with a round trip of
+// three seconds. The link and the agent's timeouts run five times as fast as the real ones.
+func TestSlowLink(t *testing.T) {
+	const speedup = 5 // gRPC gives each connection at least a second
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
+	c := f.config(cluster, &hub{addr: startSlowLink(t, h.addr, 3*time.Second/speedup)})
+	c.connectTimeout /= speedup
+	token, hash := access.NewJoinToken(cluster)
+	f.store.MustApply(t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	c.Token = token
+	testfile.Remove(t, c.identityPath())
+	r := f.startInSync(c, h)
+	wait.True(t, "the timeouts are short again", func() bool {
+		r.upstream.mu.Lock()
+		defer r.upstream.mu.Unlock()
+		return r.upstream.connectTimeout() == c.connectTimeout
+	})
+}

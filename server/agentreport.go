@@ -1,0 +1,78 @@
+package server
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+)
+
+// maxHashLength limits the version in a report. The store would refuse a very long one, and with
+// it the acknowledgments of all other clusters in the same command.
+const maxHashLength = 64
+
+// Report implements agentpb.ReportsServer, which the owner of the Server registers. It records
+// which of their objects the istiods of a cluster use. The caller needs a credential with
+// the role edge for the cluster, as it does to get its configuration.
+func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentpb.ReportResponse, error) {
+	c, err := s.identifyClient(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if c.identity == nil {
+		return nil, errAgentUnidentified
+	}
+	if in.Cluster == "" {
+		return nil, status.Error(codes.InvalidArgument, "the report names no cluster")
+	}
+	c.requestedCluster = in.Cluster
+	cluster, err := s.resolveCluster(c)
+	if err != nil {
+		return nil, err
+	}
+	if in.Accepted > in.Resources {
+		return nil, status.Errorf(codes.InvalidArgument, "the istiods can't use %d of %d resources", in.Accepted, in.Resources)
+	}
+	if len(in.Version) > maxHashLength {
+		return nil, status.Errorf(codes.InvalidArgument, "the version has %d bytes, and a hash has at most %d", len(in.Version), maxHashLength)
+	}
+	if s.config.ForwardReport != nil {
+		return s.config.ForwardReport(ctx, in)
+	}
+	s.config.Tracker.RecordReport(cluster, in.Version, intent.Revision(in.Revision), newAgentReport(in))
+	return &agentpb.ReportResponse{}, nil
+}
+
+// newAgentReport returns the report as the store keeps it. The Tracker truncates it.
+func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
+	out := &intent.AgentReport{
+		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack,
+		AckError: in.AckError, ReadError: in.ReadError,
+	}
+	for _, i := range in.Istiods {
+		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version, Proxies: int(i.Proxies), SyncedProxies: int(i.SyncedProxies)})
+	}
+	hasSidecars := slices.ContainsFunc(in.Istiods, func(i *agentpb.Istiod) bool { return i.Sidecars > 0 })
+	switch hasZtunnel := slices.ContainsFunc(in.Istiods, func(i *agentpb.Istiod) bool { return i.Ztunnels > 0 }); {
+	case hasSidecars && hasZtunnel:
+		out.DataPlane = intent.Mixed
+	case hasSidecars:
+		out.DataPlane = intent.Sidecar
+	case hasZtunnel:
+		out.DataPlane = intent.Ambient
+	}
+	for _, u := range in.Unused {
+		state := intent.Dropped
+		if u.State == agentpb.UnusedResource_SHADOWED {
+			state = intent.Shadowed
+		}
+		out.Unused = append(out.Unused, intent.UnusedObject{
+			FailedObject: intent.FailedObject{Kind: u.Kind, Namespace: u.Namespace, Name: u.Name, Message: u.Reason}, State: state,
+		})
+	}
+	return out
+}

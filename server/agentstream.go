@@ -1,0 +1,277 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/anypb"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// CheckpointSource provides the signed checkpoints that agents need.
+type CheckpointSource interface {
+	// Terms returns the operator's settings for the agents of a snapshot's cluster. An
+	// agent gets a new checkpoint when that changes.
+	Terms(snap *snapshot.Snapshot) checkpoint.Terms
+	// Checkpoint returns the checkpoint of a snapshot, which is built from a revision of the
+	// store. types are those that the agent knows: it may run an older release. The error is
+	// checkpoint.ErrReplaced if the source has newer snapshots only.
+	Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms checkpoint.Terms) (*agentpb.SignedCheckpoint, error)
+}
+
+// agentProtocol is the delta protocol with checkpoints, as agent.proto describes it.
+var agentProtocol = &protocol{name: clusters.AgentProtocol, receive: delta.receive}
+
+// agentStream serves one agent. The agent gets exactly the current snapshot, and applies it
+// in one step. It takes care itself of the order in which its istiods get the resources.
+type agentStream struct {
+	*session
+	server *Server
+	send   sendFunc
+
+	types      []*agentType
+	subscribed bool // to checkpoints, and so to all types that the agent wants
+	sequence   int  // counts the checkpoints of the stream
+
+	sent    *sentCheckpoint // the last one, as long as the agent has not answered it
+	acked   *sentCheckpoint // the last one that the agent has applied, or nil
+	refused *sentCheckpoint // the last one, if the agent refused it
+	ready   <-chan struct{} // is closed when snapshots may be ready; nil when they are
+}
+
+// agentType is a type to which an agent has subscribed.
+type agentType struct {
+	typeURL string
+	id      resource.TypeID
+	initial map[string]string     // fingerprints of the resources that the agent had when it connected
+	acked   *snapshot.ResourceSet // nil before the first ACK
+	sent    *snapshot.ResourceSet
+}
+
+type sentCheckpoint struct {
+	nonce    string
+	revision intent.Revision
+	terms    checkpoint.Terms
+	snap     *snapshot.Snapshot
+}
+
+// reachesPermit reports whether the checkpoint is of the revision of its permit, or of a later one.
+// The permit is then used up.
+func (c *sentCheckpoint) reachesPermit() bool { return c.revision >= c.terms.DeletionsPermittedUntil }
+
+// isAgent reports whether the client of a stream is an agent, and refuses one that does not
+// speak a version of the link that the server knows.
+func isAgent(ctx context.Context) (bool, error) {
+	values := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
+	if len(values) == 0 {
+		return false, nil
+	}
+	if !slices.Contains(strings.Split(values[0], ","), checkpoint.Version) {
+		return false, status.Errorf(codes.FailedPrecondition, "this hub speaks version %s of the link to agents, and the agent %s: upgrade the older one", checkpoint.Version, truncate(values[0]))
+	}
+	return true, grpc.SetHeader(ctx, metadata.Pairs(checkpoint.VersionKey, checkpoint.Version))
+}
+
+// serveAgent serves an agent.
+func (s *Server) serveAgent(session *session, send sendFunc, requests <-chan request, watch *snapshot.Watch) error {
+	st := &agentStream{session: session, server: s, send: send}
+	patience := time.NewTimer(s.config.AdmissionTimeout)
+	defer patience.Stop()
+	for {
+		select {
+		case <-st.endSignal:
+			return st.endReason
+		case r, ok := <-requests:
+			if !ok {
+				return nil
+			}
+			if err := st.handleRequest(r); err != nil {
+				return err
+			}
+		case <-watch.C:
+			watch.Take()
+		case <-st.recheck:
+		case <-st.ready:
+		case <-patience.C:
+			if st.subscribed && st.sequence == 0 {
+				return errNoSnapshot
+			}
+		}
+		if err := st.push(); err != nil {
+			return err
+		}
+	}
+}
+
+// handleRequest records a subscription, or the answer to a checkpoint.
+func (s *agentStream) handleRequest(r request) error {
+	if !s.nodeKnown {
+		s.identify(r.node.GetId(), "")
+	}
+	if r.typeURL != checkpoint.TypeURL {
+		t, known := resource.TypeByURL(r.typeURL)
+		switch {
+		case s.subscribed:
+			return status.Error(codes.InvalidArgument, "an agent subscribes to all types before it subscribes to checkpoints")
+		case known && !slices.ContainsFunc(s.types, func(other *agentType) bool { return other.id == t.ID }):
+			s.types = append(s.types, &agentType{typeURL: r.typeURL, id: t.ID, initial: r.initialVersions})
+		}
+		return nil
+	}
+	if !s.subscribed {
+		s.subscribed = true
+		return nil
+	}
+	if s.sent == nil || r.nonce != s.sent.nonce {
+		return nil
+	}
+	if r.errorDetail != nil {
+		s.handleRefusal(r.errorDetail.GetMessage())
+		return nil
+	}
+	s.server.metrics.acks.WithLabelValues("checkpoint", "ack").Inc()
+	for _, t := range s.types {
+		if t.acked != t.sent || s.refused != nil {
+			t.acked, t.initial = t.sent, nil
+			s.connection.Acknowledged(typeNames[t.id], t.sent.Version())
+		}
+	}
+	s.sent, s.acked, s.refused = nil, s.sent, nil
+	return nil
+}
+
+// handleRefusal records that the agent keeps its configuration. It gets the same update again only
+// after an operator has changed the terms.
+func (s *agentStream) handleRefusal(message string) {
+	s.server.metrics.acks.WithLabelValues("checkpoint", "nack").Inc()
+	for _, t := range s.types {
+		if t.acked != t.sent {
+			s.connection.Rejected(typeNames[t.id], t.sent.Version(), message)
+		}
+	}
+	s.logger.Warn("the agent refused an update", "message", truncate(message))
+	s.sent, s.refused = nil, s.sent
+}
+
+// push sends the agent an update, if it has answered the last checkpoint.
+func (s *agentStream) push() error {
+	if !s.subscribed || s.sent != nil {
+		return nil
+	}
+	revision := s.server.config.Snapshots.Revision() // before the snapshot, which may be newer
+	var snap *snapshot.Snapshot
+	var err error
+	if snap, s.ready, err = s.server.currentSnapshot(s.cluster); snap == nil {
+		return err
+	}
+	terms := s.server.config.Checkpoints.Terms(snap)
+	last := s.acked
+	if s.refused != nil {
+		last = s.refused // the agent must hear when the snapshot equals its configuration again
+	}
+	next := &sentCheckpoint{revision: max(revision, snap.Revision), terms: terms, snap: snap}
+	isAnswered := last != nil && last.terms == terms && last.reachesPermit() == next.reachesPermit() && hasSameResources(last.snap, snap)
+	if s.server.config.Degraded != nil && s.server.config.Degraded() != nil && (isAnswered || s.connectedWith(snap)) {
+		return errNodeBehind // another node may have more for the agent
+	}
+	if isAnswered {
+		return nil
+	}
+	return s.sendUpdate(next)
+}
+
+// connectedWith reports whether the agent had exactly the resources of a snapshot when it
+// connected. It is false if there are none: the agent may have no configuration at all.
+func (s *agentStream) connectedWith(snap *snapshot.Snapshot) bool {
+	count := 0
+	for _, t := range s.types {
+		if t.acked != nil || !snap.XDSResources(t.id).HasExactly(t.initial) {
+			return false
+		}
+		count += len(t.initial)
+	}
+	return count > 0
+}
+
+func hasSameResources(a, b *snapshot.Snapshot) bool {
+	return !slices.ContainsFunc(resource.XDSTypes, func(t *resource.Type) bool { return a.XDSResources(t.ID) != b.XDSResources(t.ID) })
+}
+
+// sendUpdate sends the difference between the agent's resources and a snapshot, and the
+// checkpoint.
+func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
+	snap, revision := update.snap, update.revision
+	var known resource.TypeMask
+	for _, t := range s.types {
+		known |= resource.MaskOf(t.id)
+	}
+	signed, err := s.server.config.Checkpoints.Checkpoint(snap, known, revision, update.terms)
+	if errors.Is(err, checkpoint.ErrReplaced) {
+		return nil // the watch tells of the newer one
+	}
+	if err != nil {
+		return status.Error(codes.Unavailable, err.Error())
+	}
+	span := pushSpan{build: snap.BuildSpan}
+	defer span.end()
+	for _, t := range s.types {
+		next := snap.XDSResources(t.id)
+		if t.sent != next {
+			t.sent = next
+			s.connection.Sent(typeNames[t.id], next.Version(), revision)
+		}
+		if t.acked == next {
+			continue
+		}
+		var response encoded
+		switch {
+		case t.acked != nil:
+			span.start(s.session)
+			response = next.EncodeDelta(t.acked, t.typeURL)
+		case next.HasExactly(t.initial):
+			continue
+		default:
+			response = next.EncodeDeltaFrom(t.initial, t.typeURL, (*resource.Resource).Fingerprint)
+		}
+		if err := s.sendResponse(response, len(response), typeNames[t.id], &span); err != nil {
+			return err
+		}
+	}
+	s.sequence++
+	update.nonce = fmt.Sprint(s.sequence)
+	s.sent = update
+	body, err := anypb.New(signed)
+	if err != nil {
+		return fmt.Errorf("encode a checkpoint: %w", err)
+	}
+	response := &discovery.DeltaDiscoveryResponse{
+		TypeUrl: checkpoint.TypeURL, Nonce: s.sent.nonce, SystemVersionInfo: revision.String(),
+		Resources: []*discovery.Resource{{Name: s.cluster.ClusterName(), Version: revision.String(), Resource: body}},
+	}
+	return s.sendResponse(response, proto.Size(response), "checkpoint", &span)
+}
+
+func (s *agentStream) sendResponse(response any, size int, typeName string, span *pushSpan) error {
+	s.endTurn()
+	if err := s.send(response); err != nil {
+		return err
+	}
+	s.server.countResponse(s.protocol, typeName, size, span)
+	return nil
+}

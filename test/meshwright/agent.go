@@ -1,0 +1,88 @@
+package meshwright
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/process"
+)
+
+// Agent is an agent at fixed addresses, running or not.
+type Agent struct {
+	program
+	dir, xds, http string
+	flags          []string
+}
+
+// NewAgent returns an agent that is not started yet. The flags say how it reaches its hubs.
+func NewAgent(t testing.TB, flags ...string) *Agent {
+	t.Helper()
+	r := &Agent{dir: t.TempDir(), xds: process.FreeAddr(t), http: process.FreeAddr(t), flags: flags}
+	r.Process = process.New(t)
+	return r
+}
+
+// Launch starts the agent's process, with the same addresses and data as before. It does not
+// wait until the agent is ready.
+func (a *Agent) Launch(t testing.TB) {
+	t.Helper()
+	a.start(t, append([]string{Binary(t), "agent", "--data-dir", a.dir, "--xds-addr", a.xds, "--http-addr", a.http}, a.flags...))
+}
+
+// WaitReady waits until the agent has a configuration.
+func (a *Agent) WaitReady(t testing.TB) {
+	t.Helper()
+	a.waitReady(t, "http://"+a.http)
+}
+
+// XDSAddr is the address for istiods.
+func (a *Agent) XDSAddr() string { return a.xds }
+
+// Metric returns the value of a metric without labels, or with those that its name has in the
+// text format of Prometheus.
+func (a *Agent) Metric(t testing.TB, name string) float64 {
+	t.Helper()
+	page, err := process.Get("http://" + a.http + "/metrics")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.SplitSeq(page, "\n") {
+		if value, ok := strings.CutPrefix(line, name+" "); ok {
+			number, err := strconv.ParseFloat(value, 64)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return number
+		}
+	}
+	t.Fatalf("there is no metric %s", name)
+	return 0
+}
+
+// AgentStatus is the status of an agent's link for its cluster.
+type AgentStatus struct {
+	Connected bool      `json:"connected"`
+	Since     time.Time `json:"since"`
+	Reason    string    `json:"reason"`
+	HeldBack  string    `json:"heldBack"`
+}
+
+// Status returns the agent's own status.
+func (a *Agent) Status(t testing.TB) AgentStatus {
+	t.Helper()
+	var status struct {
+		Clusters []AgentStatus `json:"clusters"`
+	}
+	if err := process.GetJSON("http://"+a.http+"/status", &status); err != nil {
+		t.Fatal(err)
+	}
+	return status.Clusters[0]
+}
+
+// JoinToken makes a join token for a cluster, written provider/cluster.
+func (node *Node) JoinToken(t testing.TB, cluster string) string {
+	t.Helper()
+	return strings.TrimSpace(node.Run(t, "", "cluster", "token", cluster))
+}
