@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/internal/logging"
@@ -20,8 +21,9 @@ itself. Each flag can also be set by the environment variable in brackets, or in
 
 // agentOptions are the flags that are not part of the agent's configuration.
 type agentOptions struct {
-	config   agent.Config
-	logLevel string
+	config     agent.Config
+	kubeconfig string // file
+	logLevel   string
 }
 
 func newAgent(env cli.Environment) *cobra.Command {
@@ -64,6 +66,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
 	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
 	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")
+	text(&o.kubeconfig, "kubeconfig", "The `file` that says how to reach the cluster's API server. The default is the pod's service account. Without either, the agent only relays.")
 
 	list(&c.XDSAddrs, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
 	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for istiods and for other agents over TLS. It needs --xds-cert.")
@@ -92,5 +95,26 @@ func (o *agentOptions) finish(cmd *cobra.Command) error {
 	if err := o.config.Validate(); err != nil {
 		return err
 	}
+	if err := o.readKubeconfig(); err != nil {
+		return err
+	}
 	return o.config.CheckFiles()
+}
+
+// readKubeconfig finds the API server and the agent's namespace. It ignores kubectl's default
+// file, because that may name any cluster.
+func (o *agentOptions) readKubeconfig() error {
+	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(&clientcmd.ClientConfigLoadingRules{ExplicitPath: o.kubeconfig}, &clientcmd.ConfigOverrides{})
+	config, err := loader.ClientConfig()
+	if o.kubeconfig == "" && clientcmd.IsEmptyConfig(err) {
+		return nil
+	}
+	if err == nil {
+		o.config.Kubernetes = config
+		o.config.Namespace, _, err = loader.Namespace()
+	}
+	if err != nil {
+		return fmt.Errorf("--kubeconfig: %w", err)
+	}
+	return nil
 }

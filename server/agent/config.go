@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"k8s.io/client-go/rest"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/access"
@@ -52,6 +54,12 @@ type Config struct {
 	Istiods istiod.Config
 	// MaxDeletions is how much an update may delete of a type without a permit, in percent.
 	MaxDeletions int
+
+	// Kubernetes is the client configuration for the API server of the agent's own cluster. If
+	// it is nil, the agent has no permissions there, and only relays.
+	Kubernetes *rest.Config
+	// Namespace is the agent's own namespace in that cluster.
+	Namespace string
 
 	// Logger takes the log. It is no flag.
 	Logger *slog.Logger

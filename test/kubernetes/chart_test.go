@@ -60,21 +60,25 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 			ConfigMap/meshwright-installer-cluster Deployment/meshwright-installer Role/meshwright-installer RoleBinding/meshwright-installer ServiceAccount/meshwright-installer`},
 	},
 	"meshwright-agent": {
-		{"{ hubs: ['hub.example:15012'], joinToken: token }", "Deployment/meshwright-agent NetworkPolicy/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
+		{"{ hubs: ['hub.example:15012'], joinToken: token }", `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
+			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PersistentVolumeClaim/meshwright-agent Role/meshwright-agent RoleBinding/meshwright-agent
+			Service/meshwright-agent ServiceAccount/meshwright-agent`},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
 certificate: agent
 clusters: [edge/shop-2]
+permissions: all
 storage: { persistent: false }
 service: { type: LoadBalancer, annotations: { example.com/pool: edges } }
 networkPolicy: { xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }], http: [{ namespaceSelector: { matchLabels: { team: monitoring } } }] }
 serviceMonitor: { enabled: true, labels: { release: prometheus } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }
-settings: { log-level: debug }`, `Deployment/meshwright-agent NetworkPolicy/meshwright-agent PrometheusRule/meshwright-agent Service/meshwright-agent
+settings: { log-level: debug }`, `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
+			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PrometheusRule/meshwright-agent Role/meshwright-agent RoleBinding/meshwright-agent Service/meshwright-agent
 			Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
 		// The volume was kept, and belongs to the agent again.
-		{"{ hubs: ['hub.example:15012'], networkPolicy: { enabled: false } }", "Deployment/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
+		{"{ hubs: ['hub.example:15012'], permissions: none, networkPolicy: { enabled: false } }", "Deployment/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
 	},
 }
 

@@ -8,6 +8,13 @@ hubCA: ""
 # one. Once the agent has joined, it no longer needs the Secret.
 joinToken: ""
 
+# The kinds that the agent may write in this cluster's API server:
+#   none     No kind. The pod gets no token for the API server, and the agent only relays.
+#   sidecar  The kinds that xDS can't deliver, such as Secrets, Services and NetworkPolicies.
+#   ambient  Also the Istio kinds that ztunnel and waypoints get from the API server only.
+#   all      Also all other Istio kinds, for a cluster whose record has `delivery: bundle`.
+permissions: sidecar
+
 storage:
   # Keep the certificate and the last configuration on a volume. Without it they are lost with
   # the pod: the next one needs a new join token, and a reachable hub.

@@ -22,7 +22,7 @@ spec:
       annotations: {{- include "meshwright.strings" . | nindent 8 }}
       {{- end }}
     spec:
-      automountServiceAccountToken: false
+      automountServiceAccountToken: {{ ne .Values.permissions "none" }}
       {{- include "meshwright.pod" . | nindent 6 }}
       containers:
         - name: agent

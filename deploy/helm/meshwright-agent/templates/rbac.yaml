@@ -1,0 +1,82 @@
+{{- if ne .Values.permissions "none" }}
+{{- $name := include "meshwright-agent.name" . }}
+{{- /* ClusterRoles have no namespace, so their names do. */}}
+{{- $global := printf "%s-%s" .Release.Namespace $name }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $global }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
+rules:
+  # The agent applies these kinds.
+  - apiGroups: [""]
+    resources: [namespaces] # never deleted
+    verbs: [get, list, watch, create, patch]
+  - apiGroups: [""]
+    resources: [secrets, services]
+    verbs: &all [get, list, watch, create, patch, delete]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: *all
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: *all
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [gateways, httproutes, grpcroutes, tlsroutes, tcproutes, referencegrants]
+    verbs: *all
+  - apiGroups: [externaldns.k8s.io]
+    resources: [dnsendpoints]
+    verbs: *all
+  {{- if eq .Values.permissions "all" }}
+  - apiGroups: [networking.istio.io]
+    resources: [serviceentries, workloadentries, workloadgroups, destinationrules, gateways, virtualservices, sidecars, envoyfilters, proxyconfigs]
+    verbs: *all
+  - apiGroups: [security.istio.io]
+    resources: [peerauthentications, requestauthentications, authorizationpolicies]
+    verbs: *all
+  - apiGroups: [telemetry.istio.io]
+    resources: [telemetries]
+    verbs: *all
+  - apiGroups: [extensions.istio.io]
+    resources: [wasmplugins, trafficextensions]
+    verbs: *all
+  {{- else if eq .Values.permissions "ambient" }}
+  - apiGroups: [networking.istio.io]
+    resources: [serviceentries, workloadentries, virtualservices]
+    verbs: *all
+  - apiGroups: [security.istio.io]
+    resources: [peerauthentications, requestauthentications, authorizationpolicies]
+    verbs: *all
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $global }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $global }} }
+subjects: [{ kind: ServiceAccount, name: {{ include "meshwright.serviceAccountName" . }}, namespace: {{ .Release.Namespace }} }]
+---
+# The ConfigMap that records the installed objects.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [create] # a rule for a name can't allow this
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [meshwright-installer]
+    verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+  labels: {{- include "meshwright.labels" . | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+subjects: [{ kind: ServiceAccount, name: {{ include "meshwright.serviceAccountName" . }}, namespace: {{ .Release.Namespace }} }]
+{{- end }}
