@@ -34,7 +34,7 @@ func (a *Agent) renewCertificates(ctx context.Context) error {
 			return nil
 		case <-time.After(renewalInterval):
 			isNeeded = false
-		case <-r.needsRenewal:
+		case <-a.needsRenewal:
 			isNeeded = true
 		}
 	}
