@@ -121,6 +121,11 @@ func istiodValues(name string, record *intent.ClusterSpec, source configSource) 
 		values.set("meshConfig.rootNamespace", istio.RootNamespace)
 		values.set("meshConfig.pathNormalization.normalization", istio.PathNormalization)
 	}
+	if isDualStack(record) {
+		// Without it, sidecars capture no call to the IPv6 address of a global name.
+		values.set("env.ISTIO_DUAL_STACK", "true")
+		values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_DUAL_STACK", "true")
+	}
 	hasAmbientGateway := record.Gateway(intent.AmbientEastWest) != nil
 	if hasAmbientGateway || record.DataPlane.HasZtunnel() {
 		values.set("profile", "ambient")
@@ -130,6 +135,8 @@ func istiodValues(name string, record *intent.ClusterSpec, source configSource) 
 	}
 	return values, nil
 }
+
+func isDualStack(record *intent.ClusterSpec) bool { return len(record.IPFamilies) > 1 }
 
 // configSource is the hub or the agent from which istiod pulls its configuration.
 type configSource struct{ address, caFile string }
@@ -194,6 +201,9 @@ func gatewayValues(record *intent.ClusterSpec, name string) (chartValues, error)
 	values := chartValues{"name": g.Name, "labels": labels}
 	if record.Istio != nil {
 		values.set("revision", record.Istio.Revision)
+	}
+	if isDualStack(record) {
+		values.set("service.ipFamilyPolicy", "PreferDualStack")
 	}
 	ports := []servicePort{newServicePort("status-port", 15021, 15021)}
 	switch g.Role {
