@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,22 +47,14 @@ type agentStream struct {
 	send   sendFunc
 
 	types      []*agentType
-	subscribed bool // to checkpoints, and so to all types that the agent wants
+	subscribed bool // the agent has named its types
+	isCompared bool // their versions were compared with a snapshot
 	sequence   int  // counts the checkpoints of the stream
 
 	sent    *sentCheckpoint // the last one, as long as the agent has not answered it
 	acked   *sentCheckpoint // the last one that the agent has applied, or nil
 	refused *sentCheckpoint // the last one, if the agent refused it
 	ready   <-chan struct{} // is closed when snapshots may be ready; nil when they are
-}
-
-// agentType is a type to which an agent has subscribed.
-type agentType struct {
-	typeURL string
-	id      resource.TypeID
-	initial map[string]string     // fingerprints of the resources that the agent had when it connected
-	acked   *snapshot.ResourceSet // nil before the first ACK
-	sent    *snapshot.ResourceSet
 }
 
 type sentCheckpoint struct {
@@ -109,7 +102,7 @@ func (s *Server) serveAgent(session *session, send sendFunc, requests <-chan req
 		case <-st.recheck:
 		case <-st.ready:
 		case <-patience.C:
-			if st.subscribed && st.sequence == 0 {
+			if st.subscribed && !st.isCompared {
 				return errNoSnapshot
 			}
 		}
@@ -119,23 +112,16 @@ func (s *Server) serveAgent(session *session, send sendFunc, requests <-chan req
 	}
 }
 
-// handleRequest records a subscription, or the answer to a checkpoint.
+// handleRequest records the subscription, a list of resources, or the answer to a checkpoint.
 func (s *agentStream) handleRequest(r request) error {
 	if !s.nodeKnown {
 		s.identify(r.node.GetId(), "")
 	}
 	if r.typeURL != checkpoint.TypeURL {
-		t, known := resource.TypeByURL(r.typeURL)
-		switch {
-		case s.subscribed:
-			return status.Error(codes.InvalidArgument, "an agent subscribes to all types before it subscribes to checkpoints")
-		case known && !slices.ContainsFunc(s.types, func(other *agentType) bool { return other.id == t.ID }):
-			s.types = append(s.types, &agentType{typeURL: r.typeURL, id: t.ID, initial: r.initialVersions})
-		}
-		return nil
+		return s.handleList(r)
 	}
 	if !s.subscribed {
-		s.subscribed = true
+		s.subscribe(r.initialVersions)
 		return nil
 	}
 	if s.sent == nil || r.nonce != s.sent.nonce {
@@ -147,10 +133,14 @@ func (s *agentStream) handleRequest(r request) error {
 	}
 	s.server.metrics.acks.WithLabelValues("checkpoint", "ack").Inc()
 	for _, t := range s.types {
-		if t.acked != t.sent || s.refused != nil {
-			t.acked, t.initial = t.sent, nil
-			s.connection.Acknowledged(typeNames[t.id], t.sent.Version())
-		}
+		t.acked, t.initial = s.sent.snap.Resources(t.id), nil
+	}
+	known := s.acked
+	if s.refused != nil {
+		known = nil // any type may have a rejection
+	}
+	for name, version := range s.changedXDSTypes(known, s.sent) {
+		s.connection.Acknowledged(name, version)
 	}
 	s.sent, s.acked, s.refused = nil, s.sent, nil
 	return nil
@@ -160,10 +150,8 @@ func (s *agentStream) handleRequest(r request) error {
 // after an operator has changed the terms.
 func (s *agentStream) handleRefusal(message string) {
 	s.server.metrics.acks.WithLabelValues("checkpoint", "nack").Inc()
-	for _, t := range s.types {
-		if t.acked != t.sent {
-			s.connection.Rejected(typeNames[t.id], t.sent.Version(), message)
-		}
+	for name, version := range s.changedXDSTypes(s.acked, s.sent) {
+		s.connection.Rejected(name, version, message)
 	}
 	s.logger.Warn("the agent refused an update", "message", truncate(message))
 	s.sent, s.refused = nil, s.sent
@@ -171,7 +159,7 @@ func (s *agentStream) handleRefusal(message string) {
 
 // push sends the agent an update, if it has answered the last checkpoint.
 func (s *agentStream) push() error {
-	if !s.subscribed || s.sent != nil {
+	if !s.subscribed || s.sent != nil || s.isWaitingForLists() {
 		return nil
 	}
 	revision := s.server.config.Snapshots.Revision() // before the snapshot, which may be newer
@@ -193,24 +181,12 @@ func (s *agentStream) push() error {
 	if isAnswered {
 		return nil
 	}
-	return s.sendUpdate(next)
-}
-
-// connectedWith reports whether the agent had exactly the resources of a snapshot when it
-// connected. It is false if there are none: the agent may have no configuration at all.
-func (s *agentStream) connectedWith(snap *snapshot.Snapshot) bool {
-	count := 0
-	for _, t := range s.types {
-		if t.acked != nil || !snap.XDSResources(t.id).HasExactly(t.initial) {
-			return false
+	if !s.isCompared {
+		if err := s.compareVersions(snap); err != nil || s.isWaitingForLists() {
+			return err
 		}
-		count += len(t.initial)
 	}
-	return count > 0
-}
-
-func hasSameResources(a, b *snapshot.Snapshot) bool {
-	return !slices.ContainsFunc(resource.XDSTypes, func(t *resource.Type) bool { return a.XDSResources(t.ID) != b.XDSResources(t.ID) })
+	return s.sendUpdate(next)
 }
 
 // sendUpdate sends the difference between the agent's resources and a snapshot, and the
@@ -230,12 +206,11 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 	}
 	span := pushSpan{build: snap.BuildSpan}
 	defer span.end()
+	for name, version := range s.changedXDSTypes(cmp.Or(s.refused, s.acked), update) {
+		s.connection.Sent(name, version, revision)
+	}
 	for _, t := range s.types {
-		next := snap.XDSResources(t.id)
-		if t.sent != next {
-			t.sent = next
-			s.connection.Sent(typeNames[t.id], next.Version(), revision)
-		}
+		next := snap.Resources(t.id)
 		if t.acked == next {
 			continue
 		}
@@ -261,8 +236,7 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 		return fmt.Errorf("encode a checkpoint: %w", err)
 	}
 	response := &discovery.DeltaDiscoveryResponse{
-		TypeUrl: checkpoint.TypeURL, Nonce: s.sent.nonce, SystemVersionInfo: revision.String(),
-		Resources: []*discovery.Resource{{Name: s.cluster.ClusterName(), Version: revision.String(), Resource: body}},
+		TypeUrl: checkpoint.TypeURL, Nonce: s.sent.nonce, Resources: []*discovery.Resource{{Resource: body}},
 	}
 	return s.sendResponse(response, proto.Size(response), "checkpoint", &span)
 }

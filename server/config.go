@@ -64,6 +64,9 @@ type Config struct {
 	// ForwardReport takes the reports of agents instead of the Tracker. An agent passes them on
 	// to its own hub.
 	ForwardReport func(context.Context, *agentpb.ReportRequest) (*agentpb.ReportResponse, error)
+	// WithholdsSecrets keeps Secrets even from their own cluster's agents. An agent sets it, because it
+	// does not have those of other clusters.
+	WithholdsSecrets bool
 	// RegisterServices adds more gRPC services to the TLS listener. They get requests of
 	// clients that nobody has authenticated.
 	RegisterServices func(grpc.ServiceRegistrar)

@@ -127,16 +127,15 @@ func (c *Cache) publish(u *stateUpdate) {
 	c.advanced = make(chan struct{})
 }
 
-// difference is the set of types in which two snapshots of a cluster differ over
-// xDS.
+// difference is the set of types whose objects or channels differ in two snapshots of a cluster.
 func difference(old, next *Snapshot) resource.TypeMask {
-	if old == nil || next == nil {
+	if old == nil || next == nil || old.Delivery != next.Delivery || old.summary.HasAmbientPods() != next.summary.HasAmbientPods() {
 		return resource.AllTypes
 	}
 	var types resource.TypeMask
-	for _, t := range resource.XDSTypes {
-		if old.XDSResources(t.ID) != next.XDSResources(t.ID) {
-			types |= resource.MaskOf(t.ID)
+	for id, set := range next.types {
+		if old.types[id] != set {
+			types |= resource.MaskOf(resource.TypeID(id))
 		}
 	}
 	return types

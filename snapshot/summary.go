@@ -28,6 +28,8 @@ type viewSummary struct {
 	unknown int           // units whose objects are missing, see generated.isUnknown
 	ambient int           // units with ambient pods
 	types   []typeSummary // that have objects, in the order of their ids
+
+	withheldSecrets string // in a Mirror, the version of Secrets that the cluster has and the snapshot lacks
 }
 
 type typeSummary struct {
@@ -73,7 +75,7 @@ func (s *Summary) XDSHash() string {
 }
 
 // HasAmbientPods reports whether the intents say that the cluster has pods in ambient mode.
-func (s *Summary) HasAmbientPods() bool { return s.ambient > 0 }
+func (s *viewSummary) HasAmbientPods() bool { return s.ambient > 0 }
 
 // ambientTypes must be in the API server of a cluster with ambient pods. istiod reads the first four for
 // ztunnel from there alone. The others replace each other or HTTPRoutes, in an order that only the installer
@@ -98,12 +100,26 @@ func (s *Summary) NeedsInstaller() bool {
 // equal versions, on every node and after every restart.
 func (s *Summary) Version(isIncluded func(*resource.Type) bool) string {
 	h := sha256.New()
-	for _, of := range s.types {
-		if t := resource.Types[of.id]; isIncluded(t) {
-			h.Write([]byte(t.APIVersion() + " " + of.hash.version(t) + "\n"))
+	for _, t := range resource.Types {
+		if !isIncluded(t) {
+			continue
+		}
+		if version := s.typeVersion(t); version != "" {
+			h.Write([]byte(t.APIVersion() + " " + version + "\n"))
 		}
 	}
 	return hex.EncodeToString(h.Sum(nil)[:16])
+}
+
+// typeVersion is [Snapshot.TypeVersion].
+func (s *viewSummary) typeVersion(t *resource.Type) string {
+	if of := s.ofType(t.ID); of.objects > 0 {
+		return of.hash.version(t)
+	}
+	if t.ID == resource.Secret {
+		return s.withheldSecrets
+	}
+	return ""
 }
 
 func (s *viewSummary) ofType(id resource.TypeID) typeSummary {

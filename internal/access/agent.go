@@ -76,3 +76,9 @@ func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
 // EdgeCluster returns the cluster for which the certificate itself gives the role edge, or
 // "".
 func (i *Identity) EdgeCluster() intent.Path { return intent.ParseClusterName(i.edgeCluster) }
+
+// IsAgentOf reports whether the identity is that of a cluster's own agent. The role edge is not
+// enough for that, and neither is a certificate of another authority.
+func (i *Identity) IsAgentOf(cluster intent.Path) bool {
+	return i.agentAuthority != nil && i.EdgeCluster() == cluster
+}

@@ -186,6 +186,7 @@ func (a *Agent) openConfigurations() error {
 		c := &configuration{
 			cluster: cluster, mirror: a.mirror, served: store, file: file, identity: a.identity,
 			maxDeletions: a.config.MaxDeletions, metrics: a.metrics, log: log,
+			takesSecrets: cluster == served[0] && a.config.Kubernetes != nil,
 		}
 		c.load()
 		a.downstream.configurations[cluster] = c

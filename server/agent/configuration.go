@@ -27,6 +27,7 @@ type configuration struct {
 	file         *lastKnownGood
 	identity     *identityFile
 	maxDeletions int
+	takesSecrets bool // the cluster is the agent's own, and the agent may apply objects there
 	metrics      *metrics
 	log          *slog.Logger
 
@@ -69,7 +70,7 @@ func (c *configuration) load() {
 	}
 	if err == nil {
 		var next *version
-		if next, err = c.build(nil, stored.checkpoint, stored.signed, stored.updates); err == nil {
+		if next, err = c.buildStored(stored); err == nil {
 			c.publish(next)
 			c.log.Info("the last configuration is served until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
 			return
@@ -128,8 +129,8 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	}
 	updates := map[resource.TypeID]snapshot.TypeUpdate{}
 	for _, response := range responses {
-		t, known := resource.TypeByURL(response.TypeUrl)
-		if !known {
+		t, known := resource.AnyTypeByURL(response.TypeUrl)
+		if !known || !c.takes(t) {
 			return nil, fmt.Errorf("the hub sent the type %q, which the agent did not ask for", response.TypeUrl)
 		}
 		update := snapshot.TypeUpdate{Removed: response.RemovedResources}
@@ -188,7 +189,8 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 	if current := c.latest(); current != nil {
 		revision = max(revision, current.snap.Revision) // a new store starts again, and istiods never get an older revision
 	}
-	snap := c.mirror.Next(old, c.cluster, revision, updates)
+	description := checkpoint.DescriptionOf(described)
+	snap := c.mirror.Next(old, c.cluster, revision, withoutStaleSecrets(old, description, updates)).WithDescription(description)
 	if err := checkpoint.Match(described, snap); err != nil {
 		return nil, err
 	}
@@ -207,35 +209,6 @@ func (c *configuration) publish(next *version) {
 	c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(0)
 	c.metrics.revision.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.checkpoint.Revision))
 	c.metrics.resources.WithLabelValues(c.cluster.ClusterName()).Set(float64(next.snap.Len()))
-}
-
-// maxListBytes is how long the list of a type's resources may be. A hub takes requests of
-// 4 MiB. Tests change it.
-var maxListBytes = 3 << 20
-
-// fingerprints lists the resources that the agent has, by type, so that a hub sends only the
-// others. If there are too many, it lists none, and the hub sends everything.
-func (c *configuration) fingerprints() map[resource.TypeID]map[string]string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.current == nil || c.resync {
-		return nil
-	}
-	all := map[resource.TypeID]map[string]string{}
-	for _, t := range resource.XDSTypes {
-		have, size := map[string]string{}, 0
-		for o := range c.current.snap.XDSResources(t.ID).All() {
-			name, fingerprint := o.FullName(), o.Fingerprint()
-			have[name] = fingerprint
-			size += len(name) + len(fingerprint) + 10 // protobuf takes as much for an entry
-		}
-		if size > maxListBytes {
-			c.resync = true
-			return nil
-		}
-		all[t.ID] = have
-	}
-	return all
 }
 
 // latest returns the current version, or nil if there is none.

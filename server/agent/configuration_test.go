@@ -85,12 +85,14 @@ func TestUsedPermit(t *testing.T) {
 	described := proto.CloneOf(c.latest().checkpoint)
 	described.Types = nil
 	var updates []*discovery.DeltaDiscoveryResponse
-	for _, x := range resource.XDSTypes {
+	for _, x := range resource.Types {
 		update := &discovery.DeltaDiscoveryResponse{TypeUrl: x.APIVersion() + "/" + x.Kind}
-		for o := range c.latest().snap.XDSResources(x.ID).All() {
+		for o := range c.latest().snap.Resources(x.ID).All() {
 			update.RemovedResources = append(update.RemovedResources, o.FullName())
 		}
-		updates = append(updates, update)
+		if len(update.RemovedResources) > 0 {
+			updates = append(updates, update)
+		}
 	}
 	if err := c.apply(f.sign(described), updates); err == nil || !strings.Contains(err.Error(), "permit-deletes") {
 		t.Errorf("the agent says %v", err)

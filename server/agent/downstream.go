@@ -43,7 +43,7 @@ func (d *downstream) listen(store *servedClusters) error {
 		return err
 	}
 	c.AgentAuthority = d.authority
-	c.ForwardReport = d.report
+	c.ForwardReport, c.WithholdsSecrets = d.report, true
 	c.RegisterServices = func(services grpc.ServiceRegistrar) {
 		agentpb.RegisterEnrollmentServer(services, d)
 		agentpb.RegisterReportsServer(services, d.server)

@@ -99,6 +99,7 @@ func (f *fleet) startHub(addr string) *hub {
 		c.RecheckInterval, c.AdmissionTimeout, c.CatchUpTimeout = 50*time.Millisecond, 500*time.Millisecond, 500*time.Millisecond
 	}
 	c.CertFile, c.KeyFile = f.servers.ServerFiles()
+	c.ClientCAFile = f.servers.CAFile
 	c.Degraded = func() error {
 		if h.isCutOff.Load() {
 			return errCutOff

@@ -23,7 +23,7 @@ import (
 
 // lastKnownGood is the file with the last configuration of a cluster: an
 // agentpb.LastKnownGood, compressed by zstd. It is replaced as a whole. The signed checkpoint
-// in it vouches for its content.
+// in it vouches for its content. It may have the cluster's Secrets, so only its owner can read it.
 //
 // A second file has the revision of the last configuration, so that nobody can put an older
 // file back.
@@ -140,9 +140,9 @@ func (f *lastKnownGood) checkRevision(c *agentpb.Checkpoint) error {
 // write replaces the file.
 func (f *lastKnownGood) write(v *version) error {
 	file := &agentpb.LastKnownGood{Checkpoint: v.signed}
-	for _, t := range resource.XDSTypes {
+	for _, t := range resource.Types {
 		stored := &agentpb.StoredType{Type: t.GroupKind()}
-		for o := range v.snap.XDSResources(t.ID).All() {
+		for o := range v.snap.Resources(t.ID).All() {
 			stored.Resources = append(stored.Resources, o.Encoded)
 		}
 		if len(stored.Resources) > 0 {

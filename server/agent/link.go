@@ -15,7 +15,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
-	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // link keeps a stream open that brings the configuration of one cluster. agent.proto
@@ -82,7 +81,9 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 	if err != nil {
 		return false, err
 	}
-	if err := l.subscribe(stream); err != nil {
+	name, _ := os.Hostname() // helps only to recognize the agent
+	subscription := &discovery.DeltaDiscoveryRequest{Node: &core.Node{Id: name}, TypeUrl: checkpoint.TypeURL, InitialResourceVersions: l.configuration.typeVersions()}
+	if err := stream.Send(subscription); err != nil {
 		_, err = stream.Recv() // has the reason
 		return false, err
 	}
@@ -91,6 +92,12 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 		response, err := stream.Recv()
 		if err != nil {
 			return wasServed, err
+		}
+		if response.TypeUrl == checkpoint.ListTypeURL {
+			if err := l.sendLists(stream, response.Resources); err != nil {
+				return wasServed, err
+			}
+			continue
 		}
 		if response.TypeUrl != checkpoint.TypeURL {
 			updates = append(updates, response)
@@ -117,19 +124,19 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 	}
 }
 
-// subscribe asks for all types, and says which resources the agent has.
-func (l *link) subscribe(stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse]) error {
-	name, _ := os.Hostname() // helps only to recognize the agent
-	request := &discovery.DeltaDiscoveryRequest{Node: &core.Node{Id: name}}
-	have := l.configuration.fingerprints()
-	for _, t := range resource.XDSTypes {
-		request.TypeUrl, request.InitialResourceVersions = t.APIVersion()+"/"+t.Kind, have[t.ID]
-		if err := stream.Send(request); err != nil {
+// sendLists tells the hub which resources the agent has of some types.
+func (l *link) sendLists(stream grpc.BidiStreamingClient[discovery.DeltaDiscoveryRequest, discovery.DeltaDiscoveryResponse], types []*discovery.Resource) error {
+	for _, t := range types {
+		have, err := l.configuration.fingerprints(t.Name)
+		if err != nil {
 			return err
 		}
-		request = &discovery.DeltaDiscoveryRequest{}
+		if err := stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: t.Name, InitialResourceVersions: have}); err != nil {
+			_, err = stream.Recv() // has the reason
+			return err
+		}
 	}
-	return stream.Send(&discovery.DeltaDiscoveryRequest{TypeUrl: checkpoint.TypeURL})
+	return nil
 }
 
 // reasonOf returns why a stream ended, for people.

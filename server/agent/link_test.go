@@ -60,8 +60,7 @@ func TestOlderAgent(t *testing.T) {
 	}
 	ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version)
 	older := xdstest.NewDelta(ctx, t, discovery.NewAggregatedDiscoveryServiceClient(conn))
-	older.Ask("networking.istio.io/v1/VirtualService", nil)
-	older.Ask(checkpoint.TypeURL, nil)
+	older.Ask(checkpoint.TypeURL, map[string]string{"networking.istio.io/v1/VirtualService": ""})
 	last := older.Next()
 	for last.TypeUrl != checkpoint.TypeURL {
 		last = older.Next()

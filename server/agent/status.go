@@ -58,6 +58,8 @@ type clusterStatus struct {
 	Resources   int       `json:"resources"`           // that the cluster has
 	HeldBack    string    `json:"heldBack,omitempty"`  // why an update was refused
 	Certificate time.Time `json:"certificateNotAfter"` // when the agent's certificate expires
+
+	MissingSecrets string `json:"missingSecrets,omitempty"` // why the agent can't apply the cluster's Secrets
 }
 
 func (a *Agent) clusterStatus(l *link) clusterStatus {
@@ -70,6 +72,9 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 	defer c.mu.Unlock()
 	if out.HeldBack = c.heldBack; c.current != nil {
 		out.StoreID, out.Revision, out.Resources = c.current.checkpoint.StoreId, c.current.checkpoint.Revision, c.current.snap.Len()
+		if c.takesSecrets {
+			out.MissingSecrets = errorText(c.current.missingSecrets())
+		}
 	}
 	return out
 }

@@ -35,9 +35,10 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revis
 	if !terms.CertificatesValidFrom.IsZero() {
 		c.CertificatesValidFrom = timestamppb.New(terms.CertificatesValidFrom)
 	}
-	for _, t := range resource.XDSTypes {
-		set := snap.XDSResources(t.ID)
-		if set.Len() == 0 || !types.Has(t.ID) {
+	c.Delivery, c.HasAmbientPods = string(snap.Delivery), snap.Description().HasAmbientPods
+	for _, t := range resource.Types {
+		set := snap.Resources(t.ID)
+		if set.Len() == 0 || !types.Has(t.ID) && t.ID != resource.Secret {
 			continue
 		}
 		c.Types = append(c.Types, &agentpb.TypeVersion{Type: t.GroupKind(), Version: set.Version()})
@@ -55,6 +56,17 @@ func TermsOf(c *agentpb.Checkpoint) Terms {
 	return terms
 }
 
+// DescriptionOf returns the description of the snapshot that a checkpoint was made of.
+func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
+	d := snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods}
+	for _, t := range c.Types {
+		if t.Type == resource.Types[resource.Secret].GroupKind() {
+			d.SecretsVersion = t.Version
+		}
+	}
+	return d
+}
+
 // ErrReplaced says that there is a newer snapshot already, and no checkpoint of this one.
 var ErrReplaced = errors.New("there is a newer configuration already")
 
@@ -63,7 +75,7 @@ var ErrReplaced = errors.New("there is a newer configuration already")
 var ErrUnknownType = errors.New("this release of the agent does not know a type that the cluster should have, and has to be upgraded")
 
 // Match returns an error unless a snapshot has exactly the resources that a checkpoint
-// describes.
+// describes. It may lack all Secrets, see [snapshot.Snapshot.LacksSecrets].
 func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	if name := snap.Cluster.ClusterName(); c.Cluster != name {
 		return fmt.Errorf("the configuration is for cluster %s, not for %s", c.Cluster, name)
@@ -72,9 +84,8 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	for _, t := range c.Types {
 		want[t.Type] = t.Version
 	}
-	for _, t := range resource.XDSTypes {
-		set := snap.XDSResources(t.ID)
-		if version, ok := want[t.GroupKind()]; ok && version != set.Version() || !ok && set.Len() > 0 {
+	for _, t := range resource.Types {
+		if want[t.GroupKind()] != snap.TypeVersion(t.ID) {
 			return fmt.Errorf("the resources of type %s are not those that the checkpoint describes", t.GroupKind())
 		}
 		delete(want, t.GroupKind())

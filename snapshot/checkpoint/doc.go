@@ -6,8 +6,16 @@
 // agent.proto describes that link.
 package checkpoint
 
-// TypeURL is the type to which an agent subscribes last.
+// TypeURL is the type to which an agent subscribes.
 const TypeURL = "type.googleapis.com/meshwright.agent.v1.SignedCheckpoint"
+
+// ListTypeURL is the type of the response by which a hub asks an agent to list its resources of
+// some types.
+const ListTypeURL = "list"
+
+// ShortVersion returns the version of a type as an agent names it in its subscription. A prefix is
+// enough, because the checkpoint has the whole version: after a collision the agent asks for everything.
+func ShortVersion(version string) string { return version[:min(len(version), 12)] }
 
 // These are the keys of gRPC metadata of an agent's stream.
 const (

@@ -102,13 +102,22 @@ func clusterGolden(t testing.TB, set *state.Set, cluster *intent.Object) (manife
 // manifestsOf returns the manifests of generated objects.
 func manifestsOf(t testing.TB, resources []resource.Config) []map[string]any {
 	t.Helper()
+	revision := ""
+	for _, r := range resources {
+		revision = max(revision, r.Revision) // the same for all that have one
+	}
 	var out []map[string]any
 	for i := range resources {
 		o, err := resource.NewResource(&resources[i])
 		if err != nil {
 			t.Fatal(err)
 		}
-		manifest, err := o.Manifest()
+		// The goldens have the manifest as an agent makes it, from the encoded object.
+		decoded, err := resource.Decode(o.Type, o.Encoded, revision)
+		if err != nil || decoded.Hash != o.Hash {
+			t.Fatalf("%s %s is another object at an agent: %v", o.Type.Kind, o.FullName(), err)
+		}
+		manifest, err := decoded.Manifest()
 		if err != nil {
 			t.Fatal(err)
 		}

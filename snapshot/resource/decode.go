@@ -12,8 +12,8 @@ import (
 )
 
 // Decode reads an object from its encoded form, see [Resource.Encoded]. The form has all but
-// the istiod revision, which is the same for all objects of a cluster that don't have a label
-// for it. The result has the same hash as the object that was encoded, but no Origins.
+// the istiod revision, which is the same for all xDS objects of a cluster that don't have a
+// label for it. The result has the same hash as the object that was encoded, but no Origins.
 func Decode(t *Type, encoded []byte, revision string) (*Resource, error) {
 	var outer anypb.Any
 	if err := proto.Unmarshal(encoded, &outer); err != nil {
@@ -30,7 +30,7 @@ func Decode(t *Type, encoded []byte, revision string) (*Resource, error) {
 	if !ok || name == "" || content.Body == nil {
 		return nil, fmt.Errorf("decode an object of kind %s: %w", t.Kind, errors.New("it has no name or no body"))
 	}
-	if _, chosen := content.Metadata.Labels[RevisionLabel]; chosen {
+	if _, chosen := content.Metadata.Labels[RevisionLabel]; chosen || !t.IsXDS() {
 		revision = ""
 	}
 	o := &Resource{

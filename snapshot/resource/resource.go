@@ -43,7 +43,7 @@ type Resource struct {
 	Name        string
 	Labels      map[string]string
 	Annotations map[string]string
-	Revision    string // the istiod revision for the label of manifests, or ""; xDS does not need it
+	Revision    string // the istiod revision for the label of manifests, or ""; xDS does not need it, and other types have it in Labels
 	CreatedAt   time.Time
 	Origins     []intent.Path
 	Version     string // hash of spec, labels and annotations
@@ -70,7 +70,13 @@ func NewResource(r *Config) (*Resource, error) {
 		Labels: r.Labels, Annotations: r.Annotations, Revision: r.Revision, CreatedAt: r.CreatedAt, Origins: r.Origins,
 		Workloads: workloadsOf(r.Spec),
 	}
-	content := contentHash(body, r.Labels, r.Annotations)
+	if r.Revision != "" && !r.Type.IsXDS() {
+		// Only some objects of these types have the revision, so [Decode] could not supply it.
+		o.Revision, o.Labels = "", map[string]string{}
+		maps.Copy(o.Labels, r.Labels)
+		o.Labels[RevisionLabel] = r.Revision
+	}
+	content := contentHash(body, o.Labels, r.Annotations)
 	o.Version = hex.EncodeToString(content[:12])
 	o.Encoded = encodeResource(o, string(r.Spec.ProtoReflect().Descriptor().FullName()), body)
 	o.setHash()

@@ -137,20 +137,28 @@ var byGroupKind = func() map[string]*Type {
 	return m
 }()
 
+// URL is the type URL that agents use: networking.istio.io/v1/VirtualService, or v1/Secret.
+func (t *Type) URL() string { return t.APIVersion() + "/" + t.Kind }
+
 // TypeByURL finds the type that an xDS type URL such as
 // networking.istio.io/v1alpha3/VirtualService asks for, whatever API version
 // it names. Types that go by bundles only are not found.
 func TypeByURL(url string) (*Type, bool) {
-	group, versionKind, ok := strings.Cut(url, "/")
-	if !ok {
-		return nil, false
+	t, ok := AnyTypeByURL(url)
+	return t, ok && t.IsXDS()
+}
+
+// AnyTypeByURL is like TypeByURL, and also finds the types that istiod does not take.
+func AnyTypeByURL(url string) (*Type, bool) {
+	group, versionKind, _ := strings.Cut(url, "/")
+	if !strings.Contains(versionKind, "/") {
+		group, versionKind = "", url // Kubernetes' core group
 	}
 	version, kind, ok := strings.Cut(versionKind, "/")
 	if !ok || version == "" {
 		return nil, false
 	}
-	t, ok := TypeByGroupKind(group, kind)
-	return t, ok && t.IsXDS()
+	return TypeByGroupKind(group, kind)
 }
 
 // TypeByGroupKind finds a type by its API group and kind.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"iter"
-	"slices"
 	"unique"
 
 	core "github.com/envoyproxy/go-control-plane/envoy/config/core/v3"
@@ -29,7 +28,8 @@ type edge struct {
 
 	next     int                          // the first change that it lacks
 	seen     int                          // how many further marks it has got, and not recorded
-	versions map[string]map[string]string // by type and name
+	versions map[string]map[string]string // by type and name; those of an agent's types are under checkpoint.TypeURL
+	listsDue []string                     // the types that the hub has asked an agent to list
 
 	typeURL, version, nonce string // of the last response
 }
@@ -41,7 +41,13 @@ func (e *edge) follow(ctx context.Context, conn *grpc.ClientConn) error {
 	options := []grpc.CallOption{grpc.ForceCodecV2(codec{encoding.GetCodecV2("proto")}), grpc.MaxCallRecvMsgSize(1 << 30)}
 	if f.Protocol == Agent {
 		ctx = metadata.AppendToOutgoingContext(ctx, checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, "edge/"+Name(e.number))
-		options, types = append(options, grpc.UseCompressor(server.Compressor)), append(slices.Clip(types), checkpoint.TypeURL)
+		options, types = append(options, grpc.UseCompressor(server.Compressor)), []string{checkpoint.TypeURL}
+		if e.versions[checkpoint.TypeURL] == nil {
+			e.versions[checkpoint.TypeURL] = map[string]string{}
+			for _, typeURL := range f.Types {
+				e.versions[checkpoint.TypeURL][typeURL] = ""
+			}
+		}
 	}
 	stream, err := conn.NewStream(ctx, method, "/"+service.ServiceName+"/"+method.StreamName, options...)
 	if err != nil {
@@ -61,6 +67,10 @@ func (e *edge) follow(ctx context.Context, conn *grpc.ClientConn) error {
 			return err
 		}
 		if f.Protocol == Agent && e.typeURL != checkpoint.TypeURL {
+			for _, e.typeURL = range e.listsDue {
+				e.request(stream, nil, e.versions[e.typeURL])
+			}
+			e.listsDue = nil
 			continue
 		}
 		for ; e.seen > 0; e.seen, e.next = e.seen-1, e.next+1 {
@@ -97,8 +107,19 @@ func (codec) Unmarshal(data mem.BufferSlice, into any) error {
 	for bytes.Contains(response, []byte(Mark(e.next+e.seen))) {
 		e.seen++
 	}
+	if e.typeURL == checkpoint.ListTypeURL {
+		for number, value := range fields(response) {
+			if number == resourcesField {
+				e.listsDue = append(e.listsDue, string(lastFields(value)[nameField]))
+			}
+		}
+		return nil
+	}
 	if !e.fleet.Resumes || e.typeURL == checkpoint.TypeURL {
 		return nil
+	}
+	if e.fleet.Protocol == Agent {
+		e.versions[checkpoint.TypeURL][e.typeURL] = checkpoint.ShortVersion(e.version)
 	}
 	return e.rememberVersions(response)
 }

@@ -1,0 +1,112 @@
+package agent
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/client-go/rest"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot/bundle"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// withKubernetes returns the configuration of an agent that has Kubernetes rights, and whose API
+// server is down.
+func withKubernetes(t *testing.T, c Config) Config {
+	t.Helper()
+	c.Kubernetes, c.Namespace = &rest.Config{Host: "https://" + process.FreeAddr(t)}, "istio-system"
+	return c
+}
+
+// rawObject returns the operation that stores an object of a type for cluster 1.
+func rawObject(t *testing.T, id resource.TypeID, spec string) intent.Op {
+	t.Helper()
+	r := fleettest.IstioResourceSpec("raw", 1)
+	r.Resource.APIVersion, r.Resource.Kind, r.Resource.Spec = resource.Types[id].APIVersion(), resource.Types[id].Kind, []byte(spec)
+	return fleettest.PutOp(t, fleettest.IstioResourcePath(0, 1_000_000+int(id)), r)
+}
+
+func ownVersion(a *Agent) *version { return a.startedLinks()[0].configuration.latest() }
+
+// waitForBundle waits until an agent has the version of the bundle that the REST API would return, and
+// returns the objects of that bundle.
+func (f *fleet) waitForBundle(a *Agent, h *hub) []map[string]any {
+	f.t.Helper()
+	query := &bundle.Query{Channel: bundle.WithoutXDS}
+	snap := h.snapshots.Build(f.store.Set(), a.startedLinks()[0].configuration.cluster)
+	wait.True(f.t, "the agent has the version of the bundle", func() bool {
+		v := ownVersion(a)
+		return v != nil && v.bundleVersion() == query.Version(snap) && v.snap.Summary().XDSHash() == snap.Summary().XDSHash()
+	})
+	objects, err := query.Objects(snap)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return objects
+}
+
+// checkBundle checks that an agent has exactly some objects for its API server, and that these are of some kinds.
+func checkBundle(t *testing.T, a *Agent, want []map[string]any, kinds string) {
+	t.Helper()
+	got, err := ownVersion(a).bundleObjects()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the objects for the API server (-want +got):\n%s", diff)
+	}
+	var gotKinds []string
+	for _, o := range got {
+		gotKinds = append(gotKinds, o["kind"].(string))
+	}
+	if text := strings.Join(slices.Compact(gotKinds), " "); text != kinds {
+		t.Errorf("the API server gets the kinds %q, want %q", text, kinds)
+	}
+}
+
+// TestBundle checks that an agent has the objects of its cluster's bundle, whatever the cluster's record
+// says, and that its stored configuration has them too.
+func TestBundle(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h := f.startHub("")
+	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
+	a := startAgent(t, c)
+	record := func(change func(*intent.ClusterSpec)) intent.Op {
+		spec := fleettest.ClusterSpec(1)
+		change(spec)
+		return fleettest.PutOp(t, fleettest.ClusterPath(1), spec, "index", "1")
+	}
+	const sidecarKinds = "Namespace Secret NetworkPolicy HTTPRoute"
+	for _, step := range []struct {
+		op    intent.Op
+		kinds string
+	}{
+		{rawObject(t, resource.NetworkPolicy, `{"podSelector":{}}`), "Namespace NetworkPolicy"},
+		{rawObject(t, resource.HTTPRoute, `{"hostnames":["a.example"]}`), "Namespace NetworkPolicy HTTPRoute"},
+		{outboundWithKey(t, "first"), sidecarKinds},
+		{record(func(s *intent.ClusterSpec) { s.Istio = &intent.IstioInstall{Version: "1.29.6", Revision: "canary"} }), sidecarKinds},
+		{record(func(s *intent.ClusterSpec) { s.DataPlane = intent.Ambient }), "Namespace Secret NetworkPolicy ServiceEntry AuthorizationPolicy Gateway HTTPRoute"},
+		{record(func(*intent.ClusterSpec) {}), sidecarKinds},
+		{record(func(s *intent.ClusterSpec) { s.Delivery = intent.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService HTTPRoute"},
+	} {
+		f.store.MustApply(t, step.op)
+		f.permitDeletions()
+		want := f.waitForBundle(a, h)
+		checkBundle(t, a, want, step.kinds)
+
+		mustStop(t, a)
+		offline := c
+		offline.Hubs = []string{process.FreeAddr(t)}
+		a = startAgent(t, offline)
+		checkBundle(t, a, want, step.kinds)
+		mustStop(t, a)
+		a = startAgent(t, c)
+		waitForStatus(t, a, "the agent is connected", `"connected":true`)
+	}
+}

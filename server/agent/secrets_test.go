@@ -1,0 +1,217 @@
+package agent
+
+import (
+	"bytes"
+	"crypto/tls"
+	"encoding/base64"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+)
+
+// outboundWithKey returns the operation that gives cluster 1 a Secret with a private key.
+func outboundWithKey(t *testing.T, name string) intent.Op {
+	t.Helper()
+	pair := fleettest.KeyPair()
+	return fleettest.PutOp(t, fleettest.GroupPath(0)+"/traffic-group-intents/tg/outbound-intents/"+intent.Path(name), &intent.OutboundSpec{
+		App: "client", AppLabel: "app=client", ExternalServiceName: name + ".example", Port: 80, Protocol: "HTTP",
+		TLS: &intent.OutboundTLS{
+			Mode: intent.TLSMutual, ClientCertificate: pair.ServiceCertificate, ClientPrivateKey: pair.ServicePrivateKey, CACertificate: pair.ServiceCertificate,
+		},
+	})
+}
+
+// hasKey reports whether data has the private key of outboundWithKey, as a Secret or a PEM file has it.
+func hasKey(t *testing.T, data []byte) bool {
+	t.Helper()
+	encoded := fleettest.KeyPair().ServicePrivateKey
+	plain, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bytes.Contains(data, []byte(encoded)) || bytes.Contains(data, bytes.Split(plain, []byte("\n"))[1])
+}
+
+// storesKey reports whether an agent has that key on its disk. Only its own user may read any file there.
+func storesKey(t *testing.T, c Config) (found bool) {
+	t.Helper()
+	err := filepath.WalkDir(c.DataDir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || strings.HasPrefix(entry.Name(), ".") { // which is about to be renamed
+			return err
+		}
+		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
+			t.Errorf("%s: %v, %v", path, info, err)
+		}
+		data := []byte(testfile.Read(t, path))
+		if file, err := decodeLastKnownGood(data); err == nil {
+			if data, err = proto.Marshal(file); err != nil {
+				return err
+			}
+		}
+		found = found || hasKey(t, data)
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+// TestWhoGetsSecrets asks a hub and an agent for the Secrets of cluster 1 with every credential that
+// gets its other objects.
+func TestWhoGetsSecrets(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, outboundWithKey(t, "first"), regionRole(t, 1))
+	h := f.startHub("")
+	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
+	c.XDSTLSAddr = "127.0.0.1:0"
+	c.XDSCert, c.XDSKey = f.servers.ServerFiles()
+	own := f.startInSync(c, h)
+	dial := func(addr string, certificate tls.Certificate) discovery.AggregatedDiscoveryServiceClient {
+		roots, err := access.ReadCAFile(f.servers.CAFile)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return xdstest.Dial(t, addr, grpc.WithTransportCredentials(credentials.NewTLS(&tls.Config{RootCAs: roots, Certificates: []tls.Certificate{certificate}})))
+	}
+	agentOf := func(cluster int) tls.Certificate {
+		identity := &identityFile{path: f.config(fleettest.ClusterPath(cluster)).identityPath()}
+		if err := identity.load(); err != nil {
+			t.Fatal(err)
+		}
+		id := identity.current.Load()
+		return tls.Certificate{Certificate: [][]byte{id.certificate.Raw}, PrivateKey: id.key}
+	}
+	const namespaces, secrets, gateways = "v1/Namespace", "v1/Secret", "networking.istio.io/v1/Gateway"
+	for name, test := range map[string]struct {
+		client discovery.AggregatedDiscoveryServiceClient
+		want   []string
+	}{
+		"the cluster's agent":                {dial(h.addr, agentOf(1)), []string{namespaces, secrets}},
+		"another agent with the role edge":   {dial(h.addr, agentOf(0)), []string{namespaces}},
+		"a certificate of another authority": {dial(h.addr, f.servers.EdgeCertificate("edge/c1")), []string{namespaces}},
+		"the cluster's agent at an agent":    {dial(own.XDSTLSAddr().String(), agentOf(1)), []string{namespaces}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx := metadata.AppendToOutgoingContext(t.Context(), checkpoint.VersionKey, checkpoint.Version, checkpoint.ClusterKey, "edge/c1")
+			stream := xdstest.NewDelta(ctx, t, test.client)
+			stream.Ask(checkpoint.TypeURL, map[string]string{namespaces: "", secrets: ""})
+			var got []string
+			for r := stream.Next(); r.TypeUrl != checkpoint.TypeURL; r = stream.Next() {
+				got = append(got, r.TypeUrl)
+			}
+			if !slices.Equal(got, test.want) {
+				t.Errorf("it gets %q, want %q", got, test.want)
+			}
+		})
+	}
+	for name, client := range map[string]discovery.AggregatedDiscoveryServiceClient{
+		"a plain xDS client of the hub": dial(h.addr, agentOf(1)), "an istiod of the agent": xdstest.Dial(t, own.XDSAddr().String()),
+	} {
+		t.Run(name, func(t *testing.T) {
+			istiod := xdstest.NewIstiod(t.Context(), t, client)
+			istiod.Ask(secrets, "/v1/Secret", "core/v1/Secret", gateways)
+			for {
+				r := istiod.Next()
+				if r.TypeUrl == gateways {
+					break
+				}
+				if len(r.Resources) > 0 {
+					t.Errorf("it gets %d resources of type %s", len(r.Resources), r.TypeUrl)
+				}
+			}
+		})
+	}
+}
+
+// TestSecretsNeedRights checks that an agent has Secrets only while it has Kubernetes rights, and never
+// shows them.
+func TestSecretsNeedRights(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, outboundWithKey(t, "first"))
+	h := f.startHub("")
+	relaying := f.config(fleettest.ClusterPath(1), h)
+	mustStop(t, f.startInSync(relaying, h))
+	if storesKey(t, relaying) {
+		t.Error("an agent without rights stores a private key")
+	}
+
+	var shown bytes.Buffer
+	applying := withKubernetes(t, relaying)
+	applying.Logger = slog.New(slog.NewJSONHandler(&shown, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	a := startAgent(t, applying)
+	wait.True(t, "the agent has the Secret", func() bool { return ownVersion(a).missingSecrets() == nil })
+	checkBundle(t, a, f.waitForBundle(a, h), "Namespace Secret")
+	metrics, err := process.Get("http://" + a.HTTPAddr().String() + "/metrics")
+	if err != nil {
+		t.Fatal(err)
+	}
+	status := statusOf(t, a)
+	mustStop(t, a)
+	if !storesKey(t, applying) {
+		t.Error("an agent with rights does not store the private key")
+	}
+	if hasKey(t, []byte(shown.String()+metrics+status)) {
+		t.Error("the log, the metrics or the status have the private key")
+	}
+
+	h.stop()
+	a = startAgent(t, relaying)
+	if !a.mirror.IsReady() || storesKey(t, relaying) {
+		t.Errorf("without rights and without a hub, the agent is ready: %t, and stores the key: %t", a.mirror.IsReady(), storesKey(t, relaying))
+	}
+}
+
+// TestSecretsBehindAgent moves an agent from a hub to another agent, and back. It keeps its Secrets as
+// long as they are current, and then gets all other objects and says what it lacks.
+func TestSecretsBehindAgent(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, outboundWithKey(t, "first"), regionRole(t, 1))
+	h := f.startHub("")
+	parent := withKubernetes(t, f.region([]int{1}, h))
+	direct := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
+	behind := direct
+	behind.Hubs = []string{f.startInSync(parent, h).XDSTLSAddr().String()}
+	mustStop(t, f.startInSync(direct, h))
+
+	a := startAgent(t, behind)
+	f.store.MustApply(t, route(t, 1, "first"))
+	checkBundle(t, a, f.waitForBundle(a, h), "Namespace Secret")
+
+	f.store.MustApply(t, outboundWithKey(t, "second"))
+	checkBundle(t, a, f.waitForBundle(a, h)[:1], "Namespace")
+	waitForStatus(t, a, "the agent says that it lacks Secrets", `"missingSecrets":"`+errSecretsWithheld.Error())
+
+	onlySecret := outboundWithKey(t, "second")
+	onlySecret.Object.Spec.(*intent.OutboundSpec).TLS.CACertificate = base64.StdEncoding.EncodeToString([]byte(testfile.Read(t, f.servers.CAFile)))
+	f.store.MustApply(t, onlySecret)
+	f.waitForBundle(a, h)
+	if storesKey(t, parent) {
+		t.Error("the agent in between stores a private key of another cluster")
+	}
+
+	mustStop(t, a)
+	a = startAgent(t, direct)
+	wait.True(t, "the agent has the Secrets again", func() bool { return !strings.Contains(statusOf(t, a), "missingSecrets") })
+	checkBundle(t, a, f.waitForBundle(a, h), "Namespace Secret")
+}

@@ -1,0 +1,121 @@
+package agent
+
+import (
+	"io"
+	"net"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// wireMeter is a proxy that counts the bytes of its connections.
+type wireMeter struct {
+	addr     string
+	up, down atomic.Int64
+}
+
+type countingWriter struct {
+	io.Writer
+	count *atomic.Int64
+}
+
+func (w countingWriter) Write(data []byte) (int, error) {
+	w.count.Add(int64(len(data)))
+	return w.Writer.Write(data)
+}
+
+func startWireMeter(t *testing.T, target string) *wireMeter {
+	t.Helper()
+	lis := process.Listen(t)
+	m := &wireMeter{addr: lis.Addr().String()}
+	pass := func(to, from net.Conn, count *atomic.Int64) {
+		_, _ = io.Copy(countingWriter{to, count}, from) // both ends notice a closed connection
+		_ = to.Close()
+	}
+	go func() {
+		for {
+			client, err := lis.Accept()
+			if err != nil {
+				return
+			}
+			server, err := new(net.Dialer).DialContext(t.Context(), "tcp", target)
+			if err != nil {
+				_ = client.Close()
+				continue
+			}
+			go pass(server, client, &m.up)
+			go pass(client, server, &m.down)
+		}
+	}()
+	return m
+}
+
+// cost has the bytes of a connection in both directions together.
+type cost struct {
+	messages int // as gRPC sends them, compressed
+	wire     int // with TLS and HTTP/2
+}
+
+// connectionCost starts an agent, and stops it when the hub at an address has served it.
+func connectionCost(t *testing.T, c Config, addr string) cost {
+	t.Helper()
+	meter := startWireMeter(t, addr)
+	c.Hubs = []string{meter.addr}
+	a := startAgent(t, c)
+	waitForStatus(t, a, "the hub serves the agent", `"connected":true`)
+	mustStop(t, a)
+	up, down := int(testutil.ToFloat64(a.metrics.traffic.WithLabelValues("sent"))), int(testutil.ToFloat64(a.metrics.traffic.WithLabelValues("received")))
+	t.Logf("%d objects: messages %d up, %d down; on the wire %d up, %d down", ownVersion(a).snap.Len(), up, down, meter.up.Load(), meter.down.Load())
+	return cost{up + down, int(meter.up.Load() + meter.down.Load())}
+}
+
+// TestReconnectCost checks that a reconnect costs next to nothing for the types without news.
+func TestReconnectCost(t *testing.T) {
+	routes := func(count int) (ops []intent.Op) {
+		for i := range count {
+			ops = append(ops, route(t, i, "first"))
+		}
+		return ops
+	}
+	everyKind := []intent.Op{outboundWithKey(t, "first")}
+	for _, kind := range resource.Types[resource.NetworkPolicy:] {
+		everyKind = append(everyKind, rawObject(t, kind.ID, "{}"))
+	}
+	for name, ops := range map[string][]intent.Op{"10 objects": routes(4), "10,000 objects": routes(9_994), "every kind": everyKind} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, fleettest.Fleet(t, 2))
+			for ops := range slices.Chunk(append(ops, regionRole(t, 1)), intent.MaxOps) {
+				f.store.MustApply(t, ops...)
+			}
+			h := f.startHub("")
+			c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
+			t.Run("first sync", func(t *testing.T) { connectionCost(t, c, h.addr) })
+			for via, addr := range map[string]string{
+				"the same node": h.addr, "another node": f.startHub("").addr, "another agent": startAgent(t, f.region([]int{1}, h)).XDSTLSAddr().String(),
+			} {
+				t.Run(via, func(t *testing.T) {
+					if got := connectionCost(t, c, addr); got.messages > 2200 || got.wire > 8000 {
+						t.Errorf("a reconnect without news costs %+v", got)
+					}
+				})
+			}
+			t.Run("news of one type", func(t *testing.T) {
+				for _, host := range []string{"new", "changed"} {
+					f.store.MustApply(t, rawObject(t, resource.HTTPRoute, `{"hostnames":["`+host+`.example"]}`))
+					wait.True(t, "the hub has the change", func() bool { return h.snapshots.Revision() == f.store.Set().Revision() })
+					if got := connectionCost(t, c, h.addr); got.messages > 3000 {
+						t.Errorf("a reconnect with a %s object costs %+v", host, got)
+					}
+				}
+			})
+		})
+	}
+}

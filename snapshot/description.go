@@ -1,0 +1,46 @@
+package snapshot
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Description is the part of a snapshot that a [Mirror] can't derive from its objects.
+type Description struct {
+	Delivery       intent.Delivery
+	HasAmbientPods bool
+	SecretsVersion string // "" if the cluster has no Secrets
+}
+
+// Description returns the description of the snapshot.
+func (s *Snapshot) Description() Description {
+	return Description{Delivery: s.Delivery, HasAmbientPods: s.summary.HasAmbientPods(), SecretsVersion: s.TypeVersion(resource.Secret)}
+}
+
+// WithDescription returns a result of [Mirror.Next] with the description of its original, so that
+// both have the same channels and versions.
+func (s *Snapshot) WithDescription(d Description) *Snapshot {
+	next, v := *s, *s.view
+	next.Delivery, next.view = d.Delivery, &v
+	v.summary = &viewSummary{types: s.summary.types}
+	if d.HasAmbientPods {
+		v.summary.ambient = 1
+	}
+	if s.Resources(resource.Secret).Len() == 0 {
+		v.summary.withheldSecrets = d.SecretsVersion
+	}
+	return &next
+}
+
+// TypeVersion returns the version of the cluster's objects of a type, or "" if it has none. The
+// version of Secrets is also known to a snapshot that lacks them.
+func (s *Snapshot) TypeVersion(id resource.TypeID) string {
+	if set := s.types[id]; set.Len() > 0 {
+		return set.Version()
+	}
+	return s.summary.typeVersion(resource.Types[id])
+}
+
+// LacksSecrets reports whether the cluster has Secrets that are not in the snapshot. Only a
+// [Mirror] has such snapshots.
+func (s *Snapshot) LacksSecrets() bool { return s.summary.withheldSecrets != "" }
