@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -34,7 +35,7 @@ func TestAvailableOnlyWithLeader(t *testing.T) {
 		{"all", []string{"a", "b", "c"}, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			bubble(t, func(t *testing.T, w *memoryNetwork) {
+			bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 				all := threeMembers(t, w)
 				isolate(w, test.cut...)
 				time.Sleep(leaderTimeout + 2*leaderProbeInterval) // the bubble's time
@@ -56,13 +57,13 @@ func TestAvailableOnlyWithLeader(t *testing.T) {
 // TestUnavailableWithoutWayToLeader lets a follower hear the leader, while it can't open a
 // connection itself, as with a firewall. It has a leader, but can't forward a write.
 func TestUnavailableWithoutWayToLeader(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		c := hostConfig(t, w, "c")
-		c.Dir, c.network.Dial = all[2].config.Dir, w.of("x"+port).Dial // its own connections come from x
+		c.Dir, c.Network.Dial = all[2].config.Dir, w.Of("x"+port).Dial // its own connections come from x
 		all[2] = mustBeReady(t, c)
-		w.set([]string{"a" + port, "b" + port, "x" + port}, func(from, _ string) bool { return from == "x"+port })
+		w.Cut([]string{"a" + port, "b" + port, "x" + port}, func(from, _ string) bool { return from == "x"+port })
 		time.Sleep(leaderTimeout + 2*leaderProbeInterval) // the bubble's time
 		if _, leader := all[2].raft.LeaderWithID(); leader == "" {
 			t.Error("the follower does not hear the leader")
@@ -77,7 +78,7 @@ func TestUnavailableWithoutWayToLeader(t *testing.T) {
 // TestAvailableDuringElection loses the leader without a handover. The others must be
 // available all the time.
 func TestAvailableDuringElection(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		isolate(w, "a")
 		for end := time.Now().Add(3 * leaderTimeout); time.Now().Before(end); time.Sleep(10 * time.Millisecond) { // the bubble's time
@@ -92,7 +93,7 @@ func TestAvailableDuringElection(t *testing.T) {
 // TestAvailableWithFullDisk fills the disk of a follower, and then the leader's. Only the
 // leader must stay available, so that reads go on.
 func TestAvailableWithFullDisk(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		first, second := hostConfig(t, w, "a"), hostConfig(t, w, "b", "a")
 		leaderFull, _ := fullDisk(&first)
 		followerFull, _ := fullDisk(&second)
@@ -114,7 +115,7 @@ func TestAvailableWithFullDisk(t *testing.T) {
 // TestDegraded isolates all members. WaitCurrent must wait for a leader, and return without
 // one after degradedAfter.
 func TestDegraded(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		if err := all[0].WaitCurrent(t.Context()); err != nil || all[0].Degraded() != nil {
 			t.Fatalf("with a leader: %v, %v", err, all[0].Degraded())

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -75,7 +76,7 @@ func joinedStores(f *rig) map[string]int {
 
 // replicaConfig returns the config of a node whose Join lists some hosts, which are to
 // bootstrap a store together. The Helm chart configures its pods so.
-func replicaConfig(t *testing.T, w *memoryNetwork, host string, hosts ...string) Config {
+func replicaConfig(t *testing.T, w *memorynetwork.Network, host string, hosts ...string) Config {
 	t.Helper()
 	c := hostConfig(t, w, host, hosts...)
 	c.BootstrapExpect = len(hosts)
@@ -89,7 +90,7 @@ func TestNoSecondStore(t *testing.T) {
 	hosts := []string{"a", "b", "c"}
 	for _, lost := range []string{"a", "b", "ab", "ac", "bc"} {
 		t.Run("without the disks of "+lost, func(t *testing.T) {
-			bubble(t, func(t *testing.T, w *memoryNetwork) {
+			bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 				old := []*Store{mustBeReady(t, replicaConfig(t, w, "a", "a"))}
 				for _, host := range hosts[1:] {
 					old = append(old, mustBeReady(t, replicaConfig(t, w, host, hosts...)))
@@ -136,7 +137,7 @@ func TestNoSecondStore(t *testing.T) {
 // alone, has not started yet. All three must end up in one store.
 func TestScaleUpBeforeFirstNode(t *testing.T) {
 	for _, firstJoin := range [][]string{{"a"}, {"a", "b", "c"}} { // it may still have its old settings
-		bubble(t, func(t *testing.T, w *memoryNetwork) {
+		bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 			all := []*Store{mustOpen(t, replicaConfig(t, w, "b", "a", "b", "c")), mustOpen(t, replicaConfig(t, w, "c", "a", "b", "c"))}
 			time.Sleep(time.Minute) // the bubble's time
 			all = append(all, mustOpen(t, replicaConfig(t, w, "a", firstJoin...)))
@@ -154,7 +155,7 @@ func TestScaleUpBeforeFirstNode(t *testing.T) {
 
 // TestBootstrapTogether starts three new nodes at once. They must bootstrap one store.
 func TestBootstrapTogether(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		var all []*Store
 		for _, host := range []string{"a", "b", "c"} {
 			all = append(all, mustOpen(t, replicaConfig(t, w, host, "a", "b", "c")))
@@ -172,7 +173,7 @@ func TestBootstrapTogether(t *testing.T) {
 // TestBootstrapWithReadReplica bootstraps a store while a read replica, which has the
 // lowest id, waits for one.
 func TestBootstrapWithReadReplica(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		replica := hostConfig(t, w, "d", "all")
 		replica.ReadReplica = true
 		setNodeID(t, replica.Dir, strings.Repeat("0", 32))

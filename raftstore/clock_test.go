@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -41,7 +42,7 @@ func TestProposerWithWrongClock(t *testing.T) {
 func TestLeaderWithWrongClock(t *testing.T) {
 	for name, ahead := range map[string]time.Duration{"ahead": time.Hour, "behind": -time.Hour} {
 		t.Run(name, func(t *testing.T) {
-			bubble(t, func(t *testing.T, w *memoryNetwork) {
+			bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 				all := []*Store{mustBeReady(t, hostConfig(t, w, "a")), mustBeReady(t, hostConfig(t, w, "b", "a"))}
 				config := hostConfig(t, w, "c", "a")
 				config.clockOffset = ahead

@@ -14,9 +14,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
-	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // Config says how to open a [Store]. Start from [DefaultConfig].
@@ -51,6 +51,7 @@ type Config struct {
 	// [archive.Keyring]. "" means no encryption.
 	EncryptionKeyFile string
 
+	Network    network.Network // to the other nodes
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer // nil: metrics are not registered
 
@@ -69,7 +70,6 @@ type Config struct {
 	// For tests.
 	newestFormat intent.Format // that this node can read: another release's
 	disk         disk
-	network      transport.Network
 	clockOffset  time.Duration // how far this node's clock is wrong
 }
 
@@ -97,7 +97,7 @@ func DefaultConfig() Config {
 		SnapshotThreshold:  8192,
 		RecentTransactions: 10_000,
 		newestFormat:       state.NewestFormat,
-		network:            transport.TCP,
+		Network:            network.TCP,
 		disk:               disk{wrapLog: func(log logstore.Store) logstore.Store { return log }, freeSpace: logstore.FreeSpace},
 	}
 }

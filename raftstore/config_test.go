@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
 
 func TestConfigValidate(t *testing.T) {
@@ -41,7 +43,7 @@ func TestBootstrapNeedsAllAddresses(t *testing.T) {
 		{"a node beyond the list", []string{"a"}, 1, "field Join must have this node's address b:9019, because BootstrapExpect is set"},
 		{"a part of the list", []string{"a", "b", "c"}, 1, "field Join must have an address for each of the 1 nodes that BootstrapExpect counts, has 3"},
 	} {
-		c := hostConfig(t, newMemoryNetwork(1, time.Millisecond), "b", test.join...)
+		c := hostConfig(t, memorynetwork.New(1, time.Millisecond), "b", test.join...)
 		c.BootstrapExpect = test.expect
 		if err := c.Validate(); fmt.Sprint(err) != test.want {
 			t.Errorf("%s: error %v, want %s", test.name, err, test.want)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
@@ -84,7 +85,7 @@ func TestFullDisk(t *testing.T) {
 // leadership again and again, since each term takes up room. Reads go on, and the first
 // member with room leads.
 func TestFullDisksOfAllMembers(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		var all []*Store
 		var disks, rooms []*atomic.Bool
 		for _, host := range []string{"a", "b", "c"} {
@@ -128,7 +129,7 @@ func TestFullDisksOfAllMembers(t *testing.T) {
 // TestFullDiskWithUnreachableMember fills the leader's disk while one member does not
 // answer. The other one must lead soon.
 func TestFullDiskWithUnreachableMember(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		c := hostConfig(t, w, "a")
 		full, _ := fullDisk(&c)
 		a := mustBeReady(t, c)

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 )
 
 // TestGroupCommit lets several writers write at the same time. Nearly all of them must
@@ -14,7 +16,7 @@ func TestGroupCommit(t *testing.T) {
 	const writers, each = 16, 20
 	const most = each * 3 / 2
 	// The bubble's time moves on only while all wait, so a busy machine changes nothing.
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		c := hostConfig(t, w, "a")
 		var transactions atomic.Int64
 		c.disk.wrapLog = breaks(func() error {
@@ -48,7 +50,7 @@ func TestGroupCommit(t *testing.T) {
 // TestSlowGroup lets a lone write follow a group whose writes to the disk took seconds.
 // It must not wait that long for others to join it.
 func TestSlowGroup(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		var delay atomic.Int64
 		c := hostConfig(t, w, "a")
 		c.disk.wrapLog = breaks(func() error {

@@ -13,13 +13,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
 
 // restartOn restarts a node, with its disk, on another host.
-func restartOn(t *testing.T, w *memoryNetwork, s *Store, host string, join ...string) *Store {
+func restartOn(t *testing.T, w *memorynetwork.Network, s *Store, host string, join ...string) *Store {
 	t.Helper()
 	mustClose(t, s)
 	c := hostConfig(t, w, host, join...)
@@ -33,7 +34,7 @@ func TestChangeAddresses(t *testing.T) {
 	if raceDetector {
 		t.Skip("raft reads a peer's address for its log lines while it changes")
 	}
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustPropose(t, all[0], cluster("a"))
 		moved := restartOn(t, w, all[1], "d")
@@ -60,7 +61,7 @@ func TestChangeAddresses(t *testing.T) {
 // TestDuplicateNode starts a node with a copy of a member's data directory. It would
 // vote a second time for that member, so it must fail.
 func TestDuplicateNode(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		c, twin := hostConfig(t, w, "c"), hostConfig(t, w, "d", "a")
@@ -84,7 +85,7 @@ func TestSwapAddresses(t *testing.T) {
 	if raceDetector {
 		t.Skip("see TestChangeAddresses")
 	}
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[1])
 		mustClose(t, all[2])
@@ -108,7 +109,7 @@ func TestReuseAddress(t *testing.T) {
 		t.Skip("see TestChangeAddresses")
 	}
 	for _, leads := range []int{1, 2} {
-		bubble(t, func(t *testing.T, w *memoryNetwork) {
+		bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 			all := threeMembers(t, w)
 			all[1] = restartOn(t, w, all[1], "d")
 			wait.True(t, "the new address is known", func() bool { return voters(t, all[2]) == "a d c" })
@@ -126,7 +127,7 @@ func TestReuseAddress(t *testing.T) {
 // TestJoinAtMemberAddress starts a new node at the address of a member that is away. It
 // must be refused, and the member must come back.
 func TestJoinAtMemberAddress(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		away := all[2]
 		mustClose(t, away)
@@ -152,7 +153,7 @@ func TestJoinAtMemberAddress(t *testing.T) {
 // TestJoinAfterRemoval removes the member whose address a new node has. The new node
 // must join by itself.
 func TestJoinAfterRemoval(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		newcomer := mustOpen(t, hostConfig(t, w, "c", "a"))
@@ -167,7 +168,7 @@ func TestJoinAfterRemoval(t *testing.T) {
 // TestReplaceMember starts a node that lost its disk, with Replace. It must take the
 // place of the old member.
 func TestReplaceMember(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		was := all[2].transport.NodeID
 		mustClose(t, all[2])
@@ -188,10 +189,10 @@ func TestReplaceMember(t *testing.T) {
 // TestJoinWhileLookupHangs lets a node join although the name of another one, which is
 // away, gets no answer from DNS.
 func TestJoinWhileLookupHangs(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		mustBeReady(t, hostConfig(t, w, "b"))
 		c := replicaConfig(t, w, "c", "a", "b", "c")
-		c.network.Lookup = func(ctx context.Context, host string) ([]string, error) {
+		c.Network.Lookup = func(ctx context.Context, host string) ([]string, error) {
 			if host == "a" {
 				<-ctx.Done()
 			}
@@ -219,7 +220,7 @@ func TestExpiredCertificate(t *testing.T) {
 // TestLogUnreachableNodes starts a node while all others are away. It must not fill the
 // log.
 func TestLogUnreachableNodes(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		c := hostConfig(t, w, "a", "x", "y", "z")
 		log := captureLog(&c)
 		mustOpen(t, c)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
@@ -214,11 +215,11 @@ func uniqueName() string { return fmt.Sprintf("n%d", nameCount.Add(1)) }
 
 // hostConfig returns the config of a node on a host of the network, which joins other
 // hosts.
-func hostConfig(t testing.TB, w *memoryNetwork, host string, join ...string) Config {
+func hostConfig(t testing.TB, w *memorynetwork.Network, host string, join ...string) Config {
 	t.Helper()
 	c := testConfig(t.TempDir())
 	c.ElectionTimeout = 500 * time.Millisecond
-	c.network, c.Addr = w.of(host+port), host+port
+	c.Network, c.Addr = w.Of(host+port), host+port
 	for _, name := range join {
 		c.Join = append(c.Join, name+port)
 	}
@@ -229,8 +230,8 @@ func hostConfig(t testing.TB, w *memoryNetwork, host string, join ...string) Con
 const port = ":9019"
 
 // isolate cuts hosts off from all others. Without any it repairs the network.
-func isolate(w *memoryNetwork, hosts ...string) {
-	w.set([]string{"a" + port, "b" + port, "c" + port}, func(from, to string) bool {
+func isolate(w *memorynetwork.Network, hosts ...string) {
+	w.Cut([]string{"a" + port, "b" + port, "c" + port}, func(from, to string) bool {
 		return slices.Contains(hosts, strings.TrimSuffix(from, port)) || slices.Contains(hosts, strings.TrimSuffix(to, port))
 	})
 }
@@ -247,22 +248,22 @@ func peerConfig(t testing.TB, join ...*Store) Config {
 }
 
 // bubble runs a test with a network in memory and the clock of testing/synctest.
-func bubble(t *testing.T, test func(t *testing.T, w *memoryNetwork)) {
+func bubble(t *testing.T, test func(t *testing.T, w *memorynetwork.Network)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := newMemoryNetwork(1, time.Millisecond)
+		w := memorynetwork.New(1, time.Millisecond)
 		t.Cleanup(func() { // after the stores are closed
 			for _, host := range []string{"a", "b", "c", "d", "x", "y", "z"} {
-				w.hangUp(host + port)
+				w.HangUp(host + port)
 			}
-			w.carrying.Wait()
+			w.Wait()
 		})
 		test(t, w)
 	})
 }
 
 // threeMembers starts a store on the hosts a, b and c, which all vote.
-func threeMembers(t *testing.T, w *memoryNetwork) []*Store {
+func threeMembers(t *testing.T, w *memorynetwork.Network) []*Store {
 	t.Helper()
 	all := []*Store{mustBeReady(t, hostConfig(t, w, "a")), mustBeReady(t, hostConfig(t, w, "b", "a")), mustBeReady(t, hostConfig(t, w, "c", "a"))}
 	// A member that has not heard of the last promotion refuses its vote to the others.

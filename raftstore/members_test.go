@@ -13,6 +13,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/raftstore/internal/transport"
 )
@@ -31,7 +32,7 @@ func memberOn(t testing.TB, s *Store, host string) intent.Member {
 // TestRemoveMembers removes the leader twice. It must transfer leadership and fail with
 // ErrRemoved. The last voter can't be removed.
 func TestRemoveMembers(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustPropose(t, all[1], cluster("a"))
 		for i, host := range []string{"a", "b"} {
@@ -58,7 +59,7 @@ func TestRemoveMembers(t *testing.T) {
 
 // TestReadReplica writes through a read replica, and promotes it.
 func TestReadReplica(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		a := mustBeReady(t, hostConfig(t, w, "a"))
 		c := hostConfig(t, w, "b", "a")
 		c.ReadReplica = true
@@ -83,7 +84,7 @@ func TestReadReplica(t *testing.T) {
 // TestRemoveMembersAtOnce removes two members at once, which together would take away
 // the majority. One removal must be refused.
 func TestRemoveMembersAtOnce(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		d := mustBeReady(t, hostConfig(t, w, "d", "a"))
 		wait.True(t, "all vote", func() bool { return voters(t, all[0]) == "a b c d" })
@@ -111,7 +112,7 @@ func TestRemoveMembersAtOnce(t *testing.T) {
 // TestStopOfLeader stops the leader. It must transfer leadership: the next write does not
 // wait until the others notice that they have no leader, and no outcome is unknown.
 func TestStopOfLeader(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustPropose(t, all[1], cluster("a"))
 		start := time.Now()

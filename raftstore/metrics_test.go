@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -51,7 +52,7 @@ func TestMetrics(t *testing.T) {
 
 // TestUnreachableMembers checks that a metric counts the members that are down.
 func TestUnreachableMembers(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		metrics := prometheus.NewRegistry()
 		config := hostConfig(t, w, "a")
 		config.Registerer = metrics

@@ -9,13 +9,14 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
 // TestOtherStores lets a node with a store of its own appear at the address of a member,
 // and at one of Join. The metric must count it for as long as it answers.
 func TestOtherStores(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		metrics := prometheus.NewRegistry()
 		mustBeReady(t, hostConfig(t, w, "a"))
 		config := hostConfig(t, w, "b", "a", "d")
@@ -63,7 +64,7 @@ func TestRefuseOtherStore(t *testing.T) {
 // TestStartWithoutJoin starts a member that lost its disk without --join. It has a
 // store of its own then, and its log names the fix.
 func TestStartWithoutJoin(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		mustClose(t, all[2])
 		c := hostConfig(t, w, "c")

@@ -18,6 +18,7 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
@@ -195,7 +196,7 @@ func TestProposeWithCanceledContext(t *testing.T) {
 // TestEveryNodeTakesWrites writes through each member. All must return the same
 // results, and show the acknowledged writes.
 func TestEveryNodeTakesWrites(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		var want []string
 		for i, s := range all {
@@ -222,7 +223,7 @@ func TestEveryNodeTakesWrites(t *testing.T) {
 // TestNoMajority isolates the members. Proposals and barriers must fail as unavailable,
 // until there is a majority again.
 func TestNoMajority(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		isolate(w, "a", "b")
 		short, cancel := context.WithTimeout(t.Context(), 3*time.Second)
@@ -245,7 +246,7 @@ func TestNoMajority(t *testing.T) {
 // TestIsolateLeader proposes to a leader that has just been isolated. The proposal must
 // be repeated with the next leader.
 func TestIsolateLeader(t *testing.T) {
-	bubble(t, func(t *testing.T, w *memoryNetwork) {
+	bubble(t, func(t *testing.T, w *memorynetwork.Network) {
 		all := threeMembers(t, w)
 		isolate(w, "a")
 		answered := make(chan error, 1)

@@ -17,13 +17,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/raft"
 
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
 	"github.com/meshwright/meshwright/raftstore/internal/logstore"
 )
 
 // rig is a store of several nodes on a network in memory. Some of them may be down.
 type rig struct {
 	dir     string
-	network *memoryNetwork
+	network *memorynetwork.Network
 	random  *rand.Rand
 	log     *slog.Logger
 	expect  int // new nodes that found a store together
@@ -63,7 +64,7 @@ func (f *rig) start(host string, join ...string) error {
 	}
 	c := DefaultConfig()
 	c.Dir, c.Addr, c.Join, c.Logger = f.disks[host], host, f.joins[host], f.log.With("host", host)
-	c.network, c.BootstrapExpect, c.Replace = f.network.of(host), f.expect, true
+	c.Network, c.BootstrapExpect, c.Replace = f.network.Of(host), f.expect, true
 	if err := sparseReserve(c.Dir); err != nil {
 		return err
 	}
@@ -100,8 +101,8 @@ func (f *rig) crash(host string) error {
 	delete(f.up, host)
 	f.down = append(f.down, host)
 	f.mu.Unlock()
-	f.network.hangUp(host)
-	defer f.network.hangUp(host) // the connections that it dialed since
+	f.network.HangUp(host)
+	defer f.network.HangUp(host) // the connections that it dialed since
 	return s.Close()
 }
 
@@ -117,12 +118,12 @@ func (f *rig) trouble() error {
 		for _, host := range hosts {
 			side[host] = f.random.IntN(2) == 0
 		}
-		f.network.set(hosts, func(from, to string) bool { return side[from] != side[to] })
+		f.network.Cut(hosts, func(from, to string) bool { return side[from] != side[to] })
 	case n < 4: // one speaks and hears nothing, or hears and can't speak
 		who, hears := hosts[f.random.IntN(len(hosts))], f.random.IntN(2) == 0
-		f.network.set(hosts, func(from, to string) bool { return hears && from == who || !hears && to == who })
+		f.network.Cut(hosts, func(from, to string) bool { return hears && from == who || !hears && to == who })
 	case n < 6:
-		f.network.set(hosts, func(string, string) bool { return false })
+		f.network.Cut(hosts, func(string, string) bool { return false })
 	case n < 9 && len(up) > 0:
 		return f.crash(up[f.random.IntN(len(up))].Address())
 	case n < 10 && len(up) > 0: // leadership moves on purpose
@@ -172,7 +173,7 @@ func (f *rig) change(host string, wipe bool) error {
 
 // mend repairs the network and starts all hosts.
 func (f *rig) mend() error {
-	f.network.set(f.hosts(), func(string, string) bool { return false })
+	f.network.Cut(f.hosts(), func(string, string) bool { return false })
 	for len(f.down) > 0 {
 		if err := f.start(f.down[0]); err != nil {
 			return err
@@ -192,7 +193,7 @@ func withRig(t *testing.T, seed uint64, delay time.Duration, run func(t *testing
 	defer os.RemoveAll(dir)
 	synctest.Test(t, func(t *testing.T) {
 		f := &rig{
-			dir: dir, network: newMemoryNetwork(seed, delay), random: rand.New(rand.NewPCG(seed, 0)), log: slog.New(slog.DiscardHandler),
+			dir: dir, network: memorynetwork.New(seed, delay), random: rand.New(rand.NewPCG(seed, 0)), log: slog.New(slog.DiscardHandler),
 			up: map[string]*Store{}, disks: map[string]string{}, joins: map[string][]string{},
 		}
 		if *historySeed != 0 {
@@ -208,7 +209,7 @@ func withRig(t *testing.T, seed uint64, delay time.Duration, run func(t *testing
 			for _, s := range f.nodes() {
 				must(f.crash(s.Address()))
 			}
-			f.network.carrying.Wait()
+			f.network.Wait()
 		}()
 		run(t, f, must)
 	})

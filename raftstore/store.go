@@ -176,7 +176,7 @@ func (s *Store) listen() (storeID string, err error) {
 	s.isMember.Store(isMember)
 	s.transport, err = transport.Listen(transport.Config{
 		NodeID: nodeID, StoreID: storeID, ListenAddr: s.config.Addr, AdvertiseAddr: s.config.Advertise,
-		TLS: s.config.TLS, Network: s.config.network, Logger: s.log,
+		TLS: s.config.TLS, Network: s.config.Network, Logger: s.log,
 	})
 	if err != nil {
 		return "", err

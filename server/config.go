@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -74,11 +75,12 @@ type Config struct {
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer // nil: metrics are not exported
 
-	XDSAddrs     []string // plaintext addresses, host:port
-	TLSAddr      string   // TLS address, host:port; needs CertFile and KeyFile
-	CertFile     string   // PEM; read again when it changes
-	KeyFile      string   // PEM; read again when it changes
-	ClientCAFile string   // PEM; authorities of client certificates
+	Network      *network.Network // nil: TCP
+	XDSAddrs     []string         // plaintext addresses, host:port
+	TLSAddr      string           // TLS address, host:port; needs CertFile and KeyFile
+	CertFile     string           // PEM; read again when it changes
+	KeyFile      string           // PEM; read again when it changes
+	ClientCAFile string           // PEM; authorities of client certificates
 
 	// Authenticator checks credentials. A client with a credential gets the
 	// configuration of the cluster that the credential is for, whatever name it dials.

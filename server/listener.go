@@ -62,7 +62,7 @@ func (s *Server) Close() {
 }
 
 func (s *Server) listen(addr string) (net.Listener, error) {
-	lis, err := net.Listen("tcp", addr)
+	lis, err := s.config.Network.OrTCP().Listen(addr)
 	if err != nil {
 		return nil, err
 	}

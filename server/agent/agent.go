@@ -147,7 +147,7 @@ func (a *Agent) startedLinks() []*link {
 
 // serveHTTP serves health, metrics and status until ctx ends.
 func (a *Agent) serveHTTP(ctx context.Context) (err error) {
-	if a.http, err = net.Listen("tcp", a.config.HTTPAddr); err != nil {
+	if a.http, err = a.config.Network.OrTCP().Listen(a.config.HTTPAddr); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)
 	}
 	a.log.Info("HTTP is served", "addr", a.http.Addr().String())

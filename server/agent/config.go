@@ -15,6 +15,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters/istiod"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // Config says how an agent runs. Each field is a flag of `meshwright agent`. Certificates,
@@ -63,6 +64,8 @@ type Config struct {
 
 	// Logger takes the log. It is no flag.
 	Logger *slog.Logger
+	// Network opens the connections. It is no flag, and nil means TCP.
+	Network *network.Network
 
 	// Tests set these.
 	now            func() time.Time

@@ -37,7 +37,7 @@ func (d *downstream) listen(store *servedClusters) error {
 	c.Snapshots, c.Store, c.Resolver, c.Checkpoints = r.mirror, store, resolver, d
 	d.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: store, Member: own.ClusterName()})
 	c.Tracker = d.tracker
-	c.Logger, c.Registerer = r.log, r.registry
+	c.Logger, c.Registerer, c.Network = r.log, r.registry, r.config.Network
 	c.XDSAddrs, c.TLSAddr, c.CertFile, c.KeyFile = r.config.XDSAddrs, r.config.XDSTLSAddr, r.config.XDSCert, r.config.XDSKey
 	if c.Authenticator, err = access.New(access.Config{Logger: r.log, Now: r.config.now}); err != nil {
 		return err

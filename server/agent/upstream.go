@@ -56,14 +56,18 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upst
 	}
 	hubs := slices.Clone(c.Hubs)
 	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
-	return &upstream{
+	u := &upstream{
 		hubs: hubs, hubCA: hubCA, identity: identity, initialTimeout: c.connectTimeout, users: map[*grpc.ClientConn]int{},
 		options: []grpc.DialOption{
 			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
 			grpc.WithStatsHandler(traffic),
 			grpc.WithDisableServiceConfig(),
 		},
-	}, nil
+	}
+	if c.Network != nil { // only gRPC's own dialer uses HTTPS_PROXY
+		u.options = append(u.options, grpc.WithContextDialer(c.Network.Dial))
+	}
+	return u, nil
 }
 
 // connectTimeout returns the time that a new connection may take. The caller holds mu.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/server"
 	"github.com/meshwright/meshwright/snapshot"
 )
@@ -161,6 +162,8 @@ type Config struct {
 	// LogOutput takes the log, one JSON object a line. It is no flag, and nil means
 	// standard output.
 	LogOutput io.Writer
+	// Network opens the connections for REST, xDS and Raft. It is no flag, and nil means TCP.
+	Network *network.Network
 }
 
 // DefaultConfig is the configuration of a single node that only its own machine can

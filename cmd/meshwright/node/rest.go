@@ -55,7 +55,7 @@ func (n *Node) listenREST(context.Context) error {
 		srv.TLSConfig = files.ServerConfig()
 		serve = func() error { return srv.ServeTLS(n.rest, "", "") }
 	}
-	if n.rest, err = net.Listen("tcp", n.config.RESTAddr); err != nil {
+	if n.rest, err = n.config.Network.OrTCP().Listen(n.config.RESTAddr); err != nil {
 		endRequests()
 		return fmt.Errorf("listen for REST: %w", err)
 	}

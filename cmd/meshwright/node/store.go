@@ -23,7 +23,7 @@ func (n *Node) openStore(context.Context) error {
 	rc := raftstore.DefaultConfig()
 	rc.Dir, rc.Addr, rc.Settings, rc.Logger, rc.Registerer = c.DataDir, c.RaftAddr, settings, log, n.registry
 	rc.Advertise, rc.Join, rc.BootstrapExpect, rc.ReadReplica = c.AdvertiseAddr, splitList(c.Join), c.BootstrapExpect, c.ReadReplica
-	rc.Replace, rc.EncryptionKeyFile = c.Replace, c.EncryptionKeyFile
+	rc.Replace, rc.EncryptionKeyFile, rc.Network = c.Replace, c.EncryptionKeyFile, c.Network.OrTCP()
 	if c.RaftCert != "" {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
 			Listener: "raft", CertFile: c.RaftCert, KeyFile: c.RaftKey, ClientCAFile: c.RaftCA,

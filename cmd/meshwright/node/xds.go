@@ -16,7 +16,7 @@ func (n *Node) listenXDS(context.Context) error {
 	sc := server.DefaultConfig()
 	sc.Snapshots, sc.Store, sc.Resolver, sc.Tracker = n.snapshots, n.store, resolver, n.tracker
 	sc.Logger, sc.Registerer = n.componentLogger("xds"), n.registry
-	sc.XDSAddrs, sc.TLSAddr = splitList(c.XDSAddr), c.XDSTLSAddr
+	sc.Network, sc.XDSAddrs, sc.TLSAddr = c.Network, splitList(c.XDSAddr), c.XDSTLSAddr
 	sc.CertFile, sc.KeyFile, sc.ClientCAFile = c.XDSCert, c.XDSKey, c.XDSClientCA
 	sc.Authenticator, sc.RequireCredentials = n.authenticator, c.requiresXDSCredentials()
 	sc.MaxStreams, sc.MaxConnections = c.MaxStreams, c.MaxStreams+sc.MaxConnections-sc.MaxStreams

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/internal/logging"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
 // Config says how to open a [Transport].
@@ -29,24 +30,8 @@ type Config struct {
 	// TLS returns, for each handshake, this node's certificate, and as ClientCAs the
 	// authorities of the other nodes' certificates. nil means plaintext.
 	TLS     func() *tls.Config
-	Network Network
+	Network network.Network
 	Logger  *slog.Logger
-}
-
-// Network opens connections. Tests replace TCP by a network in memory.
-type Network struct {
-	Listen func(addr string) (net.Listener, error)
-	Dial   func(ctx context.Context, addr string) (net.Conn, error)
-	Lookup func(ctx context.Context, host string) ([]string, error)
-}
-
-// TCP is the network in production. It looks a host name up at each dial.
-var TCP = Network{
-	Listen: func(addr string) (net.Listener, error) { return net.Listen("tcp", addr) },
-	Dial: func(ctx context.Context, addr string) (net.Conn, error) {
-		return (&net.Dialer{}).DialContext(ctx, "tcp", addr)
-	},
-	Lookup: net.DefaultResolver.LookupHost,
 }
 
 // Transport is one node's connection to the others. A single listener takes
@@ -56,7 +41,7 @@ type Transport struct {
 	NodeID  raft.ServerID
 	Address raft.ServerAddress // this node's own
 
-	network  Network
+	network  network.Network
 	log      *slog.Logger
 	limiter  *logging.Limiter
 	storeID  atomic.Pointer[string]

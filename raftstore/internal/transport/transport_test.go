@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/meshwright/meshwright/internal/network"
 	"github.com/meshwright/meshwright/internal/testing/process"
 )
 
@@ -19,7 +20,7 @@ func serve(t *testing.T, node, store string) (tr *Transport, log *process.Log, r
 	t.Helper()
 	log, requests = &process.Log{}, new(int)
 	tr, err := Listen(Config{
-		NodeID: raft.ServerID(node), StoreID: store, ListenAddr: "127.0.0.1:0", Network: TCP,
+		NodeID: raft.ServerID(node), StoreID: store, ListenAddr: "127.0.0.1:0", Network: network.TCP,
 		Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
 	if err != nil {

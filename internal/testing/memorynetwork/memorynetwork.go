@@ -1,4 +1,5 @@
-package raftstore
+// Package memorynetwork provides a network in memory for tests.
+package memorynetwork
 
 import (
 	"bytes"
@@ -11,12 +12,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/meshwright/meshwright/raftstore/internal/transport"
+	"github.com/meshwright/meshwright/internal/network"
 )
 
-// memoryNetwork is a network in memory whose connections can be cut. It has no sockets, so
-// stores on it can run with the clock of testing/synctest.
-type memoryNetwork struct {
+// Network is a network in memory whose connections can be cut. It has no sockets, so
+// servers on it can run with the clock of testing/synctest.
+type Network struct {
 	carrying sync.WaitGroup
 
 	mu        sync.Mutex // guards the rest
@@ -28,23 +29,24 @@ type memoryNetwork struct {
 	open      map[*memoryConn]struct{}
 }
 
-func newMemoryNetwork(seed uint64, slowest time.Duration) *memoryNetwork {
-	return &memoryNetwork{
+// New returns a network that delays each chunk of bytes by a random time below slowest.
+func New(seed uint64, slowest time.Duration) *Network {
+	return &Network{
 		random: rand.New(rand.NewPCG(seed, 1)), slowest: slowest, listeners: map[string]*memoryListener{},
 		cut: map[[2]string]bool{}, changed: make(chan struct{}), open: map[*memoryConn]struct{}{},
 	}
 }
 
-// of returns the network of one host. The name "all" leads to every host.
-func (w *memoryNetwork) of(host string) transport.Network {
-	return transport.Network{
+// Of returns the network of one host. The name "all" leads to every host.
+func (w *Network) Of(host string) network.Network {
+	return network.Network{
 		Listen: func(addr string) (net.Listener, error) { return w.listen(addr) },
 		Dial:   func(ctx context.Context, addr string) (net.Conn, error) { return w.dial(ctx, host, addr) },
 		Lookup: w.lookup,
 	}
 }
 
-func (w *memoryNetwork) lookup(_ context.Context, name string) ([]string, error) {
+func (w *Network) lookup(_ context.Context, name string) ([]string, error) {
 	if name != "all" {
 		return []string{name}, nil
 	}
@@ -58,8 +60,8 @@ func (w *memoryNetwork) lookup(_ context.Context, name string) ([]string, error)
 	return all, nil
 }
 
-// set cuts the network from one host to another where broken returns true.
-func (w *memoryNetwork) set(hosts []string, broken func(from, to string) bool) {
+// Cut cuts the network from one host to another where broken returns true.
+func (w *Network) Cut(hosts []string, broken func(from, to string) bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	clear(w.cut)
@@ -75,7 +77,7 @@ func (w *memoryNetwork) set(hosts []string, broken func(from, to string) bool) {
 }
 
 // whole waits until the network between two hosts is not cut, or done is closed.
-func (w *memoryNetwork) whole(from, to string, done <-chan struct{}) bool {
+func (w *Network) whole(from, to string, done <-chan struct{}) bool {
 	for {
 		w.mu.Lock()
 		broken, changed := w.cut[[2]string{from, to}], w.changed
@@ -91,8 +93,8 @@ func (w *memoryNetwork) whole(from, to string, done <-chan struct{}) bool {
 	}
 }
 
-// hangUp closes all connections of a host, as its end does.
-func (w *memoryNetwork) hangUp(host string) {
+// HangUp closes all connections of a host, as its end does.
+func (w *Network) HangUp(host string) {
 	w.mu.Lock()
 	var ends []*memoryConn
 	for end := range w.open {
@@ -106,13 +108,16 @@ func (w *memoryNetwork) hangUp(host string) {
 	}
 }
 
-func (w *memoryNetwork) delay() time.Duration {
+// Wait returns when all connections are closed, and their goroutines have ended.
+func (w *Network) Wait() { w.carrying.Wait() }
+
+func (w *Network) delay() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return time.Duration(w.random.Int64N(int64(w.slowest)))
 }
 
-func (w *memoryNetwork) listen(addr string) (net.Listener, error) {
+func (w *Network) listen(addr string) (net.Listener, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.listeners[addr] != nil {
@@ -125,7 +130,7 @@ func (w *memoryNetwork) listen(addr string) (net.Listener, error) {
 
 // dial connects two hosts. A host that is cut off does not answer; one that is
 // down refuses.
-func (w *memoryNetwork) dial(ctx context.Context, from, to string) (net.Conn, error) {
+func (w *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 	if !w.whole(from, to, ctx.Done()) || !w.whole(to, from, ctx.Done()) {
 		return nil, ctx.Err()
 	}
@@ -147,7 +152,7 @@ func (w *memoryNetwork) dial(ctx context.Context, from, to string) (net.Conn, er
 }
 
 // connect makes the two ends of a connection, and starts to carry bytes between them.
-func (w *memoryNetwork) connect(from, to string) (here, there *memoryConn) {
+func (w *Network) connect(from, to string) (here, there *memoryConn) {
 	done := make(chan struct{})
 	hangUp := sync.OnceFunc(func() { close(done) })
 	here = &memoryConn{network: w, from: from, to: to, out: newByteQueue(), in: newByteQueue(), done: done, hangUp: hangUp}
@@ -163,7 +168,7 @@ func (w *memoryNetwork) connect(from, to string) (here, there *memoryConn) {
 // memoryConn is one end of a connection. A write to it never waits: with a lock held, that
 // would stop the clock of testing/synctest.
 type memoryConn struct {
-	network  *memoryNetwork
+	network  *Network
 	from, to string
 	out, in  *byteQueue
 	done     chan struct{} // closed by hangUp
@@ -266,7 +271,7 @@ func (p *byteQueue) take(most int, done <-chan struct{}) ([]byte, error) {
 }
 
 type memoryListener struct {
-	network *memoryNetwork
+	network *Network
 	addr    string
 	conns   chan net.Conn
 	once    sync.Once

@@ -1,0 +1,32 @@
+// Package network lets tests replace TCP by a network in memory, on which servers can run with
+// the clock of testing/synctest.
+package network
+
+import (
+	"context"
+	"net"
+)
+
+// Network opens connections.
+type Network struct {
+	Listen func(addr string) (net.Listener, error)
+	Dial   func(ctx context.Context, addr string) (net.Conn, error)
+	Lookup func(ctx context.Context, host string) ([]string, error)
+}
+
+// TCP is the network in production. It looks a host name up at each dial.
+var TCP = Network{
+	Listen: func(addr string) (net.Listener, error) { return net.Listen("tcp", addr) },
+	Dial: func(ctx context.Context, addr string) (net.Conn, error) {
+		return (&net.Dialer{}).DialContext(ctx, "tcp", addr)
+	},
+	Lookup: net.DefaultResolver.LookupHost,
+}
+
+// OrTCP returns n, or TCP if n is nil.
+func (n *Network) OrTCP() Network {
+	if n == nil {
+		return TCP
+	}
+	return *n
+}
