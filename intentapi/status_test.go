@@ -302,11 +302,11 @@ func TestUnusedObjectsOfOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := map[string]int{}
-	for _, name := range []string{"viewer", "viewer-elsewhere", "edge"} {
+	for _, name := range []string{"viewer", "viewer-elsewhere", "installer", "edge"} {
 		status := s.withToken(issuer.Token(name)).must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)
 		got[name] = len(status["agent"].(map[string]any)["unused"].([]any))
 	}
-	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "edge": 1}, got)
+	diff(t, "the unused objects that they see", map[string]int{"viewer": 1, "viewer-elsewhere": 0, "installer": 1, "edge": 0}, got)
 }
 
 // TestWaitForDelivery asks for the status of an intent before the clusters have its
