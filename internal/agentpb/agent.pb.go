@@ -91,7 +91,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9, 0}
 }
 
 type JoinRequest struct {
@@ -282,8 +282,8 @@ type Checkpoint struct {
 	StoreId  string                 `protobuf:"bytes,2,opt,name=store_id,json=storeId,proto3" json:"store_id,omitempty"` // another store starts its revisions again
 	Revision uint64                 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	IssuedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
-	// The types that have resources.
-	Types []*TypeVersion `protobuf:"bytes,5,rep,name=types,proto3" json:"types,omitempty"`
+	// The types that have resources, group/Kind.
+	Types []string `protobuf:"bytes,5,rep,name=types,proto3" json:"types,omitempty"`
 	// The istiod revision of the resources that xDS can carry, "" for none. The versions depend on it.
 	IstioRevision string `protobuf:"bytes,6,opt,name=istio_revision,json=istioRevision,proto3" json:"istio_revision,omitempty"`
 	// Up to this revision an agent may delete as many resources as the hub says. An update
@@ -294,6 +294,10 @@ type Checkpoint struct {
 	// These two decide which types go to istiod, and which to the Kubernetes API server.
 	Delivery       string `protobuf:"bytes,20,opt,name=delivery,proto3" json:"delivery,omitempty"` // of the cluster's record
 	HasAmbientPods bool   `protobuf:"varint,21,opt,name=has_ambient_pods,json=hasAmbientPods,proto3" json:"has_ambient_pods,omitempty"`
+	// The SHA-256 of one line for each of the types: its name, a space, and its version.
+	Hash []byte `protobuf:"bytes,22,opt,name=hash,proto3" json:"hash,omitempty"`
+	// The version of the type Secret, "" if there are none. An agent without them needs it for the hash.
+	SecretsVersion string `protobuf:"bytes,23,opt,name=secrets_version,json=secretsVersion,proto3" json:"secrets_version,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -356,7 +360,7 @@ func (x *Checkpoint) GetIssuedAt() *timestamppb.Timestamp {
 	return nil
 }
 
-func (x *Checkpoint) GetTypes() []*TypeVersion {
+func (x *Checkpoint) GetTypes() []string {
 	if x != nil {
 		return x.Types
 	}
@@ -398,54 +402,16 @@ func (x *Checkpoint) GetHasAmbientPods() bool {
 	return false
 }
 
-type TypeVersion struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Type          string                 `protobuf:"bytes,1,opt,name=type,proto3" json:"type,omitempty"`       // group/Kind
-	Version       string                 `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"` // hash of all resources of the type
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *TypeVersion) Reset() {
-	*x = TypeVersion{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *TypeVersion) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*TypeVersion) ProtoMessage() {}
-
-func (x *TypeVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+func (x *Checkpoint) GetHash() []byte {
 	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
+		return x.Hash
 	}
-	return mi.MessageOf(x)
+	return nil
 }
 
-// Deprecated: Use TypeVersion.ProtoReflect.Descriptor instead.
-func (*TypeVersion) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4}
-}
-
-func (x *TypeVersion) GetType() string {
+func (x *Checkpoint) GetSecretsVersion() string {
 	if x != nil {
-		return x.Type
-	}
-	return ""
-}
-
-func (x *TypeVersion) GetVersion() string {
-	if x != nil {
-		return x.Version
+		return x.SecretsVersion
 	}
 	return ""
 }
@@ -461,7 +427,7 @@ type SignedCheckpoint struct {
 
 func (x *SignedCheckpoint) Reset() {
 	*x = SignedCheckpoint{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -473,7 +439,7 @@ func (x *SignedCheckpoint) String() string {
 func (*SignedCheckpoint) ProtoMessage() {}
 
 func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -486,7 +452,7 @@ func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedCheckpoint.ProtoReflect.Descriptor instead.
 func (*SignedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{5}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *SignedCheckpoint) GetCheckpoint() []byte {
@@ -515,7 +481,7 @@ type LastKnownGood struct {
 
 func (x *LastKnownGood) Reset() {
 	*x = LastKnownGood{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -527,7 +493,7 @@ func (x *LastKnownGood) String() string {
 func (*LastKnownGood) ProtoMessage() {}
 
 func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -540,7 +506,7 @@ func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastKnownGood.ProtoReflect.Descriptor instead.
 func (*LastKnownGood) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *LastKnownGood) GetCheckpoint() *SignedCheckpoint {
@@ -567,7 +533,7 @@ type StoredType struct {
 
 func (x *StoredType) Reset() {
 	*x = StoredType{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -579,7 +545,7 @@ func (x *StoredType) String() string {
 func (*StoredType) ProtoMessage() {}
 
 func (x *StoredType) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -592,7 +558,7 @@ func (x *StoredType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredType.ProtoReflect.Descriptor instead.
 func (*StoredType) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *StoredType) GetType() string {
@@ -638,7 +604,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -650,7 +616,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -663,7 +629,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{8}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ReportRequest) GetCluster() string {
@@ -757,7 +723,7 @@ type Istiod struct {
 
 func (x *Istiod) Reset() {
 	*x = Istiod{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -769,7 +735,7 @@ func (x *Istiod) String() string {
 func (*Istiod) ProtoMessage() {}
 
 func (x *Istiod) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -782,7 +748,7 @@ func (x *Istiod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Istiod.ProtoReflect.Descriptor instead.
 func (*Istiod) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Istiod) GetName() string {
@@ -840,7 +806,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -852,7 +818,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -865,7 +831,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -911,7 +877,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -923,7 +889,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -936,7 +902,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{11}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
 }
 
 var File_internal_agentpb_agent_proto protoreflect.FileDescriptor
@@ -954,22 +920,21 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
-	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xcb\x03\n" +
+	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xe6\x03\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
 	"\bstore_id\x18\x02 \x01(\tR\astoreId\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x04R\brevision\x127\n" +
-	"\tissued_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bissuedAt\x126\n" +
-	"\x05types\x18\x05 \x03(\v2 .meshwright.agent.v1.TypeVersionR\x05types\x12%\n" +
+	"\tissued_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bissuedAt\x12\x14\n" +
+	"\x05types\x18\x05 \x03(\tR\x05types\x12%\n" +
 	"\x0eistio_revision\x18\x06 \x01(\tR\ristioRevision\x12:\n" +
 	"\x19deletions_permitted_until\x18\a \x01(\x04R\x17deletionsPermittedUntil\x12R\n" +
 	"\x17certificates_valid_from\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x15certificatesValidFrom\x12\x1a\n" +
 	"\bdelivery\x18\x14 \x01(\tR\bdelivery\x12(\n" +
-	"\x10has_ambient_pods\x18\x15 \x01(\bR\x0ehasAmbientPods\";\n" +
-	"\vTypeVersion\x12\x12\n" +
-	"\x04type\x18\x01 \x01(\tR\x04type\x12\x18\n" +
-	"\aversion\x18\x02 \x01(\tR\aversion\"P\n" +
+	"\x10has_ambient_pods\x18\x15 \x01(\bR\x0ehasAmbientPods\x12\x12\n" +
+	"\x04hash\x18\x16 \x01(\fR\x04hash\x12'\n" +
+	"\x0fsecrets_version\x18\x17 \x01(\tR\x0esecretsVersion\"P\n" +
 	"\x10SignedCheckpoint\x12\x1e\n" +
 	"\n" +
 	"checkpoint\x18\x01 \x01(\fR\n" +
@@ -1036,43 +1001,41 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 }
 
 var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_internal_agentpb_agent_proto_goTypes = []any{
 	(UnusedResource_State)(0),     // 0: meshwright.agent.v1.UnusedResource.State
 	(*JoinRequest)(nil),           // 1: meshwright.agent.v1.JoinRequest
 	(*RenewRequest)(nil),          // 2: meshwright.agent.v1.RenewRequest
 	(*Credentials)(nil),           // 3: meshwright.agent.v1.Credentials
 	(*Checkpoint)(nil),            // 4: meshwright.agent.v1.Checkpoint
-	(*TypeVersion)(nil),           // 5: meshwright.agent.v1.TypeVersion
-	(*SignedCheckpoint)(nil),      // 6: meshwright.agent.v1.SignedCheckpoint
-	(*LastKnownGood)(nil),         // 7: meshwright.agent.v1.LastKnownGood
-	(*StoredType)(nil),            // 8: meshwright.agent.v1.StoredType
-	(*ReportRequest)(nil),         // 9: meshwright.agent.v1.ReportRequest
-	(*Istiod)(nil),                // 10: meshwright.agent.v1.Istiod
-	(*UnusedResource)(nil),        // 11: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 12: meshwright.agent.v1.ReportResponse
-	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
+	(*SignedCheckpoint)(nil),      // 5: meshwright.agent.v1.SignedCheckpoint
+	(*LastKnownGood)(nil),         // 6: meshwright.agent.v1.LastKnownGood
+	(*StoredType)(nil),            // 7: meshwright.agent.v1.StoredType
+	(*ReportRequest)(nil),         // 8: meshwright.agent.v1.ReportRequest
+	(*Istiod)(nil),                // 9: meshwright.agent.v1.Istiod
+	(*UnusedResource)(nil),        // 10: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 11: meshwright.agent.v1.ReportResponse
+	(*timestamppb.Timestamp)(nil), // 12: google.protobuf.Timestamp
 }
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
-	13, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
-	5,  // 1: meshwright.agent.v1.Checkpoint.types:type_name -> meshwright.agent.v1.TypeVersion
-	13, // 2: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
-	6,  // 3: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
-	8,  // 4: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
-	10, // 5: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	11, // 6: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
-	0,  // 7: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
-	1,  // 8: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
-	2,  // 9: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
-	9,  // 10: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	3,  // 11: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	3,  // 12: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	12, // 13: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	11, // [11:14] is the sub-list for method output_type
-	8,  // [8:11] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	12, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
+	12, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
+	5,  // 2: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
+	7,  // 3: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
+	9,  // 4: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
+	10, // 5: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	0,  // 6: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
+	1,  // 7: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
+	2,  // 8: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
+	8,  // 9: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
+	3,  // 10: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	3,  // 11: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	11, // 12: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	10, // [10:13] is the sub-list for method output_type
+	7,  // [7:10] is the sub-list for method input_type
+	7,  // [7:7] is the sub-list for extension type_name
+	7,  // [7:7] is the sub-list for extension extendee
+	0,  // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_internal_agentpb_agent_proto_init() }
@@ -1086,7 +1049,7 @@ func file_internal_agentpb_agent_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_agentpb_agent_proto_rawDesc), len(file_internal_agentpb_agent_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   12,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

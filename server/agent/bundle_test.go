@@ -1,6 +1,8 @@
 package agent
 
 import (
+	"bytes"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -9,8 +11,10 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -108,5 +112,48 @@ func TestBundle(t *testing.T) {
 		mustStop(t, a)
 		a = startAgent(t, c)
 		waitForStatus(t, a, "the agent is connected", `"connected":true`)
+	}
+}
+
+// TestAlteredBundle checks that the checkpoint also vouches for the objects that istiod does not get.
+func TestAlteredBundle(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, rawObject(t, resource.NetworkPolicy, `{"podSelector":{"matchLabels":{"app":"before"}}}`), outboundWithKey(t, "first"))
+	h := f.startHub("")
+	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
+	mustStop(t, f.startInSync(c, h))
+	h.stop()
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	good := testfile.Read(t, path)
+	replace := func(old, next string) func(*agentpb.StoredType) {
+		return func(s *agentpb.StoredType) {
+			s.Resources[0] = bytes.ReplaceAll(s.Resources[0], []byte(old), []byte(next))
+		}
+	}
+	for name, test := range map[string]struct {
+		id    resource.TypeID
+		alter func(*agentpb.StoredType)
+	}{
+		"another NetworkPolicy": {resource.NetworkPolicy, replace("before", "behind")},
+		"no NetworkPolicy":      {resource.NetworkPolicy, func(s *agentpb.StoredType) { s.Resources = nil }},
+		"another Secret":        {resource.Secret, replace("tls.crt", "tls.pem")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			file, err := decodeLastKnownGood([]byte(good))
+			if err != nil {
+				t.Fatal(err)
+			}
+			test.alter(file.Types[slices.IndexFunc(file.Types, func(s *agentpb.StoredType) bool { return s.Type == resource.Types[test.id].GroupKind() })])
+			encoder, err := fileEncoder()
+			if err != nil {
+				t.Fatal(err)
+			}
+			testfile.Write(t, path, encoder.EncodeAll([]byte(resource.MustMarshal(file)), nil))
+			a := startAgent(t, c)
+			defer mustStop(t, a)
+			if status := statusOf(t, a); ownVersion(a) != nil || !strings.Contains(status, "not those that the checkpoint describes") {
+				t.Errorf("the agent has not refused the file: %s", status)
+			}
+		})
 	}
 }

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"crypto/sha256"
 	"errors"
 	"slices"
 	"strings"
@@ -83,7 +84,7 @@ func TestUsedPermit(t *testing.T) {
 	h.stop()
 
 	described := proto.CloneOf(c.latest().checkpoint)
-	described.Types = nil
+	described.Types, described.Hash = nil, sha256.New().Sum(nil)
 	var updates []*discovery.DeltaDiscoveryResponse
 	for _, x := range resource.Types {
 		update := &discovery.DeltaDiscoveryResponse{TypeUrl: x.APIVersion() + "/" + x.Kind}
@@ -154,7 +155,7 @@ func TestNewerHub(t *testing.T) {
 	c := r.downstream.configurations[fleettest.ClusterPath(1)]
 	described := proto.CloneOf(c.latest().checkpoint)
 	described.Revision++
-	described.Types = append(described.Types, &agentpb.TypeVersion{Type: "networking.istio.io/Tomorrow", Version: "1"})
+	described.Types = append(described.Types, "networking.istio.io/Tomorrow")
 	err := c.apply(f.sign(described), nil)
 	if !errors.Is(err, checkpoint.ErrUnknownType) || needsUpdateAgain(err) {
 		t.Errorf("the agent says %v", err)
@@ -173,7 +174,7 @@ func TestWrongCheckpoint(t *testing.T) {
 	c := r.downstream.configurations[fleettest.ClusterPath(1)]
 	described := proto.CloneOf(c.latest().checkpoint)
 	described.Revision++
-	described.Types[0].Version = "1"
+	described.Hash[0]++
 	if err := c.apply(f.sign(described), nil); !errors.Is(err, errOutOfStep) {
 		t.Errorf("the agent says %v", err)
 	}

@@ -73,7 +73,7 @@ func TestOlderAgent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(described.Types) != 1 || described.Types[0].Type != "networking.istio.io/VirtualService" {
+	if len(described.Types) != 1 || described.Types[0] != "networking.istio.io/VirtualService" {
 		t.Errorf("the checkpoint has the types %v", described.Types)
 	}
 }

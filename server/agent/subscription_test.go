@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -102,7 +103,7 @@ func TestReconnectCost(t *testing.T) {
 				"the same node": h.addr, "another node": f.startHub("").addr, "another agent": startAgent(t, f.region([]int{1}, h)).XDSTLSAddr().String(),
 			} {
 				t.Run(via, func(t *testing.T) {
-					if got := connectionCost(t, c, addr); got.messages > 2200 || got.wire > 8000 {
+					if got := connectionCost(t, c, addr); got.messages > 2000 || got.wire > 8000 {
 						t.Errorf("a reconnect without news costs %+v", got)
 					}
 				})
@@ -117,5 +118,35 @@ func TestReconnectCost(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// TestFirstSyncCost compares the first update of a cluster with about 1,000 objects with its REST bundle.
+// The objects cost the same if the cluster needs them in the API server: none is sent twice.
+func TestFirstSyncCost(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	for i := 1; i < 200; i++ {
+		f.store.MustApply(t, fleettest.ServiceOps(t, 0, i)...)
+	}
+	cluster := fleettest.ClusterPath(0)
+	var costs []int
+	for _, delivery := range []intent.Delivery{intent.DeliverBoth, intent.DeliverBundle} {
+		spec := fleettest.ClusterSpec(0)
+		spec.Delivery = delivery
+		f.store.MustApply(t, fleettest.PutOp(t, cluster, spec, "index", "0"))
+		h := f.startHub("")
+		costs = append(costs, connectionCost(t, withKubernetes(t, f.config(cluster, h)), h.addr).messages)
+		objects, err := new(bundle.Query).Objects(h.snapshots.Build(f.store.Set(), cluster))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := bundle.Encode(bundle.Formats[0], cluster, objects)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("the bundle has %d bytes", len(text))
+		if got := costs[len(costs)-1]; got > len(text)/8 || got > costs[0]+200 {
+			t.Errorf("the first updates cost %d bytes, and the bundle %d", costs, len(text))
+		}
 	}
 }

@@ -1,9 +1,13 @@
 package checkpoint
 
 import (
+	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -35,16 +39,24 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revis
 	if !terms.CertificatesValidFrom.IsZero() {
 		c.CertificatesValidFrom = timestamppb.New(terms.CertificatesValidFrom)
 	}
-	c.Delivery, c.HasAmbientPods = string(snap.Delivery), snap.Description().HasAmbientPods
+	d, hash := snap.Description(), sha256.New()
+	c.Delivery, c.HasAmbientPods, c.SecretsVersion = string(d.Delivery), d.HasAmbientPods, d.SecretsVersion
 	for _, t := range resource.Types {
 		set := snap.Resources(t.ID)
 		if set.Len() == 0 || !types.Has(t.ID) && t.ID != resource.Secret {
 			continue
 		}
-		c.Types = append(c.Types, &agentpb.TypeVersion{Type: t.GroupKind(), Version: set.Version()})
+		c.Types = append(c.Types, t.GroupKind())
+		hash.Write(hashLine(snap, t))
 		c.IstioRevision = cmp.Or(c.IstioRevision, set.IstioRevision()) // the same for all that have one
 	}
+	c.Hash = hash.Sum(nil)
 	return c
+}
+
+// hashLine returns the line of a type for the hash of a checkpoint.
+func hashLine(snap *snapshot.Snapshot, t *resource.Type) []byte {
+	return []byte(t.GroupKind() + " " + snap.TypeVersion(t.ID) + "\n")
 }
 
 // TermsOf returns the terms in a checkpoint.
@@ -58,13 +70,7 @@ func TermsOf(c *agentpb.Checkpoint) Terms {
 
 // DescriptionOf returns the description of the snapshot that a checkpoint was made of.
 func DescriptionOf(c *agentpb.Checkpoint) snapshot.Description {
-	d := snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods}
-	for _, t := range c.Types {
-		if t.Type == resource.Types[resource.Secret].GroupKind() {
-			d.SecretsVersion = t.Version
-		}
-	}
-	return d
+	return snapshot.Description{Delivery: intent.Delivery(c.Delivery), HasAmbientPods: c.HasAmbientPods, SecretsVersion: c.SecretsVersion}
 }
 
 // ErrReplaced says that there is a newer snapshot already, and no checkpoint of this one.
@@ -80,18 +86,20 @@ func Match(c *agentpb.Checkpoint, snap *snapshot.Snapshot) error {
 	if name := snap.Cluster.ClusterName(); c.Cluster != name {
 		return fmt.Errorf("the configuration is for cluster %s, not for %s", c.Cluster, name)
 	}
-	want := map[string]string{}
-	for _, t := range c.Types {
-		want[t.Type] = t.Version
-	}
-	for _, t := range resource.Types {
-		if want[t.GroupKind()] != snap.TypeVersion(t.ID) {
-			return fmt.Errorf("the resources of type %s are not those that the checkpoint describes", t.GroupKind())
+	hash := sha256.New()
+	for _, name := range c.Types {
+		group, kind, _ := strings.Cut(name, "/")
+		t, known := resource.TypeByGroupKind(group, kind)
+		if !known {
+			return fmt.Errorf("%w: %s", ErrUnknownType, name)
 		}
-		delete(want, t.GroupKind())
+		hash.Write(hashLine(snap, t))
 	}
-	for name := range want {
-		return fmt.Errorf("%w: %s", ErrUnknownType, name)
+	isSurplus := func(t *resource.Type) bool {
+		return snap.Resources(t.ID).Len() > 0 && !slices.Contains(c.Types, t.GroupKind())
+	}
+	if !bytes.Equal(hash.Sum(nil), c.Hash) || slices.ContainsFunc(resource.Types[:], isSurplus) {
+		return errors.New("the resources are not those that the checkpoint describes")
 	}
 	return nil
 }

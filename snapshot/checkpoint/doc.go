@@ -14,7 +14,8 @@ const TypeURL = "type.googleapis.com/meshwright.agent.v1.SignedCheckpoint"
 const ListTypeURL = "list"
 
 // ShortVersion returns the version of a type as an agent names it in its subscription. A prefix is
-// enough, because the checkpoint has the whole version: after a collision the agent asks for everything.
+// enough, because the hash in the checkpoint covers the whole version:
+// after a collision the agent asks for everything.
 func ShortVersion(version string) string { return version[:min(len(version), 12)] }
 
 // These are the keys of gRPC metadata of an agent's stream.
