@@ -70,7 +70,7 @@ func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
 	for _, a := range pending {
 		switch {
 		case set.Get(a.Cluster) == nil:
-		case a.Agent != nil && !isReportDue(set, a, t.now()):
+		case a.Agent != nil && !isReportDue(set, a, t.now()), a.Type == intent.FactsType && a.Version == set.Facts(a.Cluster).Version:
 			notDue = append(notDue, a)
 		default:
 			out = append(out, a)

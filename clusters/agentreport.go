@@ -30,7 +30,7 @@ func isReportDue(set *state.Set, next intent.Acknowledgment, now time.Time) bool
 		return true
 	case next.Agent.HasProxiesInSync() && !last.Agent.HasProxiesInSync() && len(set.ActiveRollouts()) > 0:
 		return true // a rollout may wait for it
-	case !slices.Equal(next.Agent.Istiods, last.Agent.Istiods) || next.Agent.ReadError != last.Agent.ReadError:
+	case next.Agent.Digest != last.Agent.Digest || !slices.Equal(next.Agent.Istiods, last.Agent.Istiods) || next.Agent.ReadError != last.Agent.ReadError:
 		return age >= detailInterval
 	}
 	return age >= repeatInterval
@@ -39,6 +39,7 @@ func isReportDue(set *state.Set, next intent.Acknowledgment, now time.Time) bool
 // withoutDetails returns the report without the numbers of proxies and the text of a read error.
 func withoutDetails(r *intent.AgentReport) intent.AgentReport {
 	out := *r
+	out.Digest = ""
 	out.ReadError = strconv.FormatBool(r.ReadError != "")
 	out.Istiods, out.Unused = nil, append([]intent.UnusedObject{}, r.Unused...) // not nil, even if the store has no list
 	for _, i := range r.Istiods {
@@ -55,4 +56,38 @@ func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent
 	next := intent.Acknowledgment{Cluster: cluster, Type: intent.AgentType, Version: hash, Revision: revision, At: t.now(), Agent: report}
 	next.Truncate()
 	t.pending[acknowledgmentKey{cluster, next.Type}] = next
+}
+
+// FindReport returns the last report of a cluster's agent if that has a digest.
+func (t *Tracker) FindReport(cluster intent.Path, digest string) (intent.Acknowledgment, bool) {
+	for _, a := range []intent.Acknowledgment{t.pendingAcknowledgment(cluster, intent.AgentType), t.store.Set().AgentReport(cluster)} {
+		if a.Agent != nil && a.Agent.Digest == digest {
+			return a, true
+		}
+	}
+	return intent.Acknowledgment{}, false
+}
+
+// RecordFacts records the facts of a cluster, which are nil if its agent has none. They are stored
+// only if the store has others.
+func (t *Tracker) RecordFacts(cluster intent.Path, digest string, facts *intent.ClusterFacts) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.pending[acknowledgmentKey{cluster, intent.FactsType}] = intent.Acknowledgment{Cluster: cluster, Type: intent.FactsType, Version: digest, At: t.now(), Facts: facts}
+}
+
+// FindFacts returns the last facts of a cluster if they have a digest, and otherwise nil.
+func (t *Tracker) FindFacts(cluster intent.Path, digest string) *intent.ClusterFacts {
+	for _, a := range []intent.Acknowledgment{t.store.Set().Facts(cluster), t.pendingAcknowledgment(cluster, intent.FactsType)} {
+		if a.Version == digest {
+			return a.Facts
+		}
+	}
+	return nil
+}
+
+func (t *Tracker) pendingAcknowledgment(cluster intent.Path, typeName string) intent.Acknowledgment {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.pending[acknowledgmentKey{cluster, typeName}]
 }

@@ -16,6 +16,7 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
 	delete(stored, intent.BundleType) // comes from an installer, which has no connection
 	delete(stored, intent.AgentType)  // comes from an agent, whose connection counts for itself
+	delete(stored, intent.FactsType)
 	for _, c := range stored {
 		out.Types = append(out.Types, response.TypeStatus{Type: c.Type, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
 		out.Connectivity = response.Disconnected

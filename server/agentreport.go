@@ -2,16 +2,19 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/clusters/doctor"
 	"github.com/meshwright/meshwright/internal/agentpb"
 )
 
-// maxHashLength limits the version in a report. The store would refuse a very long one, and with
+// maxHashLength limits the version and the digests in a report. The store would refuse a very long one, and with
 // it the acknowledgments of all other clusters in the same command.
 const maxHashLength = 64
 
@@ -37,14 +40,50 @@ func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentp
 	if in.Accepted > in.Resources {
 		return nil, status.Errorf(codes.InvalidArgument, "the istiods can't use %d of %d resources", in.Accepted, in.Resources)
 	}
-	if len(in.Version) > maxHashLength {
-		return nil, status.Errorf(codes.InvalidArgument, "the version has %d bytes, and a hash has at most %d", len(in.Version), maxHashLength)
+	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest)); length > maxHashLength {
+		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest has %d bytes, and a hash has at most %d", length, maxHashLength)
 	}
 	if s.config.ForwardReport != nil {
 		return s.config.ForwardReport(ctx, in)
 	}
-	s.config.Tracker.RecordReport(cluster, in.Version, intent.Revision(in.Revision), newAgentReport(in))
-	return &agentpb.ReportResponse{}, nil
+	return s.recordReport(cluster, in)
+}
+
+// recordReport records a report and its facts, or asks for them if it has only an unknown digest.
+func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (out *agentpb.ReportResponse, err error) {
+	tracker := s.config.Tracker
+	hash, report := in.Version, newAgentReport(in)
+	report.Digest = in.Digest
+	if in.Abridged {
+		known, ok := tracker.FindReport(cluster, in.Digest)
+		if !ok {
+			return &agentpb.ReportResponse{NeedsFullReport: true}, nil
+		}
+		hash, report = known.Version, known.Agent
+	}
+	facts := tracker.FindFacts(cluster, in.FactsDigest)
+	switch {
+	case facts != nil || in.FactsDigest == "":
+	case len(in.Facts) == 0:
+		return &agentpb.ReportResponse{NeedsFullReport: true}, nil
+	default:
+		if facts, err = intent.DecodeClusterFacts(in.Facts); err != nil { // the report still counts
+			facts = &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: " + field.Clip(err.Error())}}
+		}
+	}
+	tracker.RecordReport(cluster, hash, intent.Revision(in.Revision), report)
+	tracker.RecordFacts(cluster, in.FactsDigest, facts)
+	out = &agentpb.ReportResponse{}
+	if in.WorkloadsDigest != "" {
+		workloads, err := json.Marshal(doctor.Workloads(s.config.Store.Set(), cluster))
+		if err != nil {
+			return nil, status.Errorf(codes.Internal, "encode the workloads: %v", err)
+		}
+		if agentpb.Digest(workloads) != in.WorkloadsDigest {
+			out.Workloads = workloads
+		}
+	}
+	return out, nil
 }
 
 // newAgentReport returns the report as the store keeps it. The Tracker truncates it.

@@ -21,6 +21,8 @@ type Acknowledgment struct {
 	Failures []FailedObject `json:"failures,omitempty"` // the first of them, at most MaxFailures
 
 	Agent *AgentReport `json:"agent,omitempty"`
+
+	Facts *ClusterFacts `json:"facts,omitempty"` // for the type [FactsType]
 }
 
 // BundleType is the type of the acknowledgment for a whole bundle.

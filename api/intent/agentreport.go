@@ -6,6 +6,8 @@ import (
 
 // AgentReport is the status of a cluster's istiods, as its agent reports it.
 type AgentReport struct {
+	Digest string `json:"digest,omitempty"` // by which the agent repeats the report; a status leaves it out
+
 	Version  string         `json:"version"`            // of the agent's program
 	Istiods  []Istiod       `json:"istiods"`            // that the agent could ask
 	Objects  int            `json:"objects"`            // that they were sent

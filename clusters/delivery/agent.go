@@ -29,6 +29,7 @@ func newAgentReport(set *state.Set, cluster intent.Path) *agentReport {
 		return nil
 	}
 	out := &agentReport{response.AgentStatus{AgentReport: *stored.Agent, Revision: stored.Revision, At: stored.At}, stored.Version}
+	out.Digest = ""
 	if out.Istiods == nil {
 		out.Istiods = []intent.Istiod{}
 	}

@@ -576,8 +576,18 @@ func (x *StoredType) GetResources() [][]byte {
 }
 
 type ReportRequest struct {
-	state   protoimpl.MessageState `protogen:"open.v1"`
-	Cluster string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"` // provider/cluster
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The hash of the report without revision and the fields 30 to 34.
+	Digest string `protobuf:"bytes,30,opt,name=digest,proto3" json:"digest,omitempty"`
+	// The request has only cluster, revision and the digests. It repeats an earlier report.
+	Abridged bool `protobuf:"varint,31,opt,name=abridged,proto3" json:"abridged,omitempty"`
+	// The hash of the cluster's facts, "" if the agent has none.
+	FactsDigest string `protobuf:"bytes,32,opt,name=facts_digest,json=factsDigest,proto3" json:"facts_digest,omitempty"`
+	// The facts, an intent.ClusterFacts as JSON. It is empty if the hub should have them.
+	Facts []byte `protobuf:"bytes,33,opt,name=facts,proto3" json:"facts,omitempty"`
+	// The hash of the last ReportResponse.workloads, "" if the agent can't observe workloads.
+	WorkloadsDigest string `protobuf:"bytes,34,opt,name=workloads_digest,json=workloadsDigest,proto3" json:"workloads_digest,omitempty"`
+	Cluster         string `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"` // provider/cluster
 	// The revision of the checkpoint that the istiods were compared with.
 	Revision uint64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
 	// The version of the agent's program.
@@ -630,6 +640,41 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
 	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ReportRequest) GetDigest() string {
+	if x != nil {
+		return x.Digest
+	}
+	return ""
+}
+
+func (x *ReportRequest) GetAbridged() bool {
+	if x != nil {
+		return x.Abridged
+	}
+	return false
+}
+
+func (x *ReportRequest) GetFactsDigest() string {
+	if x != nil {
+		return x.FactsDigest
+	}
+	return ""
+}
+
+func (x *ReportRequest) GetFacts() []byte {
+	if x != nil {
+		return x.Facts
+	}
+	return nil
+}
+
+func (x *ReportRequest) GetWorkloadsDigest() string {
+	if x != nil {
+		return x.WorkloadsDigest
+	}
+	return ""
 }
 
 func (x *ReportRequest) GetCluster() string {
@@ -870,7 +915,12 @@ func (x *UnusedResource) GetReason() string {
 }
 
 type ReportResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The hub lacks the report or the facts of a digest, and has recorded nothing.
+	NeedsFullReport bool `protobuf:"varint,1,opt,name=needs_full_report,json=needsFullReport,proto3" json:"needs_full_report,omitempty"`
+	// The workloads that the agent should observe, a list of intent.Workload as JSON. It is
+	// empty if the agent has that list.
+	Workloads     []byte `protobuf:"bytes,2,opt,name=workloads,proto3" json:"workloads,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -903,6 +953,20 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
 	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *ReportResponse) GetNeedsFullReport() bool {
+	if x != nil {
+		return x.NeedsFullReport
+	}
+	return false
+}
+
+func (x *ReportResponse) GetWorkloads() []byte {
+	if x != nil {
+		return x.Workloads
+	}
+	return nil
 }
 
 var File_internal_agentpb_agent_proto protoreflect.FileDescriptor
@@ -948,8 +1012,13 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\x8b\x03\n" +
-	"\rReportRequest\x12\x18\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\xa3\x04\n" +
+	"\rReportRequest\x12\x16\n" +
+	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
+	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
+	"\ffacts_digest\x18  \x01(\tR\vfactsDigest\x12\x14\n" +
+	"\x05facts\x18! \x01(\fR\x05facts\x12)\n" +
+	"\x10workloads_digest\x18\" \x01(\tR\x0fworkloadsDigest\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12#\n" +
 	"\ragent_version\x18\x03 \x01(\tR\fagentVersion\x125\n" +
@@ -979,8 +1048,10 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\v\n" +
 	"\aDROPPED\x10\x01\x12\f\n" +
-	"\bSHADOWED\x10\x02\"\x10\n" +
-	"\x0eReportResponse2\xa6\x01\n" +
+	"\bSHADOWED\x10\x02\"Z\n" +
+	"\x0eReportResponse\x12*\n" +
+	"\x11needs_full_report\x18\x01 \x01(\bR\x0fneedsFullReport\x12\x1c\n" +
+	"\tworkloads\x18\x02 \x01(\fR\tworkloads2\xa6\x01\n" +
 	"\n" +
 	"Enrollment\x12J\n" +
 	"\x04Join\x12 .meshwright.agent.v1.JoinRequest\x1a .meshwright.agent.v1.Credentials\x12L\n" +

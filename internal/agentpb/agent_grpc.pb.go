@@ -198,7 +198,8 @@ const (
 // Reports takes the reports of agents on their clusters.
 type ReportsClient interface {
 	// Report tells the hub which resources the cluster's istiods use. Each report
-	// replaces the last one of the cluster.
+	// replaces the last one of the cluster. An agent sends the report and the facts
+	// in full only when they have changed or the hub asks, and otherwise their digests.
 	Report(ctx context.Context, in *ReportRequest, opts ...grpc.CallOption) (*ReportResponse, error)
 }
 
@@ -227,7 +228,8 @@ func (c *reportsClient) Report(ctx context.Context, in *ReportRequest, opts ...g
 // Reports takes the reports of agents on their clusters.
 type ReportsServer interface {
 	// Report tells the hub which resources the cluster's istiods use. Each report
-	// replaces the last one of the cluster.
+	// replaces the last one of the cluster. An agent sends the report and the facts
+	// in full only when they have changed or the hub asks, and otherwise their digests.
 	Report(context.Context, *ReportRequest) (*ReportResponse, error)
 	mustEmbedUnimplementedReportsServer()
 }

@@ -35,6 +35,14 @@ func (s *Set) AgentReport(cluster intent.Path) intent.Acknowledgment {
 	return a
 }
 
+// Facts returns the acknowledgment of type [intent.FactsType], which is zero if there is none.
+//
+//go:noinline
+func (s *Set) Facts(cluster intent.Path) intent.Acknowledgment {
+	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.FactsType))
+	return a
+}
+
 // acknowledge returns s with new acknowledgments, at the same revision, or s
 // itself if none is new. It skips clusters that do not exist: one may have been
 // deleted while the command was on its way.

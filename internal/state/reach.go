@@ -85,6 +85,13 @@ func (r Reach) CallersOf(client *intent.Object, server intent.Path) []intent.Pat
 	return shared
 }
 
+// RemoteCallersOf is like [Reach.CallersOf], but the list may lack the server itself. Servers
+// therefore share it.
+func (r Reach) RemoteCallersOf(client *intent.Object, server intent.Path) []intent.Path {
+	shared, _ := r.splitCallers(client, server)
+	return shared
+}
+
 // splitCallers returns [Reach.CallersOf] as a list that servers share, and whether the server itself is added to it.
 func (r Reach) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
 	if !contains(r.set.SelectClusters(r.servers), server) {

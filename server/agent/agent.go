@@ -35,6 +35,8 @@ type Agent struct {
 
 	downstream *downstream // nil before the agent has joined
 
+	observer *observer // of the cluster's facts; nil before the agent has joined
+
 	needsRenewal chan struct{} // wakes renewCertificates when the hub has another authority
 
 	running *errgroup.Group
@@ -109,6 +111,9 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	a.running.Go(func() error { return a.downstream.server.Run(ctx) })
 	a.running.Go(func() error { return a.joiner.run(ctx) })
 	a.running.Go(func() error { return a.renewCertificates(ctx) })
+	if err := a.startObserver(ctx); err != nil {
+		return err
+	}
 	a.running.Go(func() error { return a.report(ctx) })
 	for _, l := range a.startedLinks() {
 		a.running.Go(func() error { return l.run(ctx) })

@@ -5,18 +5,11 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
-
 	"github.com/meshwright/meshwright/clusters/istiod"
-	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
-const (
-	reportInterval = 3 * time.Second  // between two looks at the istiods
-	repeatInterval = 10 * time.Minute // after which a report without news is sent again
-)
+const reportInterval = 3 * time.Second // between two looks at the istiods
 
 // report tells the hub which objects the istiods of the agent's own cluster
 // use, whenever that has changed.
@@ -26,8 +19,7 @@ func (a *Agent) report(ctx context.Context) error {
 		return err
 	}
 	own := a.downstream.configurations[a.identity.current.Load().cluster]
-	var sent *agentpb.ReportRequest
-	var sentAt, linkSince time.Time
+	sender := &reportSender{upstream: a.upstream, observer: a.observer}
 	failure := ""
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
@@ -43,14 +35,7 @@ func (a *Agent) report(ctx context.Context) error {
 		}
 		next.Revision, next.HeldBack = current.checkpoint.Revision, own.refusal()
 		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
-		// A hub that has failed may not have stored the last report, so each new link gets it again.
-		since := a.clusterStatus(a.startedLinks()[0]).Since
-		if proto.Equal(next, sent) && time.Since(sentAt) < repeatInterval && since.Equal(linkSince) {
-			continue
-		}
-		if err := a.sendReport(ctx, next); err == nil {
-			sent, sentAt, linkSince = next, time.Now(), since
-		} else if ctx.Err() == nil {
+		if err := sender.send(ctx, next, a.clusterStatus(a.startedLinks()[0]).Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))
 		}
 	}
@@ -62,11 +47,4 @@ func errorText(err error) string {
 		return ""
 	}
 	return strings.ToValidUTF8(err.Error(), "") // protobuf refuses other strings
-}
-
-func (a *Agent) sendReport(ctx context.Context, report *agentpb.ReportRequest) error {
-	return a.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
-		_, err := agentpb.NewReportsClient(conn).Report(ctx, report)
-		return err
-	})
 }

@@ -2,17 +2,20 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/raftstore"
 )
 
 // acknowledgmentInterval is the time between two writes of acknowledgments to the
 // log. After a crash, a cluster's status may be this much behind.
 const acknowledgmentInterval = 5 * time.Second
 
-// maxAcknowledgments bounds the acknowledgments of one log entry.
-const maxAcknowledgments = 1000
+// maxBatchBytes bounds the acknowledgments of one log entry, as JSON. The log's encoding is shorter.
+const maxBatchBytes = raftstore.MaxEntryBytes / 2
 
 // recordAcknowledgments writes the acknowledgments of clusters to the log, so that
 // their status survives a restart.
@@ -38,7 +41,7 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 	}
 	pending := n.tracker.TakeAcknowledgments()
 	for len(pending) > 0 {
-		batch := pending[:min(maxAcknowledgments, len(pending))]
+		batch := nextBatch(pending)
 		command := state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: batch}
 		if _, err := n.store.Propose(ctx, command); err != nil {
 			n.tracker.ReturnAcknowledgments(pending)
@@ -49,4 +52,16 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 		}
 		pending = pending[len(batch):]
 	}
+}
+
+// nextBatch returns as many of the first acknowledgments as fit into one log entry.
+func nextBatch(pending []intent.Acknowledgment) []intent.Acknowledgment {
+	size := 0
+	for i, a := range pending {
+		text, _ := json.Marshal(a) // it has only texts, numbers and times
+		if size += len(text); size > maxBatchBytes && i > 0 {
+			return pending[:i]
+		}
+	}
+	return pending
 }

@@ -48,6 +48,14 @@ rules:
     resources: [peerauthentications, requestauthentications, authorizationpolicies]
     verbs: *all
   {{- end }}
+  # The agent reads the cluster's facts from these kinds, and from namespaces and services.
+  - apiGroups: [""]
+    resources: [pods, nodes]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [istio-ca-root-cert]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -1,0 +1,156 @@
+package intent
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+)
+
+// FactsType is the type of the acknowledgment with the facts of a cluster. Its version is their
+// digest. They are stored apart from the agent's report, which changes with each configuration.
+const FactsType = "facts"
+
+// These are the limits of the facts of one cluster.
+const (
+	MaxFactsBytes    = 256 << 10 // as JSON
+	MaxFactWorkloads = 1000      // and namespaces
+	MaxFactValues    = 64        // in each other list
+)
+
+// ClusterFacts are an agent's observations of its cluster. Nothing is generated from them.
+//
+// They have no name or number of pods, and their lists are sorted and without duplicates. So they
+// stay the same while pods come and go.
+type ClusterFacts struct {
+	Meshes     []MeshFacts      `json:"meshes,omitempty"`     // of the istiods that have answered
+	Kubernetes *KubernetesFacts `json:"kubernetes,omitempty"` // nil: unknown
+	Errors     []string         `json:"errors,omitempty"`     // why some facts are missing
+}
+
+// MeshFacts are the release and the mesh configuration of an istiod.
+type MeshFacts struct {
+	Release            string   `json:"release,omitempty"`
+	HasXDSSource       bool     `json:"hasXdsSource,omitempty"`
+	TrustDomain        string   `json:"trustDomain,omitempty"`
+	TrustDomainAliases []string `json:"trustDomainAliases,omitempty"`
+	OtherTrustDomains  []string `json:"otherTrustDomains,omitempty"` // of caCertificates
+	OtherRoots         []string `json:"otherRoots,omitempty"`        // the fingerprints of caCertificates
+	RootNamespace      string   `json:"rootNamespace,omitempty"`
+	DNSCapture         bool     `json:"dnsCapture,omitempty"`
+	DualStack          bool     `json:"dualStack,omitempty"`
+	DNSRefreshRate     string   `json:"dnsRefreshRate,omitempty"`
+	PathNormalization  string   `json:"pathNormalization,omitempty"`
+}
+
+// KubernetesFacts come from the cluster's API server.
+type KubernetesFacts struct {
+	Istiods    []IstiodFacts    `json:"istiods,omitempty"`
+	Roots      []string         `json:"roots,omitempty"`      // the SHA-256 fingerprints of the mesh's root certificates
+	Network    string           `json:"network,omitempty"`    // in the label of istiod's namespace
+	Localities []Locality       `json:"localities,omitempty"` // of the nodes
+	Namespaces []NamespaceFacts `json:"namespaces,omitempty"` // of the workloads, if they exist
+	Workloads  []WorkloadFacts  `json:"workloads,omitempty"`
+}
+
+// IstiodFacts are the settings in the pod of an istiod.
+type IstiodFacts struct {
+	Namespace             string `json:"namespace,omitempty"`
+	Revision              string `json:"revision,omitempty"`
+	ClusterDomain         string `json:"clusterDomain,omitempty"`
+	DualStack             bool   `json:"dualStack,omitempty"`
+	AcceptsAnyTrustDomain bool   `json:"acceptsAnyTrustDomain,omitempty"`
+}
+
+// Locality is the region and the zone of a node.
+type Locality struct {
+	Region string `json:"region,omitempty"`
+	Zone   string `json:"zone,omitempty"`
+}
+
+// NamespaceFacts are the labels with which a namespace adds its pods to the mesh.
+type NamespaceFacts struct {
+	Name      string `json:"name,omitempty"`
+	Injection string `json:"injection,omitempty"` // istio-injection
+	Revision  string `json:"revision,omitempty"`  // istio.io/rev
+}
+
+// A Workload names the pods of a service, a client or a gateway. The hub tells an agent which
+// workloads to observe.
+type Workload struct {
+	Namespace string `json:"namespace,omitempty"`
+	Selector  string `json:"selector,omitempty"` // key=value, separated by commas
+	Service   string `json:"service,omitempty"`  // "" for a client
+	IsGateway bool   `json:"isGateway,omitempty"`
+}
+
+// WorkloadFacts describe the pods and the Service of a workload.
+type WorkloadFacts struct {
+	Workload    Workload      `json:"workload,omitzero"`
+	Pods        []PodFacts    `json:"pods,omitempty"`
+	HasReadyPod bool          `json:"hasReadyPod,omitempty"`
+	Service     *ServiceFacts `json:"service,omitempty"` // nil: there is none
+}
+
+// PodFacts describe one or more like pods.
+type PodFacts struct {
+	ServiceAccount    string    `json:"serviceAccount,omitempty"`
+	DataPlane         DataPlane `json:"dataPlane,omitempty"` // "": the pods are not in the mesh
+	DNSCapture        bool      `json:"dnsCapture,omitempty"`
+	HasInjectionLabel bool      `json:"hasInjectionLabel,omitempty"` // the pods ask for a sidecar themselves
+	UsesHostNetwork   bool      `json:"usesHostNetwork,omitempty"`
+}
+
+// ServiceFacts describe a Kubernetes Service.
+type ServiceFacts struct {
+	Ports         []PortFacts `json:"ports,omitempty"`
+	MissesPods    bool        `json:"missesPods,omitempty"`    // it selects none of the workload's pods
+	HasOtherPods  bool        `json:"hasOtherPods,omitempty"`  // it selects pods that are not the workload's
+	Addresses     []string    `json:"addresses,omitempty"`     // of a gateway's load balancer, and its external IPs
+	NodeAddresses []string    `json:"nodeAddresses,omitempty"` // for a gateway of the type NodePort
+}
+
+// PortFacts describe a TCP port of a Service.
+type PortFacts struct {
+	Port        int      `json:"port,omitempty"`
+	NodePort    int      `json:"nodePort,omitempty"`    // only of a gateway
+	TargetPorts []int    `json:"targetPorts,omitempty"` // a name may stand for another number in each pod, or for none: 0
+	Protocol    Protocol `json:"protocol,omitempty"`    // as Istio reads it from the name or appProtocol
+}
+
+// IsKnown reports whether a service port may have the protocol.
+func (p Protocol) IsKnown() bool { return checkProtocol(p) == "" }
+
+// DecodeClusterFacts decodes the JSON that an agent has sent, and checks its limits. It ignores
+// unknown fields, because the agent may be newer than its hub.
+func DecodeClusterFacts(text []byte) (*ClusterFacts, error) {
+	if len(text) > MaxFactsBytes {
+		return nil, fmt.Errorf("the facts have %d bytes, and the limit is %d", len(text), MaxFactsBytes)
+	}
+	f := &ClusterFacts{}
+	if err := json.Unmarshal(text, f); err != nil {
+		return nil, fmt.Errorf("decode the facts: %w", err)
+	}
+	lengths := []int{len(f.Meshes), len(f.Errors)}
+	for _, m := range f.Meshes {
+		lengths = append(lengths, len(m.TrustDomainAliases), len(m.OtherTrustDomains), len(m.OtherRoots))
+	}
+	if k := f.Kubernetes; k != nil {
+		if max(len(k.Workloads), len(k.Namespaces)) > MaxFactWorkloads {
+			return nil, fmt.Errorf("the facts have more than %d workloads or namespaces", MaxFactWorkloads)
+		}
+		lengths = append(lengths, len(k.Istiods), len(k.Roots), len(k.Localities))
+		for _, w := range k.Workloads {
+			lengths = append(lengths, len(w.Pods))
+			if s := w.Service; s != nil {
+				lengths = append(lengths, len(s.Ports), len(s.Addresses), len(s.NodeAddresses))
+				for _, p := range s.Ports {
+					lengths = append(lengths, len(p.TargetPorts))
+				}
+			}
+		}
+	}
+	if slices.Max(lengths) > MaxFactValues {
+		return nil, fmt.Errorf("a list of the facts has more than %d entries", MaxFactValues)
+	}
+	return f, nil
+}

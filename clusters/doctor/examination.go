@@ -1,0 +1,134 @@
+package doctor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// These are the checks. docs/troubleshooting.md explains each.
+const (
+	checkFacts             = "Facts"
+	checkRelease           = "Release"
+	checkRevision          = "Revision"
+	checkConfigSource      = "ConfigSource"
+	checkDNSCapture        = "DNSCapture"
+	checkDNSRefreshRate    = "DNSRefreshRate"
+	checkPathNormalization = "PathNormalization"
+	checkRootNamespace     = "RootNamespace"
+	checkClusterDomain     = "ClusterDomain"
+	checkDualStack         = "DualStack"
+	checkTrustDomain       = "TrustDomain"
+	checkOtherTrustDomains = "OtherTrustDomains"
+	checkRootCA            = "RootCA"
+	checkNetwork           = "Network"
+	checkLocality          = "Locality"
+	checkGateway           = "Gateway"
+	checkGatewayAddress    = "GatewayAddress"
+	checkInjection         = "Injection"
+	checkPods              = "Pods"
+	checkServiceAccount    = "ServiceAccount"
+	checkService           = "Service"
+	checkTargetPort        = "TargetPort"
+	checkPortName          = "PortName"
+)
+
+// Examine returns the findings about a cluster that exists in set, the worst first. They name
+// another cluster only if canRead allows it.
+func Examine(set *state.Set, cluster intent.Path, now time.Time, canRead func(intent.Path) bool) []response.ClusterFinding {
+	e := newIntentCache().examine(set, cluster)
+	e.compareRoots(now, canRead)
+	slices.SortStableFunc(e.findings, func(a, b response.ClusterFinding) int {
+		return cmp.Compare(slices.Index(response.Levels, a.Level), slices.Index(response.Levels, b.Level))
+	})
+	return e.findings
+}
+
+// intentCache holds results that depend on the intents alone. It is for one revision.
+type intentCache struct {
+	apps         appCache
+	trustDomains map[listKey][]string
+}
+
+func newIntentCache() *intentCache {
+	return &intentCache{apps: appCache{}, trustDomains: map[listKey][]string{}}
+}
+
+// examination collects the findings about one cluster.
+type examination struct {
+	*needs
+	set       *state.Set
+	cache     *intentCache
+	facts     *intent.ClusterFacts // nil: there are none
+	workloads map[intent.Workload]*intent.WorkloadFacts
+	missing   map[intent.Workload]bool // from the facts
+	findings  []response.ClusterFinding
+}
+
+// examine runs the checks that need the facts of no other cluster.
+func (c *intentCache) examine(set *state.Set, cluster intent.Path) *examination {
+	e := &examination{needs: c.apps.needsOf(set, cluster), set: set, cache: c, facts: set.Facts(cluster).Facts}
+	if e.facts == nil {
+		e.add(response.LevelUnknown, checkFacts, cluster, "Run an agent in the cluster, with access to istiod and the API server.", "No agent has reported the cluster's facts.")
+		return e
+	}
+	for _, text := range e.facts.Errors {
+		e.add(response.LevelUnknown, checkFacts, cluster, "", "Some facts are unknown, because %s.", text)
+	}
+	k := e.facts.Kubernetes
+	if len(e.facts.Errors) == 0 && (len(e.facts.Meshes) == 0 || k == nil || len(k.Istiods) == 0 || len(k.Roots) == 0) {
+		e.add(response.LevelUnknown, checkFacts, cluster, "Upgrade the agent.", "Some facts are unknown, and the agent does not say why.")
+	}
+	for _, m := range e.facts.Meshes {
+		e.checkMesh(m)
+	}
+	if k == nil {
+		return e
+	}
+	e.checkIstiods(k)
+	e.checkLocalities(k.Localities)
+	e.workloads = make(map[intent.Workload]*intent.WorkloadFacts, len(k.Workloads))
+	for i := range k.Workloads {
+		e.workloads[k.Workloads[i].Workload] = &k.Workloads[i]
+	}
+	e.checkGateways()
+	for _, a := range e.apps {
+		for _, w := range a.workloads {
+			e.checkWorkload(w, a.dataPlane)
+		}
+	}
+	if len(e.missing) > 0 {
+		e.add(response.LevelUnknown, checkFacts, cluster,
+			fmt.Sprintf("Ask again. An agent learns of a change within ten minutes, and reports at most %d workloads.", intent.MaxFactWorkloads),
+			"The agent has not reported on %d of the services, clients and gateways yet.", len(e.missing))
+	}
+	return e
+}
+
+// factsOf returns the facts of a workload. If there are none, it notes that and returns nil.
+func (e *examination) factsOf(w intent.Workload) *intent.WorkloadFacts {
+	if e.workloads[w] == nil {
+		if e.missing == nil {
+			e.missing = map[intent.Workload]bool{}
+		}
+		e.missing[w] = true
+	}
+	return e.workloads[w]
+}
+
+func (e *examination) add(level response.Level, check string, about intent.Path, fix, format string, args ...any) {
+	e.findings = append(e.findings, response.ClusterFinding{Level: level, Check: check, Message: fmt.Sprintf(format, args...), Fix: fix, Intent: about})
+}
+
+// errorIf returns the level of a finding that breaks calls only under a condition.
+func errorIf(breaksCalls bool) response.Level {
+	if breaksCalls {
+		return response.LevelError
+	}
+	return response.LevelWarning
+}

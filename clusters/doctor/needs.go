@@ -1,0 +1,206 @@
+package doctor
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// needs has everything that the intents expect of one cluster.
+type needs struct {
+	cluster  intent.Path
+	record   *intent.ClusterSpec
+	apps     []placedApp
+	gateways []*intent.Gateway // that calls pass
+
+	// The other clusters that call this one with mutual TLS, and those that it calls. Like clusters
+	// share the lists, which may therefore include the cluster itself.
+	callers, callees [][]intent.Path
+}
+
+type placedApp struct {
+	*app
+	dataPlane intent.DataPlane
+}
+
+// app has the needs of an app that are the same on all its clusters.
+type app struct {
+	workloads            []workload
+	incoming, outgoing   []call
+	isExposed, hasEgress bool
+}
+
+// workload is a service or a client.
+type workload struct {
+	intent.Workload
+	path     intent.Path
+	account  string               // "" if any will do
+	ports    []intent.ServicePort // of a service
+	isInMesh bool
+}
+
+// call stands for all calls of one app to the services of another that have the same scope.
+type call struct {
+	key    callKey
+	reach  state.Reach
+	client *intent.Object
+}
+
+type callKey struct {
+	serverGroup, clientGroup intent.Path
+	serverApp, clientApp     string
+	scope                    intent.Scope
+}
+
+// appCache lets clusters share the needs of their apps. Rollouts give some clusters another Set.
+type appCache map[appKey]*app
+
+type appKey struct {
+	set   *state.Set
+	group intent.Path
+	name  string
+}
+
+// Workloads returns the workloads whose facts the agent of a cluster should report, in a fixed order.
+func Workloads(set *state.Set, cluster intent.Path) []intent.Workload {
+	out, n := []intent.Workload{}, appCache{}.needsOf(set, cluster)
+	for _, g := range n.gateways {
+		out = append(out, gatewayWorkload(g))
+	}
+	for _, a := range n.apps {
+		for _, w := range a.workloads {
+			out = append(out, w.Workload)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b intent.Workload) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Service, b.Service), cmp.Compare(a.Selector, b.Selector))
+	})
+	out = slices.Compact(out)
+	return out[:min(len(out), intent.MaxFactWorkloads)]
+}
+
+func gatewayWorkload(g *intent.Gateway) intent.Workload {
+	var labels []string
+	for _, key := range slices.Sorted(maps.Keys(g.Selector)) {
+		labels = append(labels, key+"="+g.Selector[key])
+	}
+	return intent.Workload{Namespace: g.Namespace, Selector: strings.Join(labels, ","), Service: g.Name, IsGateway: true}
+}
+
+// needsOf returns the needs of a cluster. Its cost does not depend on the size of the fleet.
+func (c appCache) needsOf(set *state.Set, cluster intent.Path) *needs {
+	set = set.ForCluster(cluster)
+	n, object := &needs{cluster: cluster, record: &intent.ClusterSpec{}}, set.Get(cluster)
+	if object == nil {
+		return n
+	}
+	n.record = object.Spec.(*intent.ClusterSpec)
+	isExposed, hasEgress, isSeen := false, false, map[intent.Path]bool{}
+	for o := range set.SelectingCluster(cluster) {
+		group, isGroup := o.Spec.(*intent.GroupSpec)
+		if !isGroup || isSeen[o.Path] {
+			continue
+		}
+		isSeen[o.Path] = true
+		for _, p := range group.Placements {
+			if !set.Includes(p.Choice(), object) {
+				continue
+			}
+			key := appKey{set, o.Path, p.App}
+			if c[key] == nil {
+				c[key] = newApp(set, o, p.App)
+			}
+			a := c[key]
+			n.apps = append(n.apps, placedApp{a, set.DataPlane(o.Path, p.App, object)})
+			isExposed, hasEgress = isExposed || a.isExposed, hasEgress || a.hasEgress
+			for _, in := range a.incoming {
+				n.callers = n.addPeers(n.callers, in.reach.RemoteCallersOf(in.client, cluster))
+			}
+			for _, out := range a.outgoing {
+				n.callees = n.addPeers(n.callees, out.reach.ServersFor(cluster))
+			}
+		}
+	}
+	if len(n.callers) > 0 {
+		n.gateways = n.record.GatewaysOf(intent.EastWest)
+	}
+	if isExposed {
+		n.gateways = append(n.gateways, n.record.GatewaysOf(intent.Ingress)...)
+	}
+	if g := n.record.Gateway(intent.Egress); g != nil && hasEgress {
+		n.gateways = append(n.gateways, g)
+	}
+	return n
+}
+
+// addPeers adds a list of clusters to others, if it is new and has another cluster than this one.
+func (n *needs) addPeers(lists [][]intent.Path, list []intent.Path) [][]intent.Path {
+	if len(list) == 0 || len(list) == 1 && list[0] == n.cluster ||
+		slices.ContainsFunc(lists, func(other []intent.Path) bool { return keyOf(other) == keyOf(list) }) {
+		return lists
+	}
+	return append(lists, list)
+}
+
+// listKey identifies a shared list of clusters by its address.
+type listKey struct {
+	first  *intent.Path
+	length int
+}
+
+func keyOf(list []intent.Path) listKey { return listKey{&list[0], len(list)} }
+
+func newApp(set *state.Set, group *intent.Object, name string) *app {
+	a := &app{}
+	for in := range set.List(intent.KindInbound, group.Path) {
+		spec := in.Spec.(*intent.InboundSpec)
+		if spec.App != name {
+			continue
+		}
+		a.isExposed = a.isExposed || spec.ExternalSupport
+		a.workloads = append(a.workloads, workload{
+			Workload: intent.Workload{Namespace: set.Namespace(in.Path), Selector: spec.AppLabel, Service: spec.ServiceName},
+			path:     in.Path, account: group.Spec.(*intent.GroupSpec).ServiceAccounts[name], ports: spec.AllPorts(), isInMesh: spec.HasSidecar(),
+		})
+		for client := range set.List(intent.KindClient, in.Path) {
+			a.incoming = addCall(a.incoming, set, in, client)
+		}
+	}
+	clients := slices.Collect(set.List(intent.KindClient, group.Path))
+	for p := range set.CrossGroupClients(group.Path) {
+		clients = append(clients, set.Get(p))
+	}
+	for _, client := range clients {
+		spec := client.Spec.(*intent.ClientSpec)
+		if spec.App != name || intent.ClientGroup(client) != group.Path {
+			continue
+		}
+		in := set.Get(client.Path.Inbound())
+		a.outgoing = addCall(a.outgoing, set, in, client)
+		for _, namespace := range set.ClientNamespaces(client) {
+			a.workloads = append(a.workloads, workload{
+				Workload: intent.Workload{Namespace: namespace, Selector: spec.AppLabel},
+				path:     client.Path, account: spec.ServiceAccount, isInMesh: in.Spec.(*intent.InboundSpec).HasSidecar(),
+			})
+		}
+	}
+	for o := range set.List(intent.KindOutbound, group.Path) {
+		spec := o.Spec.(*intent.OutboundSpec)
+		a.hasEgress = a.hasEgress || spec.App == name && spec.EgressGateway
+	}
+	return a
+}
+
+// addCall adds the call of a client, unless a like one is there or it can't use mutual TLS.
+func addCall(calls []call, set *state.Set, in, client *intent.Object) []call {
+	spec, reach := in.Spec.(*intent.InboundSpec), set.Reach(in)
+	key := callKey{in.Path.Group(), intent.ClientGroup(client), spec.App, client.Spec.(*intent.ClientSpec).App, reach.Scope()}
+	if !spec.HasSidecar() || slices.ContainsFunc(calls, func(c call) bool { return c.key == key }) {
+		return calls
+	}
+	return append(calls, call{key, reach, client})
+}

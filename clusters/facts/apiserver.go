@@ -1,0 +1,131 @@
+package facts
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"k8s.io/client-go/rest"
+)
+
+const (
+	requestTimeout = 30 * time.Second
+	pageSize       = "250"
+	maxPageBytes   = 256 << 20
+)
+
+var errNotFound = errors.New("it does not exist")
+
+// apiServer reads objects of Kubernetes' core API. Unlike client-go, it decodes one object of a list
+// at a time, and only the fields that the caller declares. A page of pods has megabytes.
+type apiServer struct {
+	client *http.Client
+	url    *url.URL
+}
+
+func newAPIServer(config *rest.Config) (*apiServer, error) {
+	client, err := rest.HTTPClientFor(config)
+	if err != nil {
+		return nil, err
+	}
+	base, _, err := rest.DefaultServerUrlFor(config)
+	return &apiServer{client, base}, err
+}
+
+// read passes the answer for a path below /api/v1 to a function.
+func (s *apiServer) read(ctx context.Context, path string, query url.Values, decode func(*json.Decoder) error) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	u := s.url.JoinPath("api/v1", path)
+	u.RawQuery = query.Encode()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Accept-Encoding", "identity") // inside a cluster, compression costs more than it saves
+	resp, err := s.client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	switch resp.StatusCode {
+	case http.StatusOK:
+		err = decode(json.NewDecoder(io.LimitReader(resp.Body, maxPageBytes)))
+	case http.StatusNotFound:
+		err = errNotFound
+	case http.StatusForbidden:
+		err = errors.New("it is forbidden: give the agent the ClusterRole of its chart")
+	default:
+		err = errors.New(resp.Status)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return nil
+}
+
+// get decodes one object.
+func (s *apiServer) get(ctx context.Context, path string, object any) error {
+	return s.read(ctx, path, nil, func(d *json.Decoder) error { return d.Decode(object) })
+}
+
+// list calls a function for each object of a collection that matches a label selector.
+func list[T any](ctx context.Context, s *apiServer, path, selector string, visit func(*T)) error {
+	query := url.Values{"limit": {pageSize}, "labelSelector": {selector}}
+	for {
+		var next string
+		err := s.read(ctx, path, query, func(d *json.Decoder) (err error) {
+			next, err = decodePage(d, visit)
+			return err
+		})
+		if err != nil || next == "" {
+			return err
+		}
+		query.Set("continue", next)
+	}
+}
+
+// decodePage visits the items of a list, and returns the token for its next page.
+func decodePage[T any](d *json.Decoder, visit func(*T)) (next string, err error) {
+	if _, err := d.Token(); err != nil {
+		return "", err
+	}
+	var metadata struct{ Continue string }
+	for d.More() {
+		name, err := d.Token()
+		switch {
+		case err != nil:
+		case name == "metadata":
+			err = d.Decode(&metadata)
+		case name == "items":
+			err = decodeItems(d, visit)
+		default:
+			err = d.Decode(&json.RawMessage{})
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	_, err = d.Token() // without the end, the page is incomplete
+	return metadata.Continue, err
+}
+
+func decodeItems[T any](d *json.Decoder, visit func(*T)) error {
+	if start, err := d.Token(); err != nil || start == nil {
+		return err
+	}
+	for d.More() {
+		var item T
+		if err := d.Decode(&item); err != nil {
+			return err
+		}
+		visit(&item)
+	}
+	_, err := d.Token()
+	return err
+}

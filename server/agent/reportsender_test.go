@@ -1,0 +1,130 @@
+package agent
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+)
+
+// TestReportDigests checks which parts of a report cross the link, and which of them are stored.
+func TestReportDigests(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	cluster, h := fleettest.ClusterPath(1), f.startHub("")
+	c := f.config(cluster, h)
+	identity := &identityFile{path: c.identityPath()}
+	if err := identity.load(); err != nil {
+		t.Fatal(err)
+	}
+	var calls []string
+	describe := func(ctx context.Context, method string, in, out any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+		err := invoke(ctx, method, in, out, conn, options...)
+		request, answer, text := in.(*agentpb.ReportRequest), out.(*agentpb.ReportResponse), "report"
+		if request.Abridged {
+			text = "digests"
+			if size := proto.Size(request); size > 128 {
+				t.Errorf("the digests take %d bytes", size)
+			}
+		}
+		if len(request.Facts) > 0 {
+			text += "+facts"
+		}
+		if len(answer.Workloads) > 0 {
+			text += "<workloads"
+		}
+		calls = append(calls, text)
+		return err
+	}
+	o := &observer{file: filepath.Join(c.DataDir, "workloads.json"), log: c.Logger}
+	o.decodeWorkloads(nil)
+	setFacts := func(text string) { o.facts, o.factsDigest = []byte(text), agentpb.Digest([]byte(text)) }
+	setFacts(`{"errors":["first"]}`)
+	var sender *reportSender
+	restart := func() {
+		c.Hubs = []string{h.addr}
+		up, err := newUpstream(c, identity, trafficMeter{newMetrics(prometheus.NewRegistry(), identity).traffic})
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(up.close)
+		up.options = append(up.options, grpc.WithUnaryInterceptor(describe))
+		sender = &reportSender{upstream: up, observer: o}
+	}
+	report := &agentpb.ReportRequest{Cluster: cluster.ClusterName(), Revision: 1, Version: "hash", HeldBack: strings.Repeat("x", 200)}
+	linkSince := fleettest.Epoch
+	reconnect := func() { linkSince = linkSince.Add(time.Second) }
+	for _, step := range []struct {
+		name          string
+		change        func()
+		calls, stored string
+	}{
+		{"the first report", restart, "digests report+facts<workloads", "agent facts"},
+		{"the new workloads", func() {}, "digests", ""},
+		{"no news", func() {}, "", ""},
+		{"a new link", reconnect, "digests", ""},
+		{"a new link at a later revision", func() { reconnect(); report.Revision++ }, "digests", "agent"},
+		{"another configuration", func() { report.Version = "other" }, "report", "agent"},
+		{"other facts", func() { setFacts(`{"errors":["second"]}`) }, "report+facts", "facts"},
+		{"another hub, and a restart", func() {
+			h = f.startHub("")
+			o.decodeWorkloads([]byte(testfile.Read(t, o.file)))
+			restart()
+		}, "digests", ""},
+		{"a hub that fails before it has stored the facts", func() {
+			setFacts(`{"errors":["third"]}`)
+			if err := sender.send(t.Context(), report, linkSince); err != nil {
+				t.Fatal(err)
+			}
+			h.tracker.TakeAcknowledgments()
+			reconnect()
+		}, "report+facts digests report+facts", "facts"},
+		{"another service", func() {
+			f.store.MustApply(t, fleettest.GroupOps(t, 0, fleettest.GroupSpec("shop", 1, 1))...)
+			reconnect()
+		}, "digests<workloads", ""},
+		{"facts that are no JSON", func() { setFacts("[") }, "report+facts", "facts"},
+	} {
+		calls = nil
+		step.change()
+		if err := sender.send(t.Context(), report, linkSince); err != nil {
+			t.Fatalf("%s: %v", step.name, err)
+		}
+		var stored []string
+		taken := h.tracker.TakeAcknowledgments()
+		for _, a := range taken {
+			stored = append(stored, a.Type)
+		}
+		if len(taken) > 0 {
+			if err := f.store.Run(state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if diff := cmp.Diff([]string{step.calls, step.stored}, []string{strings.Join(calls, " "), strings.Join(stored, " ")}); diff != "" {
+			t.Errorf("%s: the calls, and the stored types (-want +got):\n%s", step.name, diff)
+		}
+	}
+	stored := f.store.Set().AgentReport(cluster)
+	workloads, _ := json.Marshal(o.workloads)
+	want := []any{
+		"2 other " + report.HeldBack, &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: decode the facts: unexpected end of JSON input"}},
+		`[{"namespace":"shop","selector":"app=client"},{"namespace":"shop","selector":"app=server0","service":"svc0"}]`,
+	}
+	got := []any{fmt.Sprint(stored.Revision, " ", stored.Version, " ", stored.Agent.HeldBack), f.store.Set().Facts(cluster).Facts, string(workloads)}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the last report, facts and workloads (-want +got):\n%s", diff)
+	}
+}
