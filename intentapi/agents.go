@@ -97,12 +97,6 @@ func revokeAgents(r *request) (*rest.Response, error) {
 	})
 }
 
-// permitDeletions lets the agents of a cluster apply an update that deletes most of the
-// cluster's objects.
-func permitDeletions(r *request) (*rest.Response, error) {
-	return r.respondWithAgent(func(_ intent.Path, agent *intent.AgentSpec) { agent.DeletionsPermittedUntil = intent.ThisRevision })
-}
-
 // respondWithAgent changes the agent record of the cluster in the request's URL, and
 // returns it.
 func (r *request) respondWithAgent(change func(cluster intent.Path, agent *intent.AgentSpec)) (*rest.Response, error) {

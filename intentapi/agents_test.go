@@ -78,7 +78,6 @@ func TestJoinTokenRefuses(t *testing.T) {
 		s.must(422, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"`+validFor+`"}}`)
 	}
 	s.must(404, "POST", clustersPath+"/none/revoke-agents", "")
-	s.must(404, "POST", clustersPath+"/none/permit-deletes", "")
 	s.must(400, "POST", "/v2/transactions", tx(op("PUT", agentPath, `,"body":{"metadata":{"name":"agent"},"spec":{}}`)))
 }
 
@@ -116,9 +115,7 @@ func TestAgentDecisions(t *testing.T) {
 		}
 		last = agent().CertificatesValidFrom
 	}
-	permitted := s.must(200, "POST", clustersPath+"/edge-1/permit-deletes", "")
-	diff(t, "the agent record", permitted.body, s.must(200, "GET", agentPath, "").body)
-	diff(t, "permitted until", s.store.Set().Revision(), agent().DeletionsPermittedUntil)
+	s.must(200, "POST", "/v2/accept?cluster=acme/edge-1", "")
 	diff(t, "revoked before", last, agent().CertificatesValidFrom)
 }
 

@@ -8,10 +8,13 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/timeline"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -85,6 +88,10 @@ func postBackup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	var held, reverted []intent.Path
+	if r.Set.Timeline().IsRelated(backup.Timeline()) {
+		held, reverted = clustersAhead(r.Set, next, done.Changes)
+	}
 	var losses []string
 	if !isConfirmed {
 		losses = traffic.Losses(r.Set, next, done.Changes, r.CanSee)
@@ -100,6 +107,7 @@ func postBackup(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	result := response.Restore{Revision: done.Revision, Backup: response.BackupOrigin{Store: backup.StoreID(), Revision: backup.Revision()}, NeedsConfirmation: losses}
+	result.Held, result.Reverted = r.Set.NameClusters(&result.ClusterGroups, held), r.Set.NameClusters(&result.ClusterGroups, reverted)
 	for _, c := range done.Changes {
 		switch {
 		case c.Old == nil:
@@ -115,6 +123,25 @@ func postBackup(r *request) (*rest.Response, error) {
 		resp.Revision = done.Revision
 	}
 	return resp, nil
+}
+
+// clustersAhead returns the clusters whose objects a restore takes back: those that hold the update,
+// and those that can't.
+func clustersAhead(old, next *state.Set, changes []state.Change) (held, reverted []intent.Path) {
+	losesWrites := !next.Timeline().Includes(timeline.Point{Timeline: old.Timeline().ID, Revision: old.Revision()})
+	if !losesWrites {
+		return nil, nil
+	}
+	for _, cluster := range snapshot.ChangedClusters(old, next, changes) {
+		switch acknowledged := old.Acknowledged(cluster); {
+		case old.Get(cluster) == nil:
+		case old.HasAgent(cluster) || acknowledged[intent.BundleType].Type != "":
+			held = append(held, cluster)
+		default:
+			reverted = append(reverted, cluster)
+		}
+	}
+	return held, reverted
 }
 
 // readBackup reads the request's body, which may be larger and take longer than that of

@@ -55,7 +55,7 @@ func TestRestore(t *testing.T) {
 	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
 	changed := s.content()
 
-	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":1}`
+	want := `{"revision":11,"backup":{"store":"` + id + `","revision":7},"created":2,"replaced":1,"deleted":1,"reverted":["acme/edge-1","acme/edge-2"]}`
 	diff(t, "dry run", parse(t, want), s.must(200, "POST", s.restorePath()+"&dryRun=true", backup).decoded(t))
 	diff(t, "after a dry run", changed, s.content())
 

@@ -195,6 +195,9 @@ func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*r
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
 func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
+	if err := r.Store.Set().CheckFence(); err != nil {
+		return nil, problem.New(http.StatusServiceUnavailable, err.Error())
+	}
 	store := r.Store.Set().StoreID()
 	r.Gin.Header("Meshwright-Store", store)
 	r.Gin.Header("Vary", "Accept")

@@ -104,6 +104,9 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, err
 	}
+	if err := r.Set.CheckFence(); err != nil {
+		return "", nil, problem.New(http.StatusServiceUnavailable, err.Error())
+	}
 	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return "", nil, err
 	}

@@ -85,3 +85,36 @@ func TestRecoverEmptyDirectory(t *testing.T) {
 		t.Errorf("an empty log: error %v", err)
 	}
 }
+
+// TestRecoveredStoreFencesPredecessor recovers one of three nodes. The other two return with their
+// majority, find the recovered node at its old address, and take no writes until they are restored.
+func TestRecoveredStoreFencesPredecessor(t *testing.T) {
+	configs := []Config{peerConfig(t)}
+	a := mustBeReady(t, configs[0])
+	configs = append(configs, peerConfig(t, a), peerConfig(t, a))
+	b, c := mustBeReady(t, configs[1]), mustBeReady(t, configs[2])
+	wait.True(t, "all vote", func() bool { return a.isRegistered() && b.isRegistered() && c.isRegistered() })
+	mustPropose(t, a, cluster("a"))
+	mustCatchUp(t, c)
+	for i, s := range []*Store{a, b, c} {
+		configs[i].Addr = s.Address()
+		mustClose(t, s)
+	}
+	if _, err := Recover(configs[2], false); err != nil {
+		t.Fatal(err)
+	}
+	c = mustBeReady(t, configs[2])
+
+	a, b = mustOpen(t, configs[0]), mustOpen(t, configs[1])
+	for _, old := range []*Store{a, b} {
+		wait.True(t, "the old store is fenced", func() bool { return old.Ready() == nil && old.Set().CheckFence() != nil })
+		if _, err := old.Propose(t.Context(), cluster("late")); err == nil || !strings.Contains(err.Error(), "this store is fenced") || old.Available() == nil {
+			t.Errorf("a write to the old store: %v; available: %v", err, old.Available())
+		}
+	}
+	mustPropose(t, c, cluster("c"))
+	if _, err := a.Restore(t.Context(), a.Set(), "", nil); err != nil {
+		t.Fatal(err)
+	}
+	mustPropose(t, a, cluster("again"))
+}

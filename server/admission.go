@@ -52,7 +52,10 @@ func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error)
 		return "", err
 	}
 	cluster, err := s.reserveStream(c)
-	if err == nil || err == errNodeFull {
+	if err == errFenced && !c.isAgent {
+		closeConnection(ctx)
+	}
+	if err == nil || err == errNodeFull || err == errFenced {
 		return cluster, err
 	}
 	if isFinal(err) || !s.startWaiting() {

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/clusters/doctor"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // maxHashLength limits the version and the digests in a report. The store would refuse a very long one, and with
@@ -71,7 +72,11 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 			facts = &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: " + field.Clip(err.Error())}}
 		}
 	}
-	tracker.RecordReport(cluster, hash, intent.Revision(in.Revision), report)
+	revision := intent.Revision(in.Revision)
+	if in.Timeline != "" && !s.config.Store.Set().Timeline().Includes(timeline.Point{Timeline: in.Timeline, Revision: revision}) {
+		revision = 0 // the number means something else in this store
+	}
+	tracker.RecordReport(cluster, hash, revision, report)
 	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	out = &agentpb.ReportResponse{}
 	if in.WorkloadsDigest != "" {
@@ -89,7 +94,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 // newAgentReport returns the report as the store keeps it. The Tracker truncates it.
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
-		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack,
+		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: newHold(in.Hold),
 		AckError: in.AckError, ReadError: in.ReadError,
 	}
 	for _, i := range in.Istiods {

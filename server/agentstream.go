@@ -64,10 +64,6 @@ type sentCheckpoint struct {
 	snap     *snapshot.Snapshot
 }
 
-// reachesPermit reports whether the checkpoint is of the revision of its permit, or of a later one.
-// The permit is then used up.
-func (c *sentCheckpoint) reachesPermit() bool { return c.revision >= c.terms.DeletionsPermittedUntil }
-
 // isAgent reports whether the client of a stream is an agent, and refuses one that does not
 // speak a version of the link that the server knows.
 func isAgent(ctx context.Context) (bool, error) {
@@ -162,6 +158,7 @@ func (s *agentStream) push() error {
 	if !s.subscribed || s.sent != nil || s.isWaitingForLists() {
 		return nil
 	}
+	advanced := s.server.config.Snapshots.Advanced()
 	revision := s.server.config.Snapshots.Revision() // before the snapshot, which may be newer
 	var snap *snapshot.Snapshot
 	var err error
@@ -169,12 +166,16 @@ func (s *agentStream) push() error {
 		return err
 	}
 	terms := s.server.config.Checkpoints.Terms(snap)
+	if revision < terms.TimelineStart { // the snapshot may be from before a restore, and must not pass for its result
+		s.ready = advanced
+		return nil
+	}
 	last := s.acked
 	if s.refused != nil {
 		last = s.refused // the agent must hear when the snapshot equals its configuration again
 	}
 	next := &sentCheckpoint{revision: max(revision, snap.Revision), terms: terms, snap: snap}
-	isAnswered := last != nil && last.terms == terms && last.reachesPermit() == next.reachesPermit() && hasSameResources(last.snap, snap)
+	isAnswered := last != nil && last.terms == terms && hasSameResources(last.snap, snap)
 	if s.server.config.Degraded != nil && s.server.config.Degraded() != nil && (isAnswered || s.connectedWith(snap)) {
 		return errNodeBehind // another node may have more for the agent
 	}

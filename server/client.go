@@ -77,6 +77,9 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if c.refusal != nil {
 		return "", c.refusal
 	}
+	if s.config.Store.Set().CheckFence() != nil {
+		return "", errFenced
+	}
 	cluster, known := s.config.Resolver.Resolve(c.sni, c.authority)
 	if c.identity == nil {
 		if !known {

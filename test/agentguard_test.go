@@ -10,21 +10,22 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// TestAgentKeepsConfiguration has an agent behind another one. It empties the cluster by
-// mistake, and then loses the hub's disk. The istiod at the end keeps its configuration, unless an
-// operator permits the deletion.
+// TestAgentKeepsConfiguration has an agent behind another one. A write empties the cluster, and is
+// applied. The hub then loses its disk, and the first agent joins the new one. The istiod at the end keeps its
+// configuration, also when an older backup is restored, until an admin accepts.
 func TestAgentKeepsConfiguration(t *testing.T) {
 	t.Parallel()
 	hub, agent := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
-	regionAddr := process.FreeAddr(t)
-	region := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"),
+	regionAddr, token := process.FreeAddr(t), testfile.Temp(t, h.JoinToken(t, "edge/shop-1"))
+	region := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(h), "--join-token-file", token,
 		"--xds-tls-addr", regionAddr, "--xds-cert", hub[1], "--xds-key", hub[3])...)
 	region.Launch(t)
 	region.WaitReady(t)
@@ -33,26 +34,16 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	r.WaitReady(t)
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})
 	waitForBundle(t, h, i, "edge/shop-1")
-	before := readConfig(t, i)
 
 	const placement = "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: frontend, clusters: [" + edge2 + "]}]}}"
 	h.Put(t, group, placement)
-	wait.Until(t, "the hub to say that the update is held back", func() error {
-		status := h.Run(t, "", "status", "edge/shop-1")
-		if !strings.Contains(status, "permit-deletes") {
-			return fmt.Errorf("the status is\n%s", status)
-		}
-		return nil
-	})
-	if diff := cmp.Diff(before, readConfig(t, i)); diff != "" {
-		t.Fatalf("istiod has not kept its configuration (-before +after):\n%s", diff)
-	}
-	h.Run(t, "", "cluster", "permit-deletes", "edge/shop-1")
 	waitForBundle(t, h, i, "edge/shop-1")
+	backup := filepath.Join(t.TempDir(), "backup")
+	h.Run(t, "", "backup", "--output", backup)
 
 	h.Run(t, "", "apply", "-f", exampleFile)
 	waitForBundle(t, h, i, "edge/shop-1")
-	before = readConfig(t, i)
+	before := readConfig(t, i)
 	h.Stop(t)
 	files, err := filepath.Glob(filepath.Join(h.Dir, "*"))
 	if err != nil {
@@ -65,13 +56,29 @@ func TestAgentKeepsConfiguration(t *testing.T) {
 	}
 	h.Launch(t)
 	h.WaitReady(t)
-	wait.Until(t, "the agent to say why the new hub does not serve it", func() error {
-		if status := region.Status(t); status.Connected || !strings.Contains(status.Reason, "certificate") {
-			return fmt.Errorf("the agent says %+v", status)
+	waitHeld := func(reason string) {
+		t.Helper()
+		wait.Until(t, "the hub to say that the update is held back", func() error {
+			if status := h.Run(t, "", "status", "edge/shop-1"); !strings.Contains(status, reason) {
+				return fmt.Errorf("the status is\n%s", status)
+			}
+			return nil
+		})
+		if diff := cmp.Diff(before, readConfig(t, i)); diff != "" {
+			t.Fatalf("istiod has not kept its configuration (-before +after):\n%s", diff)
 		}
-		return nil
-	})
-	if diff := cmp.Diff(before, readConfig(t, i)); diff != "" {
-		t.Errorf("istiod has not kept its configuration (-before +after):\n%s", diff)
 	}
+	h.Put(t, "/v2/cluster-providers/edge/clusters/shop-1", "{metadata: {name: shop-1}, spec: {}}")
+	testfile.Write(t, token, h.JoinToken(t, "edge/shop-1"))
+	waitHeld("it is from another store")
+
+	// The second agent has only the certificate that the backup's authority has issued.
+	_, header, _, err := h.Do(t.Context(), "HEAD", "/v2/backup", "", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Run(t, "", "restore", backup, "--confirm", "--store", header.Get("Meshwright-Store"))
+	waitHeld("the store has lost writes that the cluster has")
+	h.Run(t, "", "cluster", "accept", "edge/shop-1")
+	waitForBundle(t, h, i, "edge/shop-1")
 }

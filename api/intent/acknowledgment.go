@@ -64,6 +64,7 @@ func (a *Acknowledgment) Truncate() {
 		truncateTexts(&r.Istiods[i].Name, &r.Istiods[i].Version)
 	}
 	truncateTexts(&r.Version, &r.HeldBack, &r.AckError, &r.ReadError)
+	r.Hold = r.Hold.truncated()
 	a.Agent = &r
 }
 

@@ -1,17 +1,16 @@
 package intent
 
 import (
-	"math"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// AgentSpec is the agent record of a cluster: its join tokens and revocations.
+// AgentSpec is the agent record of a cluster: its join tokens, revocations and acceptance.
 type AgentSpec struct {
-	JoinTokens              []JoinToken `json:"joinTokens,omitempty"`              // the oldest first
-	CertificatesValidFrom   time.Time   `json:"certificatesValidFrom,omitzero"`    // those that were issued earlier are revoked
-	DeletionsPermittedUntil Revision    `json:"deletionsPermittedUntil,omitempty"` // see agent.proto
+	JoinTokens            []JoinToken `json:"joinTokens,omitempty"`           // the oldest first
+	CertificatesValidFrom time.Time   `json:"certificatesValidFrom,omitzero"` // those that were issued earlier are revoked
+	Accepted              Acceptance  `json:"accepted,omitzero"`
 }
 
 // JoinToken is a token with which one agent can join.
@@ -28,7 +27,3 @@ func (r *AgentSpec) validate(*field.Violations) {}
 
 // AgentPath returns the path of the agent record of a cluster.
 func AgentPath(cluster Path) Path { return cluster + "/agent" }
-
-// ThisRevision stands for the revision that a command makes, in its agent records. Nobody
-// knows that revision before the command is applied.
-const ThisRevision Revision = math.MaxUint64

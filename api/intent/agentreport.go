@@ -14,6 +14,7 @@ type AgentReport struct {
 	Used     int            `json:"used"`               // by all istiods
 	Unused   []UnusedObject `json:"unused"`             // the first of them, at most MaxFailures
 	HeldBack string         `json:"heldBack,omitempty"` // why the agent keeps an older configuration
+	Hold     *Hold          `json:"hold,omitempty"`     // nil unless the update waits for an admin
 
 	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
 	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration

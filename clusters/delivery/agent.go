@@ -42,7 +42,7 @@ func hasAgent(set *state.Set, cluster intent.Path, xds *response.XDSStatus) bool
 	if xds.Connectivity == response.Connected {
 		return xds.ViaAgent
 	}
-	return set.AgentReport(cluster).Agent != nil || set.Get(intent.AgentPath(cluster)) != nil
+	return set.HasAgent(cluster)
 }
 
 // isViaAgent reports whether the acknowledgments are those of an agent, and not of istiod itself.

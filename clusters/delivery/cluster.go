@@ -43,6 +43,10 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	if i := out.Installer; i != nil {
 		i.Objects = slices.DeleteFunc(append([]intent.FailedObject{}, i.Objects...), isHidden)
 	}
+	if r := out.Agent; r != nil && r.Hold != nil && !canRead("") { // the store does not know the intents of these objects
+		counts := *r.Hold
+		counts.Objects, r.Hold = []intent.HeldObject{}, &counts
+	}
 	if r := out.Agent; r != nil {
 		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })
 	}

@@ -56,7 +56,7 @@ var (
 	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
 	fleetUnused       = newFleetDesc("unused_objects", "Objects that the istiods of a cluster do not use as they were sent, of all clusters whose agent has reported.")
-	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose agent keeps an older configuration, because the current one looks like a mistake.")
+	fleetHeldBack     = newFleetDesc("held_back_clusters", "Clusters whose agent keeps an older configuration, for example because the store has lost writes that they have.")
 	fleetLag          = newFleetDesc("longest_lag_seconds", "Longest time for which a connected cluster has been behind without any progress, as the leader's scrapes have seen it.")
 )
 

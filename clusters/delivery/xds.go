@@ -52,9 +52,10 @@ func indexOfType(types []response.TypeStatus, name string) int {
 	return slices.IndexFunc(types, func(t response.TypeStatus) bool { return t.Type == name })
 }
 
-// isLagging reports whether the cluster has not acknowledged the current version of a type.
+// isLagging reports whether the cluster has not acknowledged the current version of a type. Its
+// rejection outweighs an acknowledgment: the cluster may have had that version before a restore, too.
 func isLagging(t response.TypeStatus) bool {
-	return t.Wanted != "" && (t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted)
+	return t.Wanted != "" && (t.Acknowledged == nil || t.Acknowledged.Version != t.Wanted || t.Rejected != nil && t.Rejected.Version == t.Wanted)
 }
 
 // xdsState returns the state of a type's current version, and the message of its rejection. It

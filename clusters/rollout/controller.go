@@ -49,11 +49,10 @@ const (
 
 // Controller moves rollouts on while its node leads the store.
 type Controller struct {
-	config      Config
-	prometheus  promapi.API
-	failures    prometheus.Counter
-	watches     map[intent.Path]*watch
-	permittedAt time.Time // when permitDeletions last ran
+	config     Config
+	prometheus promapi.API
+	failures   prometheus.Counter
+	watches    map[intent.Path]*watch
 }
 
 // NewController returns a Controller. It does nothing until Run is called.
@@ -95,7 +94,6 @@ func (c *Controller) check(ctx context.Context) {
 			c.act(ctx, o, d)
 		}
 	}
-	c.permitDeletions(ctx, set)
 }
 
 func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Object, w *watch) Decision {

@@ -158,7 +158,7 @@ hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
 certificate: agent
 clusters: [edge/shop-2, edge/shop-3]
-settings: { max-deletions: 80 }`,
+settings: { log-level: debug }`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod := renderChart(t, agentChart, values).deployment.Spec.Template

@@ -146,7 +146,6 @@ func TestFailedStart(t *testing.T) {
 		{"agent --hub-ca text", 2, "--hub-ca: text holds no PEM certificate"},
 		{"agent --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
-		{"agent --max-deletions 0", 2, "--max-deletions must be from 1 to 100 percent, is 0"},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
 		{"agent --join-token text", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one"},
 		{"agent --join-token edge/shop-1/UNKNOWN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},

@@ -328,12 +328,21 @@ func provokeLostHub(t *testing.T) {
 func provokeHeldBackUpdate(t *testing.T) {
 	h := startHub(t)
 	r := h.startAgent(h.joinAgent(), nil)
+	waitForPage(t, r.url+"/status", `"connected":true`)
+	backup := filepath.Join(t.TempDir(), "backup")
+	words := strings.Fields(h.mustRun("", "backup", "-o", backup))
 	h.mustRun("", "delete", "--cascade", exampleGroup)
-	const remedy = "meshwright cluster permit-deletes edge/shop-1"
-	waitForPage(t, r.url+"/status", "is held back", remedy)
-	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "is held back", remedy)
-	h.mustRun("", strings.Fields(remedy)[1:]...)
 	waitForPage(t, r.url+"/status", `"resources":0`)
+	restored := h.mustRun("", "restore", "--store", words[len(words)-1], backup)
+	if !strings.Contains(restored, "ahead of the backup, and held: edge/shop-1\n") {
+		t.Errorf("restore prints\n%s", restored)
+	}
+	const remedy = "meshwright cluster accept"
+	waitForPage(t, r.url+"/status", "is held back", remedy, `"resources":0`)
+	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "is held back", remedy)
+	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "ServiceEntry")
+	h.mustRun("", "cluster", "accept", "--held")
+	waitForPage(t, r.url+"/status", `"resources":6`)
 }
 
 func provokeMissingParent(t *testing.T) {

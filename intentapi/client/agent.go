@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -24,9 +26,20 @@ func (c *Client) RevokeAgents(ctx context.Context, cluster intent.Path) (agent i
 	return agent, err
 }
 
-// PermitDeletions lets the agents of a cluster apply the updates that their deletion guard
-// holds back, and returns its agent record.
-func (c *Client) PermitDeletions(ctx context.Context, cluster intent.Path) (agent intent.AgentSpec, err error) {
-	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: string(cluster) + "/permit-deletes"}, &response.Object{Spec: &agent})
-	return agent, err
+// AcceptOptions name the clusters to accept, or else select them.
+type AcceptOptions struct {
+	Clusters []intent.Path
+	Selector string // of their labels
+	OnlyHeld bool   // select those whose agents have reported a held update
+}
+
+// Accept lets the agents of some clusters take the store's configuration, whatever they lose by it.
+func (c *Client) Accept(ctx context.Context, o AcceptOptions) (done response.Acceptance, err error) {
+	var names []string
+	for _, cluster := range o.Clusters {
+		names = append(names, cluster.ClusterName())
+	}
+	query := newQuery(map[string]string{"cluster": strings.Join(names, ","), "labelSelector": o.Selector, "held": strconv.FormatBool(o.OnlyHeld)})
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: "/v2/accept", Query: query}, &done)
+	return done, err
 }

@@ -1904,7 +1904,7 @@ components:
       type: object
       required: [metadata, spec]
       additionalProperties: false
-      description: 'The join tokens, revocations and permits of the agents of a cluster.'
+      description: 'The join tokens, revocations and acceptance of the agents of a cluster.'
       properties:
         metadata: { $ref: '#/components/schemas/Metadata' }
         spec:
@@ -1922,7 +1922,23 @@ components:
                   usedAt: { type: string, format: date-time, description: 'When an agent joined with it.' }
                   usedBy: { type: string, description: 'The SHA-256 of the public key with which the agent joined.' }
             certificatesValidFrom: { type: string, format: date-time, description: 'Certificates that were issued earlier are revoked.' }
-            deletionsPermittedUntil: { type: integer, description: 'Up to this revision, agents may delete most objects of the cluster.' }
+            accepted:
+              type: object
+              description: 'The last acceptance. It counts while the store is on this timeline.'
+              required: [timeline, revision]
+              additionalProperties: false
+              properties:
+                timeline: { type: string }
+                revision: { type: integer }
+    Acceptance:
+      type: object
+      required: [timeline, revision, clusters]
+      additionalProperties: false
+      properties:
+        timeline: { type: string, description: 'The timeline that was accepted. A new store, a restore and a recovery each start one.' }
+        revision: { type: integer }
+        clusters: { $ref: '#/components/schemas/Strings' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
     JoinTokenRequest:
       type: object
       additionalProperties: false
@@ -2511,6 +2527,28 @@ components:
               message: { type: string, description: 'The reason, and the fix.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
         heldBack: { type: string, description: 'Why the agent keeps an older configuration. It is missing if the agent has the current one.' }
+        hold:
+          type: object
+          description: 'The effect of an update that the agent holds back until an admin accepts it.'
+          required: [timeline, created, replaced, deleted, objects]
+          additionalProperties: false
+          properties:
+            timeline: { type: string, description: 'The timeline of the store that has sent the update.' }
+            created: { type: integer, description: 'The number of objects that the update would create.' }
+            replaced: { type: integer }
+            deleted: { type: integer }
+            objects:
+              type: array
+              description: 'The first twenty of these objects, if the caller may read the whole bundle. Authorization policies come first.'
+              items:
+                type: object
+                required: [effect, kind, name]
+                additionalProperties: false
+                properties:
+                  effect: { type: string, enum: [created, replaced, deleted] }
+                  kind: { type: string }
+                  namespace: { type: string }
+                  name: { type: string }
         ackError: { type: string, description: 'Why the istiods have not acknowledged the configuration to the agent. It is missing if they have.' }
         readError: { type: string, description: 'Why the agent could not ask an istiod which objects it uses. It is missing if it could ask all, or is not told to ask any.' }
     Event:
@@ -2724,6 +2762,9 @@ components:
         created: { type: integer, description: 'The number of objects that only the backup had.' }
         replaced: { type: integer, description: 'The number of objects that were different in the backup.' }
         deleted: { type: integer, description: 'The number of objects that the backup did not have.' }
+        held: { $ref: '#/components/schemas/Strings', description: 'The clusters that are ahead of the backup, and whose agents or installers keep their objects. Only the store that the backup is from knows them.' }
+        reverted: { $ref: '#/components/schemas/Strings', description: 'The clusters that are ahead of the backup and have neither. They go back at once.' }
+        clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         needsConfirmation: { $ref: '#/components/schemas/Strings', description: 'In a dry run, the effects for which the restore is refused unless it has confirm=true.' }
     FleetStatus:
       type: object

@@ -43,6 +43,58 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type HeldResource_Effect int32
+
+const (
+	HeldResource_EFFECT_UNSPECIFIED HeldResource_Effect = 0
+	HeldResource_CREATED            HeldResource_Effect = 1
+	HeldResource_REPLACED           HeldResource_Effect = 2
+	HeldResource_DELETED            HeldResource_Effect = 3
+)
+
+// Enum value maps for HeldResource_Effect.
+var (
+	HeldResource_Effect_name = map[int32]string{
+		0: "EFFECT_UNSPECIFIED",
+		1: "CREATED",
+		2: "REPLACED",
+		3: "DELETED",
+	}
+	HeldResource_Effect_value = map[string]int32{
+		"EFFECT_UNSPECIFIED": 0,
+		"CREATED":            1,
+		"REPLACED":           2,
+		"DELETED":            3,
+	}
+)
+
+func (x HeldResource_Effect) Enum() *HeldResource_Effect {
+	p := new(HeldResource_Effect)
+	*p = x
+	return p
+}
+
+func (x HeldResource_Effect) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (HeldResource_Effect) Descriptor() protoreflect.EnumDescriptor {
+	return file_internal_agentpb_agent_proto_enumTypes[0].Descriptor()
+}
+
+func (HeldResource_Effect) Type() protoreflect.EnumType {
+	return &file_internal_agentpb_agent_proto_enumTypes[0]
+}
+
+func (x HeldResource_Effect) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use HeldResource_Effect.Descriptor instead.
+func (HeldResource_Effect) EnumDescriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10, 0}
+}
+
 type UnusedResource_State int32
 
 const (
@@ -78,11 +130,11 @@ func (x UnusedResource_State) String() string {
 }
 
 func (UnusedResource_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_internal_agentpb_agent_proto_enumTypes[0].Descriptor()
+	return file_internal_agentpb_agent_proto_enumTypes[1].Descriptor()
 }
 
 func (UnusedResource_State) Type() protoreflect.EnumType {
-	return &file_internal_agentpb_agent_proto_enumTypes[0]
+	return &file_internal_agentpb_agent_proto_enumTypes[1]
 }
 
 func (x UnusedResource_State) Number() protoreflect.EnumNumber {
@@ -91,7 +143,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13, 0}
 }
 
 type JoinRequest struct {
@@ -278,19 +330,21 @@ func (x *Credentials) GetAuthorities() [][]byte {
 // Checkpoint describes the desired state of a cluster at a revision of the store.
 type Checkpoint struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
-	Cluster  string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`                // provider/cluster
-	StoreId  string                 `protobuf:"bytes,2,opt,name=store_id,json=storeId,proto3" json:"store_id,omitempty"` // another store starts its revisions again
+	Cluster  string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"` // provider/cluster
 	Revision uint64                 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	IssuedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
 	// The types that have resources, group/Kind.
 	Types []string `protobuf:"bytes,5,rep,name=types,proto3" json:"types,omitempty"`
 	// The istiod revision of the resources that xDS can carry, "" for none. The versions depend on it.
 	IstioRevision string `protobuf:"bytes,6,opt,name=istio_revision,json=istioRevision,proto3" json:"istio_revision,omitempty"`
-	// Up to this revision an agent may delete as many resources as the hub says. An update
-	// that deletes most resources of a type is otherwise taken for a mistake.
-	DeletionsPermittedUntil uint64 `protobuf:"varint,7,opt,name=deletions_permitted_until,json=deletionsPermittedUntil,proto3" json:"deletions_permitted_until,omitempty"`
 	// Certificates of the cluster's agents that were issued earlier are revoked.
 	CertificatesValidFrom *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=certificates_valid_from,json=certificatesValidFrom,proto3" json:"certificates_valid_from,omitempty"`
+	// The timeline that the revisions are on.
+	Timeline *Timeline `protobuf:"bytes,10,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// No write after this revision has changed the resources.
+	ChangedRevision uint64 `protobuf:"varint,11,opt,name=changed_revision,json=changedRevision,proto3" json:"changed_revision,omitempty"`
+	// The revision at which an admin accepted the timeline for the cluster, 0 if none has.
+	AcceptedRevision uint64 `protobuf:"varint,12,opt,name=accepted_revision,json=acceptedRevision,proto3" json:"accepted_revision,omitempty"`
 	// These two decide which types go to istiod, and which to the Kubernetes API server.
 	Delivery       string `protobuf:"bytes,20,opt,name=delivery,proto3" json:"delivery,omitempty"` // of the cluster's record
 	HasAmbientPods bool   `protobuf:"varint,21,opt,name=has_ambient_pods,json=hasAmbientPods,proto3" json:"has_ambient_pods,omitempty"`
@@ -339,13 +393,6 @@ func (x *Checkpoint) GetCluster() string {
 	return ""
 }
 
-func (x *Checkpoint) GetStoreId() string {
-	if x != nil {
-		return x.StoreId
-	}
-	return ""
-}
-
 func (x *Checkpoint) GetRevision() uint64 {
 	if x != nil {
 		return x.Revision
@@ -374,18 +421,32 @@ func (x *Checkpoint) GetIstioRevision() string {
 	return ""
 }
 
-func (x *Checkpoint) GetDeletionsPermittedUntil() uint64 {
-	if x != nil {
-		return x.DeletionsPermittedUntil
-	}
-	return 0
-}
-
 func (x *Checkpoint) GetCertificatesValidFrom() *timestamppb.Timestamp {
 	if x != nil {
 		return x.CertificatesValidFrom
 	}
 	return nil
+}
+
+func (x *Checkpoint) GetTimeline() *Timeline {
+	if x != nil {
+		return x.Timeline
+	}
+	return nil
+}
+
+func (x *Checkpoint) GetChangedRevision() uint64 {
+	if x != nil {
+		return x.ChangedRevision
+	}
+	return 0
+}
+
+func (x *Checkpoint) GetAcceptedRevision() uint64 {
+	if x != nil {
+		return x.AcceptedRevision
+	}
+	return 0
 }
 
 func (x *Checkpoint) GetDelivery() string {
@@ -416,6 +477,60 @@ func (x *Checkpoint) GetSecretsVersion() string {
 	return ""
 }
 
+// Timeline is a sequence of writes. A new store, a restore and a recovery each start one.
+type Timeline struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// The timelines that it replaces, at most eight.
+	Ancestors     []*Timeline_Ancestor `protobuf:"bytes,2,rep,name=ancestors,proto3" json:"ancestors,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Timeline) Reset() {
+	*x = Timeline{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Timeline) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Timeline) ProtoMessage() {}
+
+func (x *Timeline) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
+func (*Timeline) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Timeline) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Timeline) GetAncestors() []*Timeline_Ancestor {
+	if x != nil {
+		return x.Ancestors
+	}
+	return nil
+}
+
 type SignedCheckpoint struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Checkpoint []byte                 `protobuf:"bytes,1,opt,name=checkpoint,proto3" json:"checkpoint,omitempty"` // an encoded Checkpoint
@@ -427,7 +542,7 @@ type SignedCheckpoint struct {
 
 func (x *SignedCheckpoint) Reset() {
 	*x = SignedCheckpoint{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -439,7 +554,7 @@ func (x *SignedCheckpoint) String() string {
 func (*SignedCheckpoint) ProtoMessage() {}
 
 func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -452,7 +567,7 @@ func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedCheckpoint.ProtoReflect.Descriptor instead.
 func (*SignedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *SignedCheckpoint) GetCheckpoint() []byte {
@@ -481,7 +596,7 @@ type LastKnownGood struct {
 
 func (x *LastKnownGood) Reset() {
 	*x = LastKnownGood{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -493,7 +608,7 @@ func (x *LastKnownGood) String() string {
 func (*LastKnownGood) ProtoMessage() {}
 
 func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -506,7 +621,7 @@ func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastKnownGood.ProtoReflect.Descriptor instead.
 func (*LastKnownGood) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{5}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *LastKnownGood) GetCheckpoint() *SignedCheckpoint {
@@ -533,7 +648,7 @@ type StoredType struct {
 
 func (x *StoredType) Reset() {
 	*x = StoredType{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -545,7 +660,7 @@ func (x *StoredType) String() string {
 func (*StoredType) ProtoMessage() {}
 
 func (x *StoredType) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -558,7 +673,7 @@ func (x *StoredType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredType.ProtoReflect.Descriptor instead.
 func (*StoredType) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *StoredType) GetType() string {
@@ -607,14 +722,18 @@ type ReportRequest struct {
 	// Why the istiods have not acknowledged these resources to the agent, "" if they have.
 	AckError string `protobuf:"bytes,10,opt,name=ack_error,json=ackError,proto3" json:"ack_error,omitempty"`
 	// Why an istiod could not be asked, "" if all could or the agent is not told to ask any.
-	ReadError     string `protobuf:"bytes,11,opt,name=read_error,json=readError,proto3" json:"read_error,omitempty"`
+	ReadError string `protobuf:"bytes,11,opt,name=read_error,json=readError,proto3" json:"read_error,omitempty"`
+	// The timeline of the revision.
+	Timeline string `protobuf:"bytes,50,opt,name=timeline,proto3" json:"timeline,omitempty"`
+	// The update that waits for an admin's acceptance, if any.
+	Hold          *Hold `protobuf:"bytes,51,opt,name=hold,proto3" json:"hold,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -626,7 +745,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -639,7 +758,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *ReportRequest) GetDigest() string {
@@ -754,6 +873,202 @@ func (x *ReportRequest) GetReadError() string {
 	return ""
 }
 
+func (x *ReportRequest) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *ReportRequest) GetHold() *Hold {
+	if x != nil {
+		return x.Hold
+	}
+	return nil
+}
+
+// Hold says how an update that no write explains would change the cluster.
+type Hold struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Timeline string                 `protobuf:"bytes,1,opt,name=timeline,proto3" json:"timeline,omitempty"` // of the update
+	Created  uint32                 `protobuf:"varint,2,opt,name=created,proto3" json:"created,omitempty"`
+	Replaced uint32                 `protobuf:"varint,3,opt,name=replaced,proto3" json:"replaced,omitempty"`
+	Deleted  uint32                 `protobuf:"varint,4,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	// The first twenty of these resources, the authorization policies first.
+	Resources     []*HeldResource `protobuf:"bytes,5,rep,name=resources,proto3" json:"resources,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Hold) Reset() {
+	*x = Hold{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Hold) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Hold) ProtoMessage() {}
+
+func (x *Hold) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Hold.ProtoReflect.Descriptor instead.
+func (*Hold) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Hold) GetTimeline() string {
+	if x != nil {
+		return x.Timeline
+	}
+	return ""
+}
+
+func (x *Hold) GetCreated() uint32 {
+	if x != nil {
+		return x.Created
+	}
+	return 0
+}
+
+func (x *Hold) GetReplaced() uint32 {
+	if x != nil {
+		return x.Replaced
+	}
+	return 0
+}
+
+func (x *Hold) GetDeleted() uint32 {
+	if x != nil {
+		return x.Deleted
+	}
+	return 0
+}
+
+func (x *Hold) GetResources() []*HeldResource {
+	if x != nil {
+		return x.Resources
+	}
+	return nil
+}
+
+type HeldResource struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Effect        HeldResource_Effect    `protobuf:"varint,1,opt,name=effect,proto3,enum=meshwright.agent.v1.HeldResource_Effect" json:"effect,omitempty"`
+	Kind          string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Namespace     string                 `protobuf:"bytes,3,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Name          string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HeldResource) Reset() {
+	*x = HeldResource{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HeldResource) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HeldResource) ProtoMessage() {}
+
+func (x *HeldResource) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HeldResource.ProtoReflect.Descriptor instead.
+func (*HeldResource) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *HeldResource) GetEffect() HeldResource_Effect {
+	if x != nil {
+		return x.Effect
+	}
+	return HeldResource_EFFECT_UNSPECIFIED
+}
+
+func (x *HeldResource) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *HeldResource) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *HeldResource) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+type FenceResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FenceResponse) Reset() {
+	*x = FenceResponse{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FenceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FenceResponse) ProtoMessage() {}
+
+func (x *FenceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FenceResponse.ProtoReflect.Descriptor instead.
+func (*FenceResponse) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{11}
+}
+
 type Istiod struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -768,7 +1083,7 @@ type Istiod struct {
 
 func (x *Istiod) Reset() {
 	*x = Istiod{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -780,7 +1095,7 @@ func (x *Istiod) String() string {
 func (*Istiod) ProtoMessage() {}
 
 func (x *Istiod) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -793,7 +1108,7 @@ func (x *Istiod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Istiod.ProtoReflect.Descriptor instead.
 func (*Istiod) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{8}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Istiod) GetName() string {
@@ -851,7 +1166,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -863,7 +1178,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -876,7 +1191,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -927,7 +1242,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -939,7 +1254,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -952,7 +1267,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReportResponse) GetNeedsFullReport() bool {
@@ -967,6 +1282,58 @@ func (x *ReportResponse) GetWorkloads() []byte {
 		return x.Workloads
 	}
 	return nil
+}
+
+type Timeline_Ancestor struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Revision      uint64                 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"` // the last one whose writes the timeline has; 0 for none
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Timeline_Ancestor) Reset() {
+	*x = Timeline_Ancestor{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Timeline_Ancestor) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Timeline_Ancestor) ProtoMessage() {}
+
+func (x *Timeline_Ancestor) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Timeline_Ancestor.ProtoReflect.Descriptor instead.
+func (*Timeline_Ancestor) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4, 0}
+}
+
+func (x *Timeline_Ancestor) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *Timeline_Ancestor) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
 }
 
 var File_internal_agentpb_agent_proto protoreflect.FileDescriptor
@@ -984,21 +1351,29 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
-	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xe6\x03\n" +
+	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xa2\x04\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
-	"\acluster\x18\x01 \x01(\tR\acluster\x12\x19\n" +
-	"\bstore_id\x18\x02 \x01(\tR\astoreId\x12\x1a\n" +
+	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x04R\brevision\x127\n" +
 	"\tissued_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bissuedAt\x12\x14\n" +
 	"\x05types\x18\x05 \x03(\tR\x05types\x12%\n" +
-	"\x0eistio_revision\x18\x06 \x01(\tR\ristioRevision\x12:\n" +
-	"\x19deletions_permitted_until\x18\a \x01(\x04R\x17deletionsPermittedUntil\x12R\n" +
-	"\x17certificates_valid_from\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x15certificatesValidFrom\x12\x1a\n" +
+	"\x0eistio_revision\x18\x06 \x01(\tR\ristioRevision\x12R\n" +
+	"\x17certificates_valid_from\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x15certificatesValidFrom\x129\n" +
+	"\btimeline\x18\n" +
+	" \x01(\v2\x1d.meshwright.agent.v1.TimelineR\btimeline\x12)\n" +
+	"\x10changed_revision\x18\v \x01(\x04R\x0fchangedRevision\x12+\n" +
+	"\x11accepted_revision\x18\f \x01(\x04R\x10acceptedRevision\x12\x1a\n" +
 	"\bdelivery\x18\x14 \x01(\tR\bdelivery\x12(\n" +
 	"\x10has_ambient_pods\x18\x15 \x01(\bR\x0ehasAmbientPods\x12\x12\n" +
 	"\x04hash\x18\x16 \x01(\fR\x04hash\x12'\n" +
-	"\x0fsecrets_version\x18\x17 \x01(\tR\x0esecretsVersion\"P\n" +
+	"\x0fsecrets_version\x18\x17 \x01(\tR\x0esecretsVersion\"\x98\x01\n" +
+	"\bTimeline\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12D\n" +
+	"\tancestors\x18\x02 \x03(\v2&.meshwright.agent.v1.Timeline.AncestorR\tancestors\x1a6\n" +
+	"\bAncestor\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
+	"\brevision\x18\x02 \x01(\x04R\brevision\"P\n" +
 	"\x10SignedCheckpoint\x12\x1e\n" +
 	"\n" +
 	"checkpoint\x18\x01 \x01(\fR\n" +
@@ -1012,7 +1387,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\xa3\x04\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\xee\x04\n" +
 	"\rReportRequest\x12\x16\n" +
 	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
 	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
@@ -1031,7 +1406,26 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\tack_error\x18\n" +
 	" \x01(\tR\backError\x12\x1d\n" +
 	"\n" +
-	"read_error\x18\v \x01(\tR\treadError\"\xaf\x01\n" +
+	"read_error\x18\v \x01(\tR\treadError\x12\x1a\n" +
+	"\btimeline\x182 \x01(\tR\btimeline\x12-\n" +
+	"\x04hold\x183 \x01(\v2\x19.meshwright.agent.v1.HoldR\x04hold\"\xb3\x01\n" +
+	"\x04Hold\x12\x1a\n" +
+	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
+	"\acreated\x18\x02 \x01(\rR\acreated\x12\x1a\n" +
+	"\breplaced\x18\x03 \x01(\rR\breplaced\x12\x18\n" +
+	"\adeleted\x18\x04 \x01(\rR\adeleted\x12?\n" +
+	"\tresources\x18\x05 \x03(\v2!.meshwright.agent.v1.HeldResourceR\tresources\"\xe0\x01\n" +
+	"\fHeldResource\x12@\n" +
+	"\x06effect\x18\x01 \x01(\x0e2(.meshwright.agent.v1.HeldResource.EffectR\x06effect\x12\x12\n" +
+	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x1c\n" +
+	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04name\x18\x04 \x01(\tR\x04name\"H\n" +
+	"\x06Effect\x12\x16\n" +
+	"\x12EFFECT_UNSPECIFIED\x10\x00\x12\v\n" +
+	"\aCREATED\x10\x01\x12\f\n" +
+	"\bREPLACED\x10\x02\x12\v\n" +
+	"\aDELETED\x10\x03\"\x0f\n" +
+	"\rFenceResponse\"\xaf\x01\n" +
 	"\x06Istiod\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x18\n" +
@@ -1055,9 +1449,10 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"Enrollment\x12J\n" +
 	"\x04Join\x12 .meshwright.agent.v1.JoinRequest\x1a .meshwright.agent.v1.Credentials\x12L\n" +
-	"\x05Renew\x12!.meshwright.agent.v1.RenewRequest\x1a .meshwright.agent.v1.Credentials2\\\n" +
+	"\x05Renew\x12!.meshwright.agent.v1.RenewRequest\x1a .meshwright.agent.v1.Credentials2\xb0\x01\n" +
 	"\aReports\x12Q\n" +
-	"\x06Report\x12\".meshwright.agent.v1.ReportRequest\x1a#.meshwright.agent.v1.ReportResponseB3Z1github.com/meshwright/meshwright/internal/agentpbb\x06proto3"
+	"\x06Report\x12\".meshwright.agent.v1.ReportRequest\x1a#.meshwright.agent.v1.ReportResponse\x12R\n" +
+	"\x05Fence\x12%.meshwright.agent.v1.SignedCheckpoint\x1a\".meshwright.agent.v1.FenceResponseB3Z1github.com/meshwright/meshwright/internal/agentpbb\x06proto3"
 
 var (
 	file_internal_agentpb_agent_proto_rawDescOnce sync.Once
@@ -1071,42 +1466,55 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 	return file_internal_agentpb_agent_proto_rawDescData
 }
 
-var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
+var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_internal_agentpb_agent_proto_goTypes = []any{
-	(UnusedResource_State)(0),     // 0: meshwright.agent.v1.UnusedResource.State
-	(*JoinRequest)(nil),           // 1: meshwright.agent.v1.JoinRequest
-	(*RenewRequest)(nil),          // 2: meshwright.agent.v1.RenewRequest
-	(*Credentials)(nil),           // 3: meshwright.agent.v1.Credentials
-	(*Checkpoint)(nil),            // 4: meshwright.agent.v1.Checkpoint
-	(*SignedCheckpoint)(nil),      // 5: meshwright.agent.v1.SignedCheckpoint
-	(*LastKnownGood)(nil),         // 6: meshwright.agent.v1.LastKnownGood
-	(*StoredType)(nil),            // 7: meshwright.agent.v1.StoredType
-	(*ReportRequest)(nil),         // 8: meshwright.agent.v1.ReportRequest
-	(*Istiod)(nil),                // 9: meshwright.agent.v1.Istiod
-	(*UnusedResource)(nil),        // 10: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 11: meshwright.agent.v1.ReportResponse
-	(*timestamppb.Timestamp)(nil), // 12: google.protobuf.Timestamp
+	(HeldResource_Effect)(0),      // 0: meshwright.agent.v1.HeldResource.Effect
+	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
+	(*JoinRequest)(nil),           // 2: meshwright.agent.v1.JoinRequest
+	(*RenewRequest)(nil),          // 3: meshwright.agent.v1.RenewRequest
+	(*Credentials)(nil),           // 4: meshwright.agent.v1.Credentials
+	(*Checkpoint)(nil),            // 5: meshwright.agent.v1.Checkpoint
+	(*Timeline)(nil),              // 6: meshwright.agent.v1.Timeline
+	(*SignedCheckpoint)(nil),      // 7: meshwright.agent.v1.SignedCheckpoint
+	(*LastKnownGood)(nil),         // 8: meshwright.agent.v1.LastKnownGood
+	(*StoredType)(nil),            // 9: meshwright.agent.v1.StoredType
+	(*ReportRequest)(nil),         // 10: meshwright.agent.v1.ReportRequest
+	(*Hold)(nil),                  // 11: meshwright.agent.v1.Hold
+	(*HeldResource)(nil),          // 12: meshwright.agent.v1.HeldResource
+	(*FenceResponse)(nil),         // 13: meshwright.agent.v1.FenceResponse
+	(*Istiod)(nil),                // 14: meshwright.agent.v1.Istiod
+	(*UnusedResource)(nil),        // 15: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 16: meshwright.agent.v1.ReportResponse
+	(*Timeline_Ancestor)(nil),     // 17: meshwright.agent.v1.Timeline.Ancestor
+	(*timestamppb.Timestamp)(nil), // 18: google.protobuf.Timestamp
 }
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
-	12, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
-	12, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
-	5,  // 2: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
-	7,  // 3: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
-	9,  // 4: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	10, // 5: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
-	0,  // 6: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
-	1,  // 7: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
-	2,  // 8: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
-	8,  // 9: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	3,  // 10: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	3,  // 11: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	11, // 12: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	10, // [10:13] is the sub-list for method output_type
-	7,  // [7:10] is the sub-list for method input_type
-	7,  // [7:7] is the sub-list for extension type_name
-	7,  // [7:7] is the sub-list for extension extendee
-	0,  // [0:7] is the sub-list for field type_name
+	18, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
+	18, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
+	6,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
+	17, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
+	7,  // 4: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
+	9,  // 5: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
+	14, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
+	15, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	11, // 8: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
+	12, // 9: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
+	0,  // 10: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
+	1,  // 11: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
+	2,  // 12: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
+	3,  // 13: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
+	10, // 14: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
+	7,  // 15: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
+	4,  // 16: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	4,  // 17: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	16, // 18: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	13, // 19: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
+	16, // [16:20] is the sub-list for method output_type
+	12, // [12:16] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_internal_agentpb_agent_proto_init() }
@@ -1119,8 +1527,8 @@ func file_internal_agentpb_agent_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_agentpb_agent_proto_rawDesc), len(file_internal_agentpb_agent_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   11,
+			NumEnums:      2,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -3,6 +3,7 @@ package fleettest
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -124,3 +125,20 @@ func (m *MemoryStore) MustChange(t testing.TB, ops ...intent.Op) (old, next *sta
 
 // Epoch is when all objects of a fleet are created.
 var Epoch = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+
+// Restore restores a backup, which is an earlier Set of this store or of another one.
+func (m *MemoryStore) Restore(t testing.TB, backup *state.Set) {
+	t.Helper()
+	part := &state.RestorePart{Restore: "restore", Last: true, Records: slices.Collect(m.Set().RecordsToRestore(backup))}
+	if err := m.Run(state.Command{Kind: state.Restore, At: Epoch, Part: part}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Recovered returns the store that a recovery makes of a copy of this one.
+func (m *MemoryStore) Recovered() *MemoryStore {
+	next := NewMemoryStore()
+	next.set = m.Set().WithNewStoreID(next.set.StoreID())
+	next.base = next.set.Revision()
+	return next
+}

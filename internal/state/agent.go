@@ -15,6 +15,11 @@ func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
 	return intent.AgentSpec{}
 }
 
+// HasAgent reports whether the store has any trace of an agent of a cluster.
+func (s *Set) HasAgent(cluster intent.Path) bool {
+	return s.AgentReport(cluster).Agent != nil || s.Get(intent.AgentPath(cluster)) != nil
+}
+
 // AgentCertificatesValidFrom returns the time before which the agent authority must have
 // issued no certificate that is valid for a cluster. It is not earlier than the cluster
 // itself: the agents of a deleted cluster do not belong to a new one of the same name.
@@ -29,7 +34,8 @@ func (s *Set) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
 // HasSameAgents reports whether nothing that decides about agents differs between two
 // versions of a Set. It takes the same short time for any number of agents.
 func (s *Set) HasSameAgents(other *Set) bool {
-	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentAuthority) == other.tree(intent.KindAgentAuthority)
+	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentAuthority) == other.tree(intent.KindAgentAuthority) &&
+		s.timeline.ID == other.timeline.ID && s.successor == other.successor
 }
 
 // PutAgent returns the operation that replaces the agent record of a cluster. It fails
@@ -41,13 +47,4 @@ func (s *Set) PutAgent(cluster intent.Path, spec intent.AgentSpec) intent.Op {
 		op.IfNoneMatch, op.IfMatch = false, []string{old.Metadata.ResourceVersion}
 	}
 	return op
-}
-
-// permitDeletions replaces [intent.ThisRevision] in an agent record.
-func (tx *txn) permitDeletions(o *intent.Object) {
-	if spec, ok := o.Spec.(*intent.AgentSpec); ok && spec.DeletionsPermittedUntil == intent.ThisRevision {
-		changed := *spec
-		changed.DeletionsPermittedUntil = tx.next.revision
-		o.Spec = &changed
-	}
 }

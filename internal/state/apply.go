@@ -48,13 +48,20 @@ type Result struct {
 // Apply returns the Set after one command. If the command is refused, it returns
 // s itself and an [intent.Error]; a command is never applied in part. The result depends
 // only on s and c. The revision grows if the command changes an object or a
-// setting, or grants a lease. The objects of c become part of the new Set, so the
+// setting, grants a lease, or starts a timeline.
+// The objects of c become part of the new Set, so the
 // caller must not change them any more.
 //
 // If the error is [ErrUnknownCommand], the node must stop.
 func (s *Set) Apply(c Command) (*Set, Result, error) {
 	switch c.Kind {
-	case Transact, Configure, ControlRollout, Restore, Acquire, Release:
+	case Transact, ControlRollout, Acquire:
+		if err := s.CheckFence(); err != nil {
+			return s, Result{Revision: s.revision}, err
+		}
+	case Configure, Restore, Release: // a fenced node must be able to start, and a restore ends the fence
+	case Fence:
+		return s.fence(c), Result{Revision: s.revision}, nil
 	case Acknowledge:
 		return s.acknowledge(c)
 	case SetStoreID:

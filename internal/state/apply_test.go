@@ -109,10 +109,8 @@ func (s *scenario) line(line string) string {
 			return ""
 		}
 		return s.apply(Command{Kind: Transact, ID: id, Ops: []intent.Op{op}})
-	case "PERMIT":
-		agent := s.set.Agent(lengthen(rest))
-		agent.DeletionsPermittedUntil = intent.ThisRevision
-		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.PutAgent(lengthen(rest), agent)}})
+	case "ACCEPT":
+		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.Accept(lengthen(rest))}})
 	case "CONFIGURE":
 		c := Command{Kind: Configure, Settings: &intent.Settings{}}
 		if id, body, ok := strings.Cut(rest, " {"); ok {

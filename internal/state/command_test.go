@@ -18,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/testing/golden"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // examples returns commands of every kind and method, by the names of their golden
@@ -49,7 +50,7 @@ func examples() map[string]Command {
 			{Method: intent.Put, Path: intent.AgentAuthorityPath, Object: &intent.Object{Path: intent.AgentAuthorityPath, Metadata: intent.Metadata{Name: "agent-authority"}, Spec: &intent.AgentAuthoritySpec{Certificate: "c", PrivateKey: "k"}}},
 			NewSet().PutAgent(cluster.Path, intent.AgentSpec{
 				JoinTokens:            []intent.JoinToken{{Hash: "0f1e", ExpiresAt: at, UsedAt: at, UsedBy: "2d3c"}},
-				CertificatesValidFrom: at, DeletionsPermittedUntil: intent.ThisRevision,
+				CertificatesValidFrom: at, Accepted: intent.Acceptance{Timeline: "0f1e", Revision: 7},
 			}),
 		}},
 		"post":      {Kind: Transact, At: at, By: "ann", Ops: []intent.Op{{Method: intent.Create, Path: cluster.Path, Object: cluster}}},
@@ -58,6 +59,7 @@ func examples() map[string]Command {
 		"mixed":     {Kind: Transact, At: at, Ops: []intent.Op{{Method: intent.Put, Path: cluster.Path, Object: cluster, IfNoneMatch: true}, {Method: intent.Delete, Path: resource.Path, IfMatch: []string{"3"}}}},
 		"configure": {Kind: Configure, At: at, Settings: &settings},
 		"found":     {Kind: SetStoreID, At: at, StoreID: "0f1e2d3c4b5a69788796a5b4c3d2e1f0"},
+		"fence":     {Kind: Fence, At: at, Successor: &timeline.Timeline{ID: "2d3c", Start: 9, Ancestors: []timeline.Point{{Timeline: "0f1e", Revision: 7}}}},
 		"upgrade":   {Kind: Upgrade, At: at, Format: NewestFormat},
 		"restore":   {Kind: Restore, At: at, ID: "0f1e", Part: part},
 		"acquire":   {Kind: Acquire, At: at, ID: "key-1", Lease: &intent.Lease{Name: "deploy", Holder: "pod-1", Duration: "15s"}},

@@ -105,7 +105,7 @@ func checkResult(t *rapid.T, base, next *Set, c Command, r Result, err error) {
 	if mutates {
 		want++
 	}
-	if c.Part != nil && c.Part.Last && len(r.Changes) > 0 {
+	if c.Part != nil && c.Part.Last && next.Timeline().ID != base.Timeline().ID {
 		want = next.Revision() // grows by RevisionGap when the backup is from another store
 	}
 	if next.Revision() != want || r.Revision != want || next.at.Before(base.at) {

@@ -9,6 +9,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
@@ -39,6 +40,10 @@ type Header struct {
 	Settings intent.Settings `json:"settings"`
 	NextVIP  uint32          `json:"nextVip"`
 	StoreID  string          `json:"storeId,omitempty"`
+
+	Timeline           *timeline.Timeline `json:"timeline,omitempty"`
+	Successor          string             `json:"successor,omitempty"`
+	RetiredAuthorities []string           `json:"retiredAuthorities,omitempty"`
 }
 
 // StoredObject is an object with its path.
@@ -91,6 +96,10 @@ type StoredHistoryEntry struct {
 func (s *Set) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, NextVIP: s.nextVIP, StoreID: s.storeID}
+		header.Successor, header.RetiredAuthorities = s.successor, s.retiredAuthorities
+		if s.timeline.ID != "" {
+			header.Timeline = &s.timeline
+		}
 		if !yield(Record{Header: header}) {
 			return
 		}
@@ -192,6 +201,10 @@ func (s *Set) add(r Record) error {
 		s.format = r.Header.Format
 		s.revision, s.at = r.Header.Revision, r.Header.At
 		s.settings, s.nextVIP, s.storeID = r.Header.Settings, r.Header.NextVIP, r.Header.StoreID
+		s.successor, s.retiredAuthorities = r.Header.Successor, r.Header.RetiredAuthorities
+		if r.Header.Timeline != nil {
+			s.timeline = *r.Header.Timeline
+		}
 	case r.Object != nil:
 		s.load(r.Object.Body)
 	case r.VIP != nil:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // RestorePart is the part of a backup that one command carries. A restore
@@ -95,12 +96,14 @@ func (s *Set) writableCopy() *Set {
 // WithNewStoreID returns s as the beginning of another store, for a recovery
 // without the majority. Members of the old store may have applied more
 // commands, and clients may have seen the result, so the revision makes a leap
-// and all leases end.
+// and all leases end. The new timeline has the id of the store.
 func (s *Set) WithNewStoreID(id string) *Set {
-	next := *s.WithoutPendingRestore()
+	tx := begin(s.WithoutPendingRestore(), s.at)
+	next := tx.next
 	next.storeID, next.revision, next.leases = id, s.revision+RevisionGap, newTree[string, intent.Lease](0)
-	next.staged = &stagedSets{}
-	return &next
+	next.timeline, next.successor = s.Timeline().Fork(s.revision, id, next.revision, s.Timeline()), ""
+	tx.forgetVersions()
+	return next
 }
 
 // Restore returns the Set after a backup is restored to s, at the given time.
@@ -108,16 +111,20 @@ func (s *Set) Restore(backup *Set, at time.Time) (*Set, Result, error) {
 	return s.restoreBackup(backup, Command{Kind: Restore, At: at})
 }
 
-// restoreBackup replaces the content of s with that of a backup.
+// restoreBackup replaces the content of s with that of a backup, and starts a timeline. An earlier state of
+// the store that changes nothing needs none, unless the store is fenced.
 func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 	tx := begin(s, c.At)
 	if err := tx.adoptBackup(backup); err != nil {
 		return s, Result{Revision: s.revision}, err
 	}
 	r := Result{Revision: tx.next.revision, Changes: tx.changes()}
-	if len(r.Changes) == 0 {
+	isIncluded := s.Timeline().Includes(timeline.Point{Timeline: backup.Timeline().ID, Revision: backup.revision})
+	if len(r.Changes) == 0 && isIncluded && s.successor == "" {
 		tx = begin(s, c.At)
 		tx.next.revision, r.Revision = s.revision, s.revision
+	} else {
+		tx.forkTimeline(backup, c)
 	}
 	tx.next.pendingRestore = nil
 	if s.history != (history{}) { // a new store takes the history of the backup instead
@@ -160,7 +167,7 @@ func (s *Set) ValidateBackup(backup *Set) error {
 // Acknowledgments and idempotency keys of the store are kept, and those of the
 // backup are added. The backup's history is used only if the store has none.
 // Leases remain those of the store: a lease in the backup must be acquired
-// anew. For agents see [txn.keepAgents].
+// anew. For agents see [txn.mergeAgents].
 func (tx *txn) adoptBackup(backup *Set) error {
 	s := tx.base
 	if err := s.ValidateBackup(backup); err != nil {
@@ -180,15 +187,16 @@ func (tx *txn) adoptBackup(backup *Set) error {
 	tx.next.objects, tx.next.index, tx.next.vips = backup.objects, backup.index, backup.vips
 	tx.next.selections = &selections{}
 	tx.next.nextVIP = cmp.Or(s.nextVIP, backup.nextVIP)
+	tx.next.retiredAuthorities = mergeRetired(s.retiredAuthorities, backup.retiredAuthorities)
 	for _, k := range intent.AllKinds {
 		for o := range backup.List(k, "") {
 			old := s.Get(o.Path)
-			if now := tx.restoreObject(withoutJoinTokens(o), old); now != old {
+			if now := tx.restoreObject(tx.mergeAgents(backup, o, old), old); now != old {
 				tx.changedPaths = append(tx.changedPaths, o.Path)
 			}
 		}
 	}
-	tx.keepAgents()
+	tx.keepAgents(backup)
 	tx.pauseRestoredRollouts()
 	if s.history == (history{}) {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps
@@ -205,7 +213,8 @@ func (tx *txn) adoptBackup(backup *Set) error {
 func (tx *txn) restoreObject(o, old *intent.Object) *intent.Object {
 	sameSpec := old != nil && reflect.DeepEqual(old.Spec, o.Spec)
 	now := old
-	if !sameSpec || !sameUserMetadata(old.Metadata, o.Metadata) || tx.hasOtherVIP(old) {
+	if !sameSpec || !sameUserMetadata(old.Metadata, o.Metadata) || tx.hasOtherVIP(old) ||
+		o.Kind() == intent.KindCluster && !old.Metadata.CreatedAt.Equal(o.Metadata.CreatedAt) { // it decides which agents are valid
 		changed := *o
 		now = &changed
 		now.Metadata.ResourceVersion = tx.next.revision.String()
@@ -221,32 +230,6 @@ func (tx *txn) restoreObject(o, old *intent.Object) *intent.Object {
 	return now
 }
 
-// keepAgents keeps the store's own agent authority, and its own records of agents. Those of
-// the backup could make revoked certificates valid again, and cut off agents that have
-// joined since. They are used only where the store has none.
-func (tx *txn) keepAgents() {
-	for _, k := range []intent.Kind{intent.KindAgentAuthority, intent.KindAgent} {
-		for o := range tx.base.List(k, "") {
-			if parent := o.Path.Parent(); parent == "" || tx.next.Get(parent) != nil {
-				tx.tree(k).Set(o.Path, o)
-			}
-		}
-	}
-}
-
-// withoutJoinTokens returns an agent record of a backup without its tokens, which may have
-// been used since. It returns any other object as it is.
-func withoutJoinTokens(o *intent.Object) *intent.Object {
-	spec, ok := o.Spec.(*intent.AgentSpec)
-	if !ok || len(spec.JoinTokens) == 0 {
-		return o
-	}
-	changed, changedSpec := *o, *spec
-	changedSpec.JoinTokens = nil
-	changed.Spec = &changedSpec
-	return &changed
-}
-
 // hasOtherVIP reports whether the backup has other addresses for an intent.
 func (tx *txn) hasOtherVIP(o *intent.Object) bool {
 	return tx.base.VIP(tx.base.HostWithVIP(o)) != tx.next.VIP(tx.next.HostWithVIP(o))
@@ -256,6 +239,7 @@ func (tx *txn) hasOtherVIP(o *intent.Object) bool {
 // the store knows nothing newer.
 func (tx *txn) mergeAcknowledgments(backup *Set) {
 	tx.next.acknowledged = backup.acknowledged
+	tx.forgetVersions()
 	open(tx.base.acknowledged).Scan(func(key string, c intent.Acknowledgment) bool {
 		if tx.next.Get(c.Cluster) != nil {
 			tx.acknowledged().Set(key, c)

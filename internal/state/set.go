@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // Set is the whole content of a store at one revision. It is immutable:
@@ -20,6 +21,10 @@ type Set struct {
 	at       time.Time // time of the last command; it never goes back
 	settings intent.Settings
 	nextVIP  uint32 // offset at which the search for a free address starts
+
+	timeline           timeline.Timeline // zero before the first restore or recovery
+	successor          string            // the timeline that has fenced this one, or ""
+	retiredAuthorities []string          // hashes of the certificates that were removed from the agent authority
 
 	// copying guards the copying of trees, which writes to the original. Sets share
 	// their trees with earlier and later ones, and the log and previews may build

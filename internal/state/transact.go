@@ -151,7 +151,6 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	o := *op.Object
 	o.Path = op.Path
 	defaultAuthorization(&o)
-	tx.permitDeletions(&o)
 	m := &o.Metadata
 	m.ResourceVersion, m.Generation = "", 0
 	m.CreatedAt, m.UpdatedAt = time.Time{}, time.Time{}
@@ -170,6 +169,9 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	m.ResourceVersion = tx.next.revision.String()
 	if old == nil && op.State != nil {
 		tx.restoreState(&o, op.State)
+	}
+	if op.Path == intent.AgentAuthorityPath {
+		tx.retireAuthorities(old, &o)
 	}
 	tx.replace(op.Path, old, &o)
 	return &o

@@ -190,7 +190,7 @@ func (a *Agent) openConfigurations() error {
 		log := a.log.With("cluster", cluster.ClusterName())
 		c := &configuration{
 			cluster: cluster, mirror: a.mirror, served: store, file: file, identity: a.identity,
-			maxDeletions: a.config.MaxDeletions, metrics: a.metrics, log: log,
+			metrics: a.metrics, log: log,
 			takesSecrets: cluster == served[0] && a.config.Kubernetes != nil,
 		}
 		c.load()

@@ -127,7 +127,7 @@ func simulateAgents(settings string) {
 		l := &link{
 			upstream: up, log: log, status: &linkStatus{gauge: m.connected.WithLabelValues(""), log: log, now: time.Now},
 			configuration: &configuration{
-				cluster: cluster, mirror: snapshot.NewMirror(), served: served, file: file, identity: identity, maxDeletions: 100, metrics: m, log: log,
+				cluster: cluster, mirror: snapshot.NewMirror(), served: served, file: file, identity: identity, metrics: m, log: log,
 			},
 		}
 		go func() { panic(l.run(context.Background())) }()

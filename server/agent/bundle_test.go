@@ -100,7 +100,6 @@ func TestBundle(t *testing.T) {
 		{record(func(s *intent.ClusterSpec) { s.Delivery = intent.DeliverBundle }), "Namespace Secret NetworkPolicy ServiceEntry DestinationRule VirtualService HTTPRoute"},
 	} {
 		f.store.MustApply(t, step.op)
-		f.permitDeletions()
 		want := f.waitForBundle(a, h)
 		checkBundle(t, a, want, step.kinds)
 

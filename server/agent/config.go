@@ -53,8 +53,6 @@ type Config struct {
 	Clusters []string
 	// Istiods names the istiods whose configuration the agent reads back.
 	Istiods istiod.Config
-	// MaxDeletions is how much an update may delete of a type without a permit, in percent.
-	MaxDeletions int
 
 	// Kubernetes is the client configuration for the API server of the agent's own cluster. If
 	// it is nil, the agent has no permissions there, and only relays.
@@ -80,8 +78,8 @@ func DefaultConfig() Config {
 	return Config{
 		DataDir:  "./agent-data",
 		XDSAddrs: []string{"127.0.0.1:15010"}, XDSTLSAddr: "127.0.0.1:15012", HTTPAddr: "127.0.0.1:15020",
-		MaxDeletions: 50, Istiods: istiod.DefaultConfig(),
-		now: time.Now, connectTimeout: 5 * time.Second,
+		Istiods: istiod.DefaultConfig(),
+		now:     time.Now, connectTimeout: 5 * time.Second,
 	}
 }
 
@@ -123,9 +121,6 @@ func (c Config) Validate() error {
 	}
 	if len(c.Clusters) > maxClusters {
 		return fmt.Errorf("--clusters has %d clusters, and an agent can serve %d: start another one", len(c.Clusters), maxClusters)
-	}
-	if c.MaxDeletions < 1 || c.MaxDeletions > 100 {
-		return fmt.Errorf("--max-deletions must be from 1 to 100 percent, is %d", c.MaxDeletions)
 	}
 	if err := c.Istiods.Validate(); err != nil {
 		return fmt.Errorf("--%w", err)

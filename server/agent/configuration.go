@@ -13,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -26,16 +27,17 @@ type configuration struct {
 	served       *servedClusters
 	file         *lastKnownGood
 	identity     *identityFile
-	maxDeletions int
 	takesSecrets bool // the cluster is the agent's own, and the agent may apply objects there
 	metrics      *metrics
 	log          *slog.Logger
 
-	mu       sync.Mutex // guards the rest
-	current  *version   // nil before the first update
-	previous *version   // a stream may still be about to send it
-	heldBack string     // why the last update was refused, "" if it was not
-	resync   bool       // the next stream has to bring everything
+	mu       sync.Mutex        // guards the rest
+	current  *version          // nil before the first update
+	previous *version          // a stream may still be about to send it
+	heldBack string            // why the last update was refused, "" if it was not
+	held     *heldUpdate       // the last update, if it waits for an admin
+	position timeline.Position // of current, or of a stored configuration that can't be used
+	resync   bool              // the next stream has to bring everything
 }
 
 // version is the configuration at one checkpoint.
@@ -43,6 +45,7 @@ type version struct {
 	snap       *snapshot.Snapshot
 	signed     *agentpb.SignedCheckpoint
 	checkpoint *agentpb.Checkpoint
+	position   timeline.Position
 }
 
 // errOutOfStep says that an update does not lead from the agent's configuration to the
@@ -57,20 +60,18 @@ var errNotStored = errors.New("the configuration can't be stored")
 // agent then asks for the current authorities.
 var errUnknownAuthority = errors.New("the agent does not know the authority that has signed the configuration")
 
-// errHubBehind says that the agent has a newer configuration than its hub. The agent then asks
-// another one.
-var errHubBehind = errors.New("the hub is behind")
-
 // load publishes the last known good configuration. A file that can't be trusted is
 // reported, and not used.
 func (c *configuration) load() {
-	stored, err := c.file.read(c.identity.current.Load().authorities, c.cluster)
+	c.position, _ = c.file.readPosition() // read reports the error
+	stored, err := c.file.read(c.identity.current.Load().fileAuthorities(), c.cluster)
 	if err == nil && stored == nil {
 		return
 	}
 	if err == nil {
 		var next *version
 		if next, err = c.buildStored(stored); err == nil {
+			next.position = c.position.MoveTo(checkpoint.PositionOf(next.checkpoint))
 			c.publish(next)
 			c.log.Info("the last configuration is served until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())
 			return
@@ -94,7 +95,7 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 	switch {
 	case err == nil:
 		c.publish(next)
-	case errors.Is(err, errHubBehind): // which is no news for an operator
+	case isOutdated(err): // which is no news for an operator
 		result = "out of step"
 	case errors.Is(err, errOutOfStep):
 		result = "out of step"
@@ -107,6 +108,7 @@ func (c *configuration) apply(last *discovery.DeltaDiscoveryResponse, responses 
 		c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(1)
 		c.mu.Lock()
 		c.heldBack = err.Error()
+		c.held, _ = errors.AsType[*heldUpdate](err)
 		c.mu.Unlock()
 		c.log.Error("an update is held back, and the cluster keeps its configuration", "error", err.Error())
 	}
@@ -160,22 +162,7 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errOutOfStep, err)
 	}
-	if old == nil {
-		return next, nil
-	}
-	isSameStore := described.StoreId == old.checkpoint.StoreId
-	if isSameStore && described.Revision < old.checkpoint.Revision {
-		return nil, fmt.Errorf("%w: it is at revision %d, and the agent has revision %d already", errHubBehind, described.Revision, old.checkpoint.Revision)
-	}
-	// A permit covers the updates up to its revision. When an agent is there already, whatever is
-	// deleted next has no cause in the store.
-	isPermitted := described.DeletionsPermittedUntil >= described.Revision && (!isSameStore || old.checkpoint.Revision < described.DeletionsPermittedUntil)
-	if !isPermitted {
-		if err := checkpoint.CheckDeletions(old.snap, next.snap, c.maxDeletions); err != nil {
-			return nil, fmt.Errorf("the update to revision %d is held back, because %w: if that is right, run `meshwright cluster permit-deletes %s`", described.Revision, err, c.cluster.ClusterName())
-		}
-	}
-	return next, nil
+	return next, c.decide(next)
 }
 
 // build returns the configuration that follows from an older one, or from nothing, if that
@@ -201,6 +188,7 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 func (c *configuration) publish(next *version) {
 	c.mu.Lock()
 	c.current, c.previous, c.heldBack, c.resync = next, c.current, "", false
+	c.position, c.held = next.position, nil
 	c.mu.Unlock()
 	if err := c.served.setTerms(c.cluster, checkpoint.TermsOf(next.checkpoint)); err != nil {
 		c.log.Error("the terms of the hub can't be passed on", "error", err.Error()) // can't happen: they are valid

@@ -44,6 +44,7 @@ func (d *downstream) listen(store *servedClusters) error {
 	}
 	c.AgentAuthority = d.authority
 	c.ForwardReport, c.WithholdsSecrets = d.report, true
+	c.Fence = d.agent.upstream.fence
 	c.RegisterServices = func(services grpc.ServiceRegistrar) {
 		agentpb.RegisterEnrollmentServer(services, d)
 		agentpb.RegisterReportsServer(services, d.server)

@@ -39,7 +39,8 @@ func (testStore) WaitCurrent(context.Context) error { return nil }
 func (testStore) Barrier(context.Context) error { return nil }
 
 func (s testStore) Propose(_ context.Context, c state.Command) (state.Result, error) {
-	return state.Result{}, s.Apply(c.Ops...)
+	c.At = fleettest.Epoch
+	return state.Result{}, s.Run(c)
 }
 
 // fleet is a store with hubs that serve it, and the credentials for agents to join them.
@@ -89,6 +90,7 @@ func (f *fleet) startHub(addr string) *hub {
 	c.Checkpoints = &checkpoint.Issuer{Store: f.store, Authorities: &access.AuthorityCache{}, Now: time.Now}
 	c.TLSAddr, c.ShutdownTimeout = addr, 0
 	authorities := &access.AuthorityCache{}
+	c.Fence = (&checkpoint.Fencer{Store: f.store, Authorities: authorities}).Fence
 	c.AgentAuthority = func() *access.Authority {
 		if current, err := authorities.Authority(f.store.Set()); err == nil && current != nil {
 			return current
@@ -189,12 +191,6 @@ func mustStop(t testing.TB, r *Agent) {
 	if err := r.Stop(); err != nil {
 		t.Fatal(err)
 	}
-}
-
-// permitDeletions lets the agent of cluster 1 apply the deletions so far.
-func (f *fleet) permitDeletions() {
-	f.t.Helper()
-	f.store.MustApply(f.t, f.store.Set().PutAgent(fleettest.ClusterPath(1), intent.AgentSpec{DeletionsPermittedUntil: intent.ThisRevision}))
 }
 
 // waitInSync waits until an agent has the current configuration of its cluster.

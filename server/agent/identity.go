@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -25,6 +26,18 @@ type identity struct {
 	key         *ecdsa.PrivateKey
 	authorities []*x509.Certificate // issue the agents' certificates, and sign checkpoints
 	tokenHash   string              // of the join token that the agent has used
+
+	// formerAuthorities count only for the stored configuration. An agent that has joined another store
+	// keeps the configuration of the last one until an admin accepts, also over a restart.
+	formerAuthorities []*x509.Certificate
+}
+
+// maxFormerAuthorities bounds identity.formerAuthorities.
+const maxFormerAuthorities = 16
+
+// fileAuthorities returns the authorities that may have signed the stored configuration, the newest first.
+func (id *identity) fileAuthorities() []*x509.Certificate {
+	return slices.Concat(id.authorities, id.formerAuthorities)
 }
 
 // identityFile keeps the identity in one PEM file: the certificate, its key, and the
@@ -41,6 +54,8 @@ type identityFile struct {
 const (
 	clusterHeader = "Cluster"
 	tokenHeader   = "Join-Token-SHA256"
+
+	formerAuthorityBlock = "FORMER AUTHORITY"
 )
 
 // load reads the file. It returns no error if there is none yet.
@@ -87,6 +102,12 @@ func parseIdentity(text []byte) (*identity, error) {
 				return nil, errors.New("it has no valid key") // the error may quote the key
 			}
 			id.key, _ = key.(*ecdsa.PrivateKey)
+		case formerAuthorityBlock:
+			certificate, err := x509.ParseCertificate(block.Bytes)
+			if err != nil {
+				return nil, err
+			}
+			id.formerAuthorities = append(id.formerAuthorities, certificate)
 		case "CERTIFICATE":
 			certificate, err := x509.ParseCertificate(block.Bytes)
 			if err != nil {
@@ -122,6 +143,13 @@ func (f *identityFile) store(id *identity) error {
 	text = append(text, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
 	for _, authority := range id.authorities {
 		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw})...)
+	}
+	if old := f.current.Load(); old != nil {
+		former := slices.DeleteFunc(old.fileAuthorities(), func(c *x509.Certificate) bool { return slices.ContainsFunc(id.authorities, c.Equal) })
+		id.formerAuthorities = former[:min(len(former), maxFormerAuthorities)]
+	}
+	for _, authority := range id.formerAuthorities {
+		text = append(text, pem.EncodeToMemory(&pem.Block{Type: formerAuthorityBlock, Bytes: authority.Raw})...)
 	}
 	if err := atomicfile.Write(f.path, text); err != nil {
 		return fmt.Errorf("store the agent's certificate: %w", err)

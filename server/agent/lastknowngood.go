@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -17,7 +16,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/atomicfile"
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -25,8 +26,8 @@ import (
 // agentpb.LastKnownGood, compressed by zstd. It is replaced as a whole. The signed checkpoint
 // in it vouches for its content. It may have the cluster's Secrets, so only its owner can read it.
 //
-// A second file has the revision of the last configuration, so that nobody can put an older
-// file back.
+// A second file has the position of the last configuration, so that nobody can put an older
+// file back, and the agent still judges updates when the first one is damaged.
 type lastKnownGood struct {
 	path         string
 	revisionPath string
@@ -117,24 +118,29 @@ func decodeLastKnownGood(data []byte) (*agentpb.LastKnownGood, error) {
 	return file, nil
 }
 
-// checkRevision refuses a configuration that is older than the last one that was written.
-func (f *lastKnownGood) checkRevision(c *agentpb.Checkpoint) error {
+// readPosition returns the position of the last configuration that was written. It is zero if there is none.
+func (f *lastKnownGood) readPosition() (timeline.Position, error) {
 	text, err := os.ReadFile(f.revisionPath)
 	if errors.Is(err, os.ErrNotExist) {
-		return nil
+		return timeline.Position{}, nil
 	}
 	if err != nil {
-		return err
+		return timeline.Position{}, err
 	}
-	number, storeID, _ := strings.Cut(strings.TrimSuffix(string(text), "\n"), " ")
-	revision, err := strconv.ParseUint(number, 10, 64)
+	position, err := timeline.ParsePosition(string(text))
 	if err != nil {
-		return fmt.Errorf("%s is damaged", f.revisionPath)
+		return position, fmt.Errorf("%s is damaged", f.revisionPath)
 	}
-	if storeID == c.StoreId && c.Revision < revision {
-		return fmt.Errorf("the file is of revision %d, but the agent has had revision %d: somebody has put an older file back", c.Revision, revision)
+	return position, nil
+}
+
+// checkRevision refuses a configuration that is older than the last one that was written.
+func (f *lastKnownGood) checkRevision(c *agentpb.Checkpoint) error {
+	last, err := f.readPosition()
+	if err == nil && isOutdated(timeline.Decide(last, checkpoint.PositionOf(c), timeline.Changes)) {
+		return fmt.Errorf("the file is of revision %d, but the agent has had revision %d: somebody has put an older file back", c.Revision, last.Revision)
 	}
-	return nil
+	return err
 }
 
 // write replaces the file.
@@ -159,7 +165,7 @@ func (f *lastKnownGood) write(v *version) error {
 	}
 	// The revision is written last: after a crash it may be too low, but never too high.
 	if err = atomicfile.Write(f.path, encoder.EncodeAll(plain, nil)); err == nil {
-		err = atomicfile.Write(f.revisionPath, fmt.Appendf(nil, "%d %s\n", v.checkpoint.Revision, v.checkpoint.StoreId))
+		err = atomicfile.Write(f.revisionPath, fmt.Appendln(nil, v.position))
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNotStored, err)

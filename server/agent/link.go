@@ -42,13 +42,18 @@ func (l *link) run(ctx context.Context) error {
 			return nil //nolint:nilerr // The agent was asked to stop.
 		}
 		l.status.disconnected(err)
+		if replaced, is := errors.AsType[replacedHubError](err); is && replaced.successor != nil {
+			if err := l.upstream.fence(ctx, replaced.successor); err != nil {
+				l.log.Warn("a hub of a replaced store could not be fenced", "error", reasonOf(err))
+			}
+		}
 		if errors.Is(err, errUnknownAuthority) {
 			select {
 			case l.needsRenewal <- struct{}{}:
 			default: // somebody has asked already
 			}
 		}
-		if !needsUpdateAgain(err) || errors.Is(err, errHubBehind) { // else the hub has not failed
+		if !needsUpdateAgain(err) || isOutdated(err) { // else the hub has not failed
 			l.upstream.abandon(conn)
 		}
 		l.upstream.release(conn)
@@ -68,7 +73,7 @@ func (l *link) run(ctx context.Context) error {
 // needsUpdateAgain reports whether the agent has to connect again after it has refused an
 // update: a hub does not repeat an update on the same stream.
 func needsUpdateAgain(err error) bool {
-	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownAuthority) || errors.Is(err, errHubBehind)
+	return errors.Is(err, errOutOfStep) || errors.Is(err, errNotStored) || errors.Is(err, errUnknownAuthority) || isOutdated(err)
 }
 
 // follow opens a stream, and applies its updates until it ends. wasServed says that the

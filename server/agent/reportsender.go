@@ -34,7 +34,8 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	}
 	facts, factsDigest, workloadsDigest := s.observer.current()
 	abridged := &agentpb.ReportRequest{
-		Cluster: report.Cluster, Revision: report.Revision, Digest: agentpb.Digest(encoded), FactsDigest: factsDigest, WorkloadsDigest: workloadsDigest,
+		Cluster: report.Cluster, Revision: report.Revision, Timeline: report.Timeline,
+		Digest: agentpb.Digest(encoded), FactsDigest: factsDigest, WorkloadsDigest: workloadsDigest,
 	}
 	proto.Merge(full, abridged)
 	abridged.Abridged = true

@@ -52,8 +52,8 @@ func (s *servedClusters) build() error {
 func (s *servedClusters) setTerms(cluster intent.Path, terms checkpoint.Terms) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	record := intent.AgentSpec{CertificatesValidFrom: terms.CertificatesValidFrom, DeletionsPermittedUntil: terms.DeletionsPermittedUntil}
-	if old := s.records[cluster]; old.CertificatesValidFrom.Equal(record.CertificatesValidFrom) && old.DeletionsPermittedUntil == record.DeletionsPermittedUntil {
+	record := intent.AgentSpec{CertificatesValidFrom: terms.CertificatesValidFrom}
+	if old := s.records[cluster]; old.CertificatesValidFrom.Equal(record.CertificatesValidFrom) {
 		return nil
 	}
 	s.records[cluster] = record

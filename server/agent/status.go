@@ -53,7 +53,7 @@ type clusterStatus struct {
 	Connected   bool      `json:"connected"`
 	Since       time.Time `json:"since,omitzero"`      // of Connected
 	Reason      string    `json:"reason,omitempty"`    // why no hub serves the agent
-	StoreID     string    `json:"storeId,omitempty"`   // of the hub's store
+	Timeline    string    `json:"timeline,omitempty"`  // of the revision
 	Revision    uint64    `json:"revision"`            // of the configuration that the cluster has
 	Resources   int       `json:"resources"`           // that the cluster has
 	HeldBack    string    `json:"heldBack,omitempty"`  // why an update was refused
@@ -71,7 +71,7 @@ func (a *Agent) clusterStatus(l *link) clusterStatus {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if out.HeldBack = c.heldBack; c.current != nil {
-		out.StoreID, out.Revision, out.Resources = c.current.checkpoint.StoreId, c.current.checkpoint.Revision, c.current.snap.Len()
+		out.Timeline, out.Revision, out.Resources = c.position.Timeline.ID, c.current.checkpoint.Revision, c.current.snap.Len()
 		if c.takesSecrets {
 			out.MissingSecrets = errorText(c.current.missingSecrets())
 		}

@@ -47,6 +47,9 @@ func (s *Server) authority(set *state.Set) (*access.Authority, error) {
 
 // issue issues a certificate for a cluster's agent, as of a Set.
 func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey) (*agentpb.Credentials, error) {
+	if err := set.CheckFence(); err != nil { // the successor may have revoked the agent
+		return nil, err
+	}
 	authority, err := s.authority(set)
 	if err != nil {
 		return nil, err

@@ -14,27 +14,26 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
-// Terms are an operator's settings for the agents of a cluster.
+// Terms are the parts of a checkpoint that can change while the cluster's resources stay the same.
 type Terms struct {
-	DeletionsPermittedUntil intent.Revision // see agentpb.Checkpoint
-	CertificatesValidFrom   time.Time       // zero: none are revoked
-	Authority               *intent.Object  // that signs the checkpoints; nil in an agent
+	Timeline              string          // the ID of the store's timeline
+	TimelineStart         intent.Revision // snapshots of earlier revisions are not of that timeline; 0 in an agent
+	Accepted              intent.Revision // see agentpb.Checkpoint
+	CertificatesValidFrom time.Time       // zero: none are revoked
+	Authority             *intent.Object  // that signs the checkpoints; nil in an agent
 }
 
 // New returns the checkpoint of a snapshot, for an agent that knows some types. revision is the
 // one of the store that the snapshot is built from.
-func New(snap *snapshot.Snapshot, types resource.TypeMask, storeID string, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
-	if terms.DeletionsPermittedUntil >= snap.Revision {
-		// Nothing has changed for the cluster since the permit, whatever has changed for others.
-		terms.DeletionsPermittedUntil = max(terms.DeletionsPermittedUntil, revision)
-	}
+func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timeline, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
 	c := &agentpb.Checkpoint{
-		Cluster: snap.Cluster.ClusterName(), StoreId: storeID, Revision: uint64(revision), IssuedAt: timestamppb.New(now),
-		DeletionsPermittedUntil: uint64(terms.DeletionsPermittedUntil),
+		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
+		Timeline: encodeTimeline(line), ChangedRevision: uint64(snap.Revision), AcceptedRevision: uint64(terms.Accepted),
 	}
 	if !terms.CertificatesValidFrom.IsZero() {
 		c.CertificatesValidFrom = timestamppb.New(terms.CertificatesValidFrom)
@@ -61,7 +60,7 @@ func hashLine(snap *snapshot.Snapshot, t *resource.Type) []byte {
 
 // TermsOf returns the terms in a checkpoint.
 func TermsOf(c *agentpb.Checkpoint) Terms {
-	terms := Terms{DeletionsPermittedUntil: intent.Revision(c.DeletionsPermittedUntil)}
+	terms := Terms{Timeline: c.GetTimeline().GetId(), Accepted: intent.Revision(c.AcceptedRevision)}
 	if c.CertificatesValidFrom != nil {
 		terms.CertificatesValidFrom = c.CertificatesValidFrom.AsTime()
 	}

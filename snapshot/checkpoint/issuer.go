@@ -26,9 +26,11 @@ type Issuer struct {
 func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 	set := i.Store.Set()
 	return Terms{
-		DeletionsPermittedUntil: set.Agent(snap.Cluster).DeletionsPermittedUntil,
-		CertificatesValidFrom:   set.AgentCertificatesValidFrom(snap.Cluster),
-		Authority:               set.Get(intent.AgentAuthorityPath),
+		Timeline:              set.Timeline().ID,
+		TimelineStart:         set.Timeline().Start,
+		Accepted:              set.AcceptedAt(snap.Cluster),
+		CertificatesValidFrom: set.AgentCertificatesValidFrom(snap.Cluster),
+		Authority:             set.Get(intent.AgentAuthorityPath),
 	}
 }
 
@@ -36,6 +38,9 @@ func (i *Issuer) Terms(snap *snapshot.Snapshot) Terms {
 // the store, for an agent that knows some types.
 func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, revision intent.Revision, terms Terms) (*agentpb.SignedCheckpoint, error) {
 	set := i.Store.Set()
+	if set.Timeline().ID != terms.Timeline {
+		return nil, ErrReplaced
+	}
 	authority, err := i.Authorities.Authority(set)
 	if err != nil {
 		return nil, fmt.Errorf("sign a checkpoint: %w", err)
@@ -43,7 +48,7 @@ func (i *Issuer) Checkpoint(snap *snapshot.Snapshot, types resource.TypeMask, re
 	if authority == nil {
 		return nil, errors.New("the store has no agent authority any more")
 	}
-	text, err := proto.Marshal(New(snap, types, set.StoreID(), revision, terms, i.Now()))
+	text, err := proto.Marshal(New(snap, types, set.Timeline(), revision, terms, i.Now()))
 	if err != nil {
 		return nil, fmt.Errorf("encode a checkpoint: %w", err)
 	}

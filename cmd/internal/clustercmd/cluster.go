@@ -14,7 +14,7 @@ import (
 )
 
 const clusterLong = `Print the values for a cluster's Istio, and manage its agents: which may join, whose certificates stay valid, and
-whether they may delete most of the cluster's objects.`
+whether they apply the updates that they hold back.`
 
 const tokenLong = `Print a join token for an agent. The agent exchanges it for a certificate, which it renews by itself. A token is good for
 one agent. The server can't show it again.
@@ -23,9 +23,6 @@ The token alone goes to standard output, and the rest to standard error.`
 
 const revokeLong = `Revoke the certificates of a cluster's agents, and its join tokens. The agents lose their connection at once, and the
 cluster keeps the configuration that it has. To let an agent in again, start it with a new join token.`
-
-const permitDeletesLong = `Let the agents of a cluster apply an update that deletes most of the cluster's objects. An agent takes such an update for
-a mistake and holds it back. The permit is for all updates up to now.`
 
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
@@ -40,9 +37,7 @@ func newCluster(conn *cli.Connection) *cobra.Command {
 		newAgentChange(conn, "revoke", (*client.Client).RevokeAgents, "Revoke the certificates of a cluster's agents", revokeLong, func(agent intent.AgentSpec) string {
 			return "revoked the certificates that were issued before " + cli.FormatTime(agent.CertificatesValidFrom)
 		}),
-		newAgentChange(conn, "permit-deletes", (*client.Client).PermitDeletions, "Let agents delete most of a cluster's objects", permitDeletesLong, func(agent intent.AgentSpec) string {
-			return "permitted all deletions up to revision " + agent.DeletionsPermittedUntil.String()
-		}))
+		newAccept(conn))
 	return cmd
 }
 

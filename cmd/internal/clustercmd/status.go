@@ -170,6 +170,9 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	}
 	writeInstaller(w, s.Installer)
 	writeAgent(w, s.Agent)
+	if s.Agent != nil {
+		writeHold(w, s.Agent.Hold)
+	}
 	writeDNSNames(w, s.DNSNames)
 	writeProblems(w, "PROBLEM", s.Problems)
 	writeProblems(w, "WARNING", s.Warnings)

@@ -43,7 +43,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The agent of {{ $labels.cluster }} holds an update back."
-          description: "The update would delete most of the cluster's objects, or does not match the hub's signature. The cluster keeps its configuration."
+          description: "The hub's store is another one or has lost writes, or the update can't be verified or stored. No write reaches the cluster, not even a revocation."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-agent-holds-an-update-back
       - alert: MeshwrightAgentRefusesFile
         # The agent reads the file when it starts, so the count says nothing later.

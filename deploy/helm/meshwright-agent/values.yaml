@@ -57,7 +57,7 @@ prometheusRule:
 
 # More agent settings, by flag name: see `meshwright agent --help`. They override the chart's.
 settings: {}
-#  max-deletions: 80
+#  log-level: debug
 
 image:
   repository: localhost/meshwright # the name that `make image` gives it

@@ -127,7 +127,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "In {{ $value }} clusters, the agent keeps an older configuration."
-          description: "The current one looks like a mistake, because it deletes a large part of the objects."
+          description: "No write reaches them, not even a revocation. After a restore or a recovery, make the lost writes again, or run `meshwright cluster accept`."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-agent-holds-an-update-back
       - alert: MeshwrightIntentNotGenerated
         expr: max without (instance, pod) (meshwright_snapshot_problems) > 0

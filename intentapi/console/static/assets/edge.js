@@ -30,6 +30,7 @@ function findings(status, items) {
   }
   const { agent, installer } = status;
   if (agent?.heldBack) add('refused', 'The agent keeps an older configuration', agent.heldBack);
+  for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the held update`);
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));

@@ -1,0 +1,39 @@
+package intent
+
+// Hold describes an update that an agent holds back until an admin accepts it.
+type Hold struct {
+	Timeline string       `json:"timeline"` // of the store that has sent the update
+	Created  int          `json:"created"`  // the number of objects that the update would create
+	Replaced int          `json:"replaced"`
+	Deleted  int          `json:"deleted"`
+	Objects  []HeldObject `json:"objects"` // the first of them, at most MaxFailures
+}
+
+// HeldObject is an object that a held update would create, replace or delete.
+type HeldObject struct {
+	Effect    Effect `json:"effect"`
+	Kind      string `json:"kind"`
+	Namespace string `json:"namespace,omitempty"`
+	Name      string `json:"name"`
+}
+
+// truncated returns a copy within the limits of the store. The hold may be nil.
+func (h *Hold) truncated() *Hold {
+	if h == nil {
+		return nil
+	}
+	out := *h
+	out.Objects = append([]HeldObject{}, h.Objects[:min(len(h.Objects), MaxFailures)]...)
+	for i := range out.Objects {
+		truncateTexts(&out.Objects[i].Kind, &out.Objects[i].Namespace, &out.Objects[i].Name)
+	}
+	truncateTexts(&out.Timeline)
+	return &out
+}
+
+// Acceptance is an admin's decision that a cluster takes the configuration of this store, whatever
+// it loses. It ends with the store's timeline, so that it does not cover a later restore.
+type Acceptance struct {
+	Timeline string   `json:"timeline"`
+	Revision Revision `json:"revision"` // tells it from earlier acceptances of the timeline
+}

@@ -1,0 +1,79 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// TestAccept selects clusters in each way. Of seven shops with agents, four hold an update, and one
+// has held that of another timeline.
+func TestAccept(t *testing.T) {
+	s := start(t)
+	s.cluster("plain")
+	line := s.store.Set().Timeline().ID
+	var reports []intent.Acknowledgment
+	for i, held := range []string{line, line, line, line, "earlier", "", ""} {
+		name := fmt.Sprint("shop-", i)
+		s.must(201, "POST", clustersPath, fmt.Sprintf(`{"metadata":{"name":%q,"labels":{"half":"%d"}}}`, name, i%2))
+		report := &intent.AgentReport{}
+		if held != "" {
+			report.Hold = &intent.Hold{Timeline: held, Deleted: 1, Objects: []intent.HeldObject{{Effect: intent.Deleted, Kind: "Gateway", Namespace: "shop", Name: "web"}}}
+		}
+		reports = append(reports, intent.Acknowledgment{Cluster: intent.ClusterPath("acme", name), Type: intent.AgentType, At: time.Now(), Agent: report})
+	}
+	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, Acknowledgments: reports}); err != nil {
+		t.Fatal(err)
+	}
+	agent := s.must(200, "GET", clustersPath+"/shop-0/status", "").decoded(t).(map[string]any)["agent"].(map[string]any)
+	diff(t, "the hold", parse(t, `{"timeline":"`+line+`","created":0,"replaced":0,"deleted":1,"objects":[{"effect":"deleted","kind":"Gateway","namespace":"shop","name":"web"}]}`), agent["hold"])
+
+	for query, want := range map[string]string{
+		"cluster=acme/shop-6,acme/plain,acme/shop-6": "[plain shop-6]",
+		"held=true":                        "[shop-0 shop-1 shop-2 shop-3]",
+		"labelSelector=half%3D1":           "[shop-1 shop-3 shop-5]",
+		"labelSelector=half%3D0&held=true": "[shop-0 shop-2]",
+		"labelSelector=half%3D2":           "[]",
+	} {
+		before := s.store.Set().Revision()
+		s.must(200, "POST", "/v2/accept?"+query, "")
+		var accepted []string
+		for o := range s.store.Set().List(intent.KindCluster, "") {
+			if s.store.Set().AcceptedAt(o.Path) > before {
+				accepted = append(accepted, o.Path.Name())
+			}
+		}
+		diff(t, query, want, fmt.Sprint(accepted))
+	}
+	got := s.must(200, "POST", "/v2/accept?cluster=acme/shop-0", "").decoded(t)
+	diff(t, "the answer", parse(t, fmt.Sprintf(`{"timeline":%q,"revision":%d,"clusters":["acme/shop-0"]}`, line, s.store.Set().Revision())), got)
+	for _, query := range []string{"", "held=false", "cluster=shop-0", "cluster=acme/shop-0&held=true", "labelSelector=%3D"} {
+		s.must(400, "POST", "/v2/accept?"+query, "")
+	}
+	s.must(404, "POST", "/v2/accept?cluster=acme/shop-0,acme/none", "")
+}
+
+// TestFencedStore checks that a replaced store can still be read and backed up, that it takes no
+// writes and serves no bundles, and that a restore ends this.
+func TestFencedStore(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	successor := s.store.Set().WithNewStoreID("recovered").Timeline()
+	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Fence, Successor: &successor}); err != nil {
+		t.Fatal(err)
+	}
+	const want = "this store is fenced, because a recovered or restored one (timeline recovered) has replaced it: use that store, and start these nodes with --join and empty data directories"
+	for _, r := range []struct {
+		status       int
+		method, path string
+	}{{409, "DELETE", accessPath}, {503, "GET", clustersPath + "/edge-1/bundle"}, {503, "GET", "/v2/bundles/acme/edge-1/tags/list"}} {
+		diff(t, r.path, want, s.must(r.status, r.method, r.path, "").decoded(t).(map[string]any)["detail"])
+	}
+	s.must(503, "GET", "/readyz", "")
+	s.must(200, "POST", s.restorePath(), s.backup())
+	s.must(200, "GET", "/readyz", "")
+	s.must(204, "DELETE", accessPath, "")
+}

@@ -1,0 +1,110 @@
+package state
+
+import (
+	"encoding/pem"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// withAuthority returns s with an agent authority. Each letter is a certificate, and the first one has the key.
+func withAuthority(t *testing.T, s *Set, letters string) *Set {
+	t.Helper()
+	spec := &intent.AgentAuthoritySpec{PrivateKey: string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: []byte(letters[:1])}))}
+	for _, letter := range []byte(letters) {
+		spec.Certificate += string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte{letter}}))
+	}
+	o := &intent.Object{Path: intent.AgentAuthorityPath, Metadata: intent.Metadata{Name: intent.AgentAuthorityPath.Name()}, Spec: spec}
+	return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}}})
+}
+
+func lettersOf(text string) (letters string) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		letters += string(block.Bytes)
+	}
+	return letters
+}
+
+func mustRestore(t *testing.T, s, backup *Set) *Set {
+	t.Helper()
+	next, _, err := s.Restore(backup, s.at)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
+
+// TestRestoreAuthorities gives a store and a backup several versions of the agent authority each.
+func TestRestoreAuthorities(t *testing.T) {
+	for name, test := range map[string]struct{ store, backup, want string }{
+		"a token in a new store":        {"n", "a", "certificates an, keys an"},
+		"the same":                      {"a", "a", "certificates a, keys a"},
+		"the store is rotating":         {"a ba", "a", "certificates ba, keys b"},
+		"the store has rotated":         {"a ba b", "a", "certificates b, keys b"},
+		"the backup was rotating":       {"a ba b", "a ba", "certificates b, keys b"},
+		"the backup has rotated":        {"a", "a ba b", "certificates b, keys ba"},
+		"each has removed the other":    {"a b", "b a", "certificates b, keys b"},
+		"the store has returned to one": {"a b ab", "a", "certificates ab, keys a"},
+	} {
+		build := func(id, versions string) *Set {
+			s := NewSet()
+			s.storeID = id
+			for letters := range strings.FieldsSeq(versions) {
+				s = withAuthority(t, s, letters)
+			}
+			return restore(t, s) // through its records
+		}
+		spec := mustRestore(t, build("store", test.store), build("backup", test.backup)).Get(intent.AgentAuthorityPath).Spec.(*intent.AgentAuthoritySpec)
+		if got := fmt.Sprintf("certificates %s, keys %s", lettersOf(spec.Certificate), lettersOf(spec.PrivateKey)); got != test.want {
+			t.Errorf("%s: %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+// TestRestoreRevocations checks from which hour on the certificates of a cluster's agents are valid after a restore.
+func TestRestoreRevocations(t *testing.T) {
+	cluster := intent.ClusterPath("acme", "a")
+	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
+	register := func(s *Set, n int) *Set {
+		if s.Get(cluster) != nil {
+			s = mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
+		}
+		return mustApply(t, s, Command{Kind: Transact, At: hour(n), Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+	}
+	revoke := func(s *Set, n int) *Set {
+		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{s.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
+	}
+	old, other := NewSet(), NewSet()
+	old.storeID, other.storeID = "old", "other"
+	old = register(old, 1)
+	changed := mustApply(t, register(old, 5), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{Network: "n"}, nil)}})
+	for name, test := range map[string]struct {
+		store, backup *Set
+		want          int
+	}{
+		"registered in a new store":     {register(other, 5), old, 1},
+		"registered again":              {register(old, 5), old, 5},
+		"registered again, and changed": {changed, old, 5},
+		"revoked in the backup":         {revoke(register(other, 5), 0), revoke(old, 2), 2},
+		"revoked in the new store":      {revoke(register(other, 5), 6), revoke(old, 2), 6},
+	} {
+		if got := mustRestore(t, test.store, test.backup).AgentCertificatesValidFrom(cluster); !got.Equal(hour(test.want)) {
+			t.Errorf("%s: valid from %s, want %s", name, got, hour(test.want))
+		}
+	}
+}
+
+// TestLostAcknowledgments checks that neither a backup nor a recovered store vouches for a cluster's versions.
+func TestLostAcknowledgments(t *testing.T) {
+	cluster := intent.ClusterPath("acme", "a")
+	s := mustApply(t, NewSet(), Command{Kind: Transact, Ops: []intent.Op{putOp(cluster, &intent.ClusterSpec{}, nil)}})
+	s = mustApply(t, s, Command{Kind: Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: cluster, Type: "t", Version: "v", Revision: 1}}})
+	for name, next := range map[string]*Set{"restored": mustRestore(t, NewSet(), s), "recovered": s.WithNewStoreID("next")} {
+		if got := next.Acknowledged(cluster)["t"]; got.Type != "t" || got.Version != "" || got.Revision != 0 {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

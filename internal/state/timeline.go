@@ -1,0 +1,80 @@
+package state
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/timeline"
+)
+
+// Timeline returns the timeline that the store is on. The first one has the id of the store.
+func (s *Set) Timeline() timeline.Timeline {
+	t := s.timeline
+	t.ID = cmp.Or(t.ID, s.storeID)
+	return t
+}
+
+// forkTimeline starts the timeline that continues a backup. All nodes derive the same ID for it.
+func (tx *txn) forkTimeline(backup *Set, c Command) {
+	own := tx.base.Timeline()
+	sum := sha256.Sum256(fmt.Appendln(nil, own.ID, tx.next.revision, tx.next.at.UnixNano(), c.ID))
+	tx.next.timeline = backup.Timeline().Fork(backup.revision, hex.EncodeToString(sum[:8]), tx.next.revision, own)
+	tx.next.successor = ""
+}
+
+// Accept returns the operation by which an admin accepts the store's timeline for a cluster.
+func (s *Set) Accept(cluster intent.Path) intent.Op {
+	agent := s.Agent(cluster)
+	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, Revision: s.revision + 1}
+	return s.PutAgent(cluster, agent)
+}
+
+// AcceptedAt returns the revision at which an admin accepted the store's timeline for a cluster,
+// or 0 if none has.
+func (s *Set) AcceptedAt(cluster intent.Path) intent.Revision {
+	if a := s.Agent(cluster).Accepted; a.Timeline == s.Timeline().ID {
+		return a.Revision
+	}
+	return 0
+}
+
+// fence returns s with a successor, at the same revision. It returns s itself unless the command's
+// timeline replaces that of s: the proposer may have seen s before a restore.
+func (s *Set) fence(c Command) *Set {
+	if c.Successor == nil || s.successor != "" || !c.Successor.Replaces(s.Timeline().ID) {
+		return s
+	}
+	next := *s
+	next.successor, next.staged = c.Successor.ID, &stagedSets{}
+	return &next
+}
+
+// CheckFence returns an [intent.Error] if another store has replaced this one. A fenced store takes no
+// writes and serves no clusters, until a restore or a recovery starts a new timeline.
+func (s *Set) CheckFence() error {
+	if s.successor == "" {
+		return nil
+	}
+	return intent.Errorf(intent.Conflict, "this store is fenced, because a recovered or restored one (timeline %s) has replaced it: "+
+		"use that store, and start these nodes with --join and empty data directories", s.successor)
+}
+
+// forgetVersions marks the acknowledgments as being of unknown versions. The clusters may have
+// acknowledged later ones, which were lost with the writes.
+func (tx *txn) forgetVersions() {
+	old := tx.next.acknowledged
+	tx.next.acknowledged = newTree[string, intent.Acknowledgment](0)
+	for key, a := range open(old).Scan {
+		if a.Facts == nil { // the version of facts is their own digest
+			a.Version, a.Revision = "", 0
+		}
+		if a.Agent != nil { // without its digest, the agent has to send the whole report again
+			report := *a.Agent
+			report.Digest, a.Agent = "", &report
+		}
+		open(tx.next.acknowledged).Set(key, a)
+	}
+}

@@ -1,0 +1,80 @@
+package timeline
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+func TestDecide(t *testing.T) {
+	first, other := Timeline{ID: "first"}, Timeline{ID: "other"}
+	fork := func(from Timeline, at intent.Revision, id string) Timeline { return from.Fork(at, id, 100, from) }
+	at := func(t Timeline, revision intent.Revision) Position {
+		return Position{Timeline: t, Revision: revision, Changed: revision}
+	}
+	accepted := func(p Position, revision intent.Revision) Position {
+		p.Accepted = revision
+		return p
+	}
+	edge := Position{Timeline: first, Revision: 20, Changed: 10}
+	restored := fork(first, 9, "restored")
+	returned := accepted(at(other, 5), 4).MoveTo(accepted(edge, 19))
+	for name, test := range map[string]struct {
+		have, next Position
+		effect     Effect
+		want       error
+	}{
+		"first configuration":             {Position{}, at(other, 1), Changes, nil},
+		"a write empties the cluster":     {edge, at(first, 21), Empties, nil},
+		"an upgrade renames objects":      {edge, at(first, 20), Changes, nil},
+		"emptied without a write":         {edge, at(first, 20), Empties, ErrNoWrite},
+		"lagging hub":                     {edge, accepted(at(first, 19), 5), ChangesNothing, ErrBehind},
+		"another store":                   {edge, at(other, 1000), Changes, ErrUnrelated},
+		"another store, equal":            {edge, at(other, 1), ChangesNothing, nil},
+		"another store, accepted":         {edge, accepted(at(other, 3), 3), Empties, nil},
+		"backup with the last change":     {edge, at(fork(first, 10, "restored"), 100), Empties, nil},
+		"backup without it":               {edge, at(restored, 100), Changes, ErrLostWrites},
+		"recovered after that restore":    {edge, at(fork(restored, 150, "recovered"), 200), Changes, ErrLostWrites},
+		"recovered twice":                 {edge, at(fork(fork(first, 20, "a"), 150, "b"), 200), Changes, nil},
+		"sibling":                         {at(restored, 120), at(fork(first, 9, "sibling"), 500), Changes, ErrLostWrites},
+		"backup of another store":         {edge, at(other.Fork(500, "restored", 600, first), 600), Changes, ErrLostWrites},
+		"predecessor":                     {at(restored, 100), accepted(at(first, 500), 400), ChangesNothing, ErrReplaced},
+		"acceptance that was used before": {returned, accepted(at(other, 9), 4), Changes, ErrUnrelated},
+		"accepted once more":              {returned, accepted(at(other, 9), 9), Changes, nil},
+	} {
+		if err := Decide(test.have, test.next, test.effect); !errors.Is(err, test.want) {
+			t.Errorf("%s: %v, want %v", name, err, test.want)
+		}
+	}
+}
+
+// TestManyForks checks that a position stays small, and keeps the newest ancestors.
+func TestManyForks(t *testing.T) {
+	p := Position{Timeline: Timeline{ID: "0"}}
+	for i := range intent.Revision(20) {
+		p = p.MoveTo(Position{Timeline: p.Timeline.Fork(i, fmt.Sprint(i+1), i+1, p.Timeline), Accepted: i + 1})
+	}
+	want := []Point{{"19", 19}, {"18", 18}, {"17", 17}, {"16", 16}, {"15", 15}, {"14", 14}, {"13", 13}, {"12", 12}}
+	if diff := cmp.Diff([][]Point{want, want}, [][]Point{p.Timeline.Ancestors, p.Spent}); diff != "" {
+		t.Errorf("ancestors and spent acceptances (-want +got):\n%s", diff)
+	}
+}
+
+// FuzzParsePosition checks that a text is refused, or read as a position that is written again.
+func FuzzParsePosition(f *testing.F) {
+	f.Add(`{"timeline":{"id":"b","start":9,"ancestors":[{"timeline":"a","revision":7}]},"revision":10,"changed":9,"spent":[{"timeline":"a","revision":2}]}`)
+	f.Add("7 0f1e")
+	f.Fuzz(func(t *testing.T, text string) {
+		p, err := ParsePosition(text)
+		if err != nil {
+			return
+		}
+		if again, err := ParsePosition(p.String()); err != nil || again.String() != p.String() {
+			t.Errorf("%s becomes %s, %v", p, again, err)
+		}
+	})
+}

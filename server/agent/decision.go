@@ -1,0 +1,146 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"google.golang.org/grpc"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/timeline"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// heldUpdate is the error for an update that waits for an admin.
+type heldUpdate struct {
+	reason   timeline.HoldError
+	hold     *agentpb.Hold
+	timeline timeline.Timeline
+	signed   *agentpb.SignedCheckpoint
+}
+
+// Error names neither the cluster nor a revision, so that the fleet's status groups like clusters.
+func (h *heldUpdate) Error() string {
+	return fmt.Sprintf("an update is held back, because %s. It would delete %d objects, replace %d and create %d: if that is right, run `meshwright cluster accept` for the cluster",
+		h.reason, h.hold.Deleted, h.hold.Replaced, h.hold.Created)
+}
+
+// replacedHubError says that a hub has the predecessor of a store that the agent has seen.
+type replacedHubError struct {
+	successor *agentpb.SignedCheckpoint // nil if the agent has lost its stored configuration
+}
+
+func (replacedHubError) Error() string { return timeline.ErrReplaced.Error() }
+
+func (replacedHubError) Unwrap() error { return timeline.ErrReplaced }
+
+// isOutdated reports whether a configuration was refused because the agent has had a later one. It
+// then asks another hub.
+func isOutdated(err error) bool {
+	return errors.Is(err, timeline.ErrBehind) || errors.Is(err, timeline.ErrReplaced)
+}
+
+// decide returns nil if the agent applies an update, and sets the position that it has then.
+func (c *configuration) decide(next *version) error {
+	c.mu.Lock()
+	old, have, held := c.current, c.position, c.held
+	c.mu.Unlock()
+	if old == nil {
+		old = &version{snap: c.mirror.Next(nil, c.cluster, 0, nil)}
+	}
+	offered, effect := checkpoint.PositionOf(next.checkpoint), timeline.Changes
+	switch {
+	case old.signed == nil: // the cluster may have objects that the agent has lost
+	case hasSameObjects(old.snap, next.snap):
+		effect = timeline.ChangesNothing
+	case next.snap.Len() == 0:
+		effect = timeline.Empties
+	}
+	if held != nil && held.timeline.Replaces(offered.Timeline.ID) {
+		return replacedHubError{held.signed}
+	}
+	err := timeline.Decide(have, offered, effect)
+	reason, isHold := errors.AsType[timeline.HoldError](err)
+	switch {
+	case errors.Is(err, timeline.ErrReplaced):
+		return replacedHubError{old.signed}
+	case isHold && c.cluster == c.identity.current.Load().cluster:
+		hold := describeHold(old.snap, next.snap)
+		hold.Timeline = offered.Timeline.ID
+		return &heldUpdate{reason: reason, hold: hold, timeline: offered.Timeline, signed: next.signed}
+	case err != nil && !isHold: // the agent of another cluster holds by itself: only it knows what that cluster has
+		return err
+	}
+	next.position = have.MoveTo(offered)
+	return nil
+}
+
+func hasSameObjects(a, b *snapshot.Snapshot) bool {
+	for _, t := range resource.Types {
+		if a.TypeVersion(t.ID) != b.TypeVersion(t.ID) {
+			return false
+		}
+	}
+	return true
+}
+
+// describeHold counts the differences between two snapshots, and names the first ones. Policies
+// come first, because they decide who may call.
+func describeHold(old, next *snapshot.Snapshot) *agentpb.Hold {
+	hold := &agentpb.Hold{}
+	add := func(count *uint32, effect agentpb.HeldResource_Effect, o *resource.Resource) {
+		if *count++; len(hold.Resources) < intent.MaxFailures {
+			hold.Resources = append(hold.Resources, &agentpb.HeldResource{Effect: effect, Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
+		}
+	}
+	compare := func(id resource.TypeID) {
+		if id == resource.Secret && (old.LacksSecrets() || next.LacksSecrets()) { // the agent knows only their version
+			if old.TypeVersion(id) != next.TypeVersion(id) {
+				add(&hold.Replaced, agentpb.HeldResource_REPLACED, &resource.Resource{Type: resource.Types[id], Name: "*"})
+			}
+			return
+		}
+		was, is := old.Resources(id), next.Resources(id)
+		for o := range is.All() {
+			if before := was.Get(o.FullName()); before == nil {
+				add(&hold.Created, agentpb.HeldResource_CREATED, o)
+			} else if before.Hash != o.Hash {
+				add(&hold.Replaced, agentpb.HeldResource_REPLACED, o)
+			}
+		}
+		for o := range was.All() {
+			if is.Get(o.FullName()) == nil {
+				add(&hold.Deleted, agentpb.HeldResource_DELETED, o)
+			}
+		}
+	}
+	compare(resource.AuthorizationPolicy)
+	for _, t := range resource.Types {
+		if t.ID != resource.AuthorizationPolicy {
+			compare(t.ID)
+		}
+	}
+	return hold
+}
+
+// hold describes the update that waits for an admin, or returns nil.
+func (c *configuration) hold() *agentpb.Hold {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.held == nil {
+		return nil
+	}
+	return c.held.hold
+}
+
+// fence shows the current hub a checkpoint of its store's successor.
+func (u *upstream) fence(ctx context.Context, successor *agentpb.SignedCheckpoint) error {
+	return u.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		_, err := agentpb.NewReportsClient(conn).Fence(ctx, successor)
+		return err
+	})
+}

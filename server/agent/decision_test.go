@@ -1,0 +1,347 @@
+package agent
+
+import (
+	"crypto/sha256"
+	"errors"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/timeline"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// clientPath is the only client of a service of fleettest.Fleet, which runs on cluster 0.
+func clientPath(service int) intent.Path { return fleettest.InboundPath(0, service) + "/clients/c" }
+
+// ownConfiguration returns the configuration of an agent's own cluster.
+func ownConfiguration(r *Agent) *configuration { return r.startedLinks()[0].configuration }
+
+// servedVersions returns the versions that an agent serves to its istiods.
+func servedVersions(r *Agent) string { return versions(r.mirror.Snapshot(ownConfiguration(r).cluster)) }
+
+// waitHeld waits until an agent holds an update of the fleet's current timeline back, and checks that it
+// still serves some versions.
+func (f *fleet) waitHeld(r *Agent, reason timeline.HoldError, kept string) {
+	f.t.Helper()
+	c := ownConfiguration(r)
+	wait.True(f.t, "the agent holds the update back", func() bool { return c.hold().GetTimeline() == f.store.Set().Timeline().ID })
+	if !strings.Contains(c.refusal(), string(reason)) || servedVersions(r) != kept {
+		f.t.Fatalf("the agent says %q, and serves\n%swant\n%s", c.refusal(), servedVersions(r), kept)
+	}
+}
+
+// waitOnTimeline waits until an agent has the fleet's current configuration and timeline.
+func (f *fleet) waitOnTimeline(r *Agent, h *hub) {
+	f.t.Helper()
+	f.waitInSync(r, h)
+	c := ownConfiguration(r)
+	wait.True(f.t, "the agent is on the store's timeline, and holds nothing back", func() bool {
+		return c.latest().position.Timeline.ID == f.store.Set().Timeline().ID && c.refusal() == ""
+	})
+}
+
+// withStore returns a fleet with another store and the same credentials.
+func (f *fleet) withStore(store *fleettest.MemoryStore) *fleet {
+	return &fleet{t: f.t, store: testStore{store}, authority: f.authority, servers: f.servers}
+}
+
+// newToken stores a join token for a cluster.
+func (f *fleet) newToken(cluster intent.Path) string {
+	token, hash := access.NewJoinToken(cluster)
+	f.store.MustApply(f.t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	return token
+}
+
+// TestWritesAreNeverHeld revokes the only client of 12 services, and then deletes everything while
+// the agent is away.
+func TestWritesAreNeverHeld(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	revocations := []intent.Op{fleettest.RemoveOp(clientPath(0))}
+	for i := 1; i < 12; i++ {
+		f.store.MustApply(t, fleettest.ServiceOps(t, 0, i)...)
+		revocations = append(revocations, fleettest.RemoveOp(clientPath(i)))
+	}
+	h := f.startHub("")
+	c := f.config(fleettest.ClusterPath(0), h)
+	r := f.startInSync(c, h)
+	f.store.MustApply(t, revocations...)
+	f.waitInSync(r, h)
+	mustStop(t, r)
+	f.store.MustApply(t, fleettest.RemoveOp(fleettest.GroupPath(0)))
+	if got := servedVersions(f.startInSync(c, h)); got != "" {
+		t.Errorf("the cluster still has\n%s", got)
+	}
+}
+
+// TestEmptiedWithoutWrite checks that an agent holds back the empty configuration of a defective hub.
+func TestEmptiedWithoutWrite(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, r := f.startHubAndAgent()
+	h.stop()
+	c, before := ownConfiguration(r), servedVersions(r)
+	described := proto.CloneOf(c.latest().checkpoint)
+	described.Types, described.Hash = nil, sha256.New().Sum(nil)
+	var updates []*discovery.DeltaDiscoveryResponse
+	for _, x := range resource.Types {
+		update := &discovery.DeltaDiscoveryResponse{TypeUrl: x.APIVersion() + "/" + x.Kind}
+		for o := range c.latest().snap.Resources(x.ID).All() {
+			update.RemovedResources = append(update.RemovedResources, o.FullName())
+		}
+		if len(update.RemovedResources) > 0 {
+			updates = append(updates, update)
+		}
+	}
+	if err := c.apply(f.sign(described), updates); !errors.As(err, new(*heldUpdate)) {
+		t.Fatalf("the agent says %v", err)
+	}
+	f.waitHeld(r, timeline.ErrNoWrite, before)
+}
+
+// TestNewStore loses the hub, and joins an empty new one. The cluster keeps its configuration, also
+// over a restart and without its stored copy, until an admin accepts.
+func TestNewStore(t *testing.T) {
+	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(1)
+	putRoutes(t, f, "first", 1, 30)
+	h := f.startHub("")
+	c := f.config(cluster, h)
+	r := f.startInSync(c, h)
+	before := servedVersions(r)
+	mustStop(t, r)
+	h.stop()
+
+	empty := newFleet(t, fleettest.Clusters(t, 2))
+	empty.servers = f.servers
+	h = empty.startHub(h.addr)
+	c.Token = empty.newToken(cluster)
+	r = startAgent(t, c)
+	empty.waitHeld(r, timeline.ErrUnrelated, before)
+	mustStop(t, r)
+
+	path := filepath.Join(c.DataDir, "edge", "c1", "last-known-good")
+	good := testfile.Read(t, path)
+	testfile.Write(t, path, "damaged")
+	r = startAgent(t, c)
+	waitForStatus(t, r, "the agent holds the update back without a configuration", string(timeline.ErrUnrelated))
+	if r.mirror.IsReady() {
+		t.Error("the agent serves the empty configuration")
+	}
+	mustStop(t, r)
+	testfile.Write(t, path, good)
+
+	r = startAgent(t, c)
+	empty.waitHeld(r, timeline.ErrUnrelated, before)
+	istiod := connectIstiod(t, r)
+	istiod.Ack(istiod.Next())
+	gauge := r.metrics.heldBack.WithLabelValues(cluster.ClusterName())
+	if testutil.ToFloat64(gauge) != 1 {
+		t.Error("the metrics do not say that an update is held back")
+	}
+	empty.store.MustApply(t, empty.store.Set().Accept(fleettest.ClusterPath(0)))
+	empty.store.MustApply(t, empty.store.Set().Accept(cluster))
+	empty.waitOnTimeline(r, h)
+	istiod.Next() // although the new store has lower revisions
+	wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(gauge) == 0 })
+}
+
+// TestRestoreAfterJoin makes a join token in a new store, and only then restores the backup. The agent
+// that has joined with it and the backup's own both follow, and nobody has to accept.
+func TestRestoreAfterJoin(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, untouched := f.startHubAndAgent()
+	c := f.config(fleettest.ClusterPath(0), h)
+	rejoined := f.startInSync(c, h)
+	before := servedVersions(rejoined)
+	mustStop(t, rejoined)
+	h.stop()
+
+	next := newFleet(t, fleettest.Clusters(t, 2))
+	next.servers = f.servers
+	h = next.startHub(h.addr)
+	c.Token = next.newToken(fleettest.ClusterPath(0))
+	rejoined = startAgent(t, c)
+	next.waitHeld(rejoined, timeline.ErrUnrelated, before)
+	next.store.Restore(t, f.store.Set())
+	next.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
+	next.waitOnTimeline(rejoined, h)
+	next.waitOnTimeline(untouched, h)
+}
+
+// TestOlderBackup restores a backup from before a revocation, three times.
+func TestOlderBackup(t *testing.T) {
+	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
+	backup, h := f.store.Set(), f.startHub("")
+	r := f.startInSync(f.config(cluster, h), h)
+	revokeAndRestore := func() {
+		t.Helper()
+		f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
+		f.waitOnTimeline(r, h)
+		revoked := servedVersions(r)
+		f.store.Restore(t, backup)
+		f.waitHeld(r, timeline.ErrLostWrites, revoked)
+	}
+	isRejected := func() bool {
+		return slices.ContainsFunc(h.tracker.Status(cluster).Types, func(s response.TypeStatus) bool { return s.Rejected != nil })
+	}
+	revokeAndRestore()
+	wait.True(t, "the hub knows of the hold", isRejected)
+	var got *intent.Hold
+	wait.True(t, "the agent reports the hold", func() bool {
+		for _, a := range h.tracker.TakeAcknowledgments() {
+			if a.Agent != nil {
+				got = a.Agent.Hold
+			}
+		}
+		return got != nil
+	})
+	want := &intent.Hold{Timeline: f.store.Set().Timeline().ID, Created: 4, Deleted: 1, Objects: []intent.HeldObject{
+		{Effect: intent.Created, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-c-allow-c7zuom2ajkmbyyg4"},
+		{Effect: intent.Deleted, Kind: "AuthorizationPolicy", Namespace: "shop", Name: "mw-p-g0-in0-allow-mxd43m36ri7oc7wr"},
+		{Effect: intent.Created, Kind: "ServiceEntry", Namespace: "istio-system", Name: "mw-p-g0-in0-gateway-tudepvibybrs2yqq"},
+		{Effect: intent.Created, Kind: "DestinationRule", Namespace: "istio-system", Name: "mw-p-g0-in0-gateway-tudepvibybrs2yqq"},
+		{Effect: intent.Created, Kind: "Gateway", Namespace: "istio-system", Name: "mw-p-g0-in0-2zx6hzwsrcm5ja5h"},
+	}}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the report (-want +got):\n%s", diff)
+	}
+
+	// The lost write is made again, which ends the hold.
+	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
+	f.waitOnTimeline(r, h)
+	wait.True(t, "the hub knows that the hold has ended", func() bool { return !isRejected() })
+
+	// An acceptance covers one restore, although the store keeps its record.
+	revoked := servedVersions(r)
+	f.store.Restore(t, backup)
+	f.waitHeld(r, timeline.ErrLostWrites, revoked)
+	f.store.MustApply(t, f.store.Set().Accept(cluster))
+	f.waitOnTimeline(r, h)
+	revokeAndRestore()
+}
+
+// TestBackupWithLastChange checks that lost writes for other clusters hold nothing back, even if the
+// agent has seen their revisions and misses the restore.
+func TestBackupWithLastChange(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	backup, h := f.store.Set(), f.startHub("")
+	c := f.config(fleettest.ClusterPath(0), h)
+	mustStop(t, f.startInSync(c, h))
+	putRoutes(t, f, "lost", 1, 1)
+	r := startAgent(t, c)
+	wait.True(t, "the agent has the revision of the lost write", func() bool { return ownConfiguration(r).latest().position.Revision == f.store.Set().Revision() })
+	mustStop(t, r)
+	f.store.Restore(t, backup)
+	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
+	f.waitOnTimeline(startAgent(t, c), h)
+}
+
+// TestHoldBehindAgent checks that the agent at the end decides, and reports through the one in between.
+func TestHoldBehindAgent(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	f.store.MustApply(t, regionRole(t, 1))
+	backup, h := f.store.Set(), f.startHub("")
+	putRoutes(t, f, "lost", 1, 1)
+	region := f.startInSync(f.region([]int{1}, h), h)
+	r := f.startInSync(f.config(fleettest.ClusterPath(1), &hub{addr: region.XDSTLSAddr().String()}), h)
+	before := servedVersions(r)
+	f.store.Restore(t, backup)
+	f.waitHeld(r, timeline.ErrLostWrites, before)
+	f.waitOnTimeline(region, h)
+	wait.True(t, "the hub has the report of the hold", func() bool {
+		return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(a intent.Acknowledgment) bool {
+			return a.Cluster == fleettest.ClusterPath(1) && a.Agent != nil && a.Agent.Hold != nil
+		})
+	})
+	f.store.MustApply(t, f.store.Set().Accept(fleettest.ClusterPath(1)))
+	f.waitOnTimeline(r, h)
+}
+
+// TestPredecessorReturns recovers a store, and lets the old one return. An agent that has seen the
+// successor, directly or behind another agent, fences it. One that has not then finds the successor.
+func TestPredecessorReturns(t *testing.T) {
+	for _, name := range []string{"applied", "held", "behind an agent"} {
+		t.Run(name, func(t *testing.T) {
+			old := newFleet(t, fleettest.Fleet(t, 2))
+			old.store.MustApply(t, regionRole(t, 1))
+			next := old.withStore(old.store.Recovered())
+			if name == "held" {
+				putRoutes(t, old, "lost", 1, 1)
+			}
+			nextHub, oldHub := next.startHub(""), old.startHub("")
+			nextHub.stop()
+			first := oldHub
+			if name == "behind an agent" {
+				first = &hub{addr: old.startInSync(old.region([]int{1}, oldHub), oldHub).XDSTLSAddr().String()}
+			}
+			c := old.config(fleettest.ClusterPath(1), first)
+			r := old.startInSync(c, oldHub)
+			before := servedVersions(r)
+			mustStop(t, r)
+			unaware := old.startInSync(old.config(fleettest.ClusterPath(0), oldHub, nextHub), oldHub)
+
+			// The agent reaches the successor, and then the old store at the same address.
+			nextHub = next.startHub(nextHub.addr)
+			moving := next.startHub("")
+			if c.Hubs = []string{moving.addr}; name == "held" {
+				r = startAgent(t, c)
+				next.waitHeld(r, timeline.ErrLostWrites, before)
+				putRoutes(t, old, "late", 2, 2)
+				moving.stop()
+				old.startHub(moving.addr)
+			} else {
+				r = startAgent(t, c)
+				next.waitOnTimeline(r, nextHub)
+				mustStop(t, r)
+				putRoutes(t, old, "late", 2, 2)
+				c.Hubs = []string{first.addr}
+				r = startAgent(t, c)
+			}
+			wait.True(t, "the old store is fenced", func() bool { return old.store.Set().CheckFence() != nil })
+			if servedVersions(r) != before {
+				t.Error("the agent has applied a write of the old store")
+			}
+			if err := old.store.Apply(route(t, 3, "fenced")); !errors.As(err, new(*intent.Error)) {
+				t.Errorf("a write to the old store: %v", err)
+			}
+			next.waitOnTimeline(unaware, nextHub)
+		})
+	}
+}
+
+// TestForgedSuccessor checks that an agent can't fence a store with a checkpoint of its own making,
+// nor with a real one.
+func TestForgedSuccessor(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	_, r := f.startHubAndAgent()
+	current := ownConfiguration(r).latest()
+	described := proto.CloneOf(current.checkpoint)
+	described.Timeline = &agentpb.Timeline{Id: "forged", Ancestors: []*agentpb.Timeline_Ancestor{{Id: described.Timeline.Id}}}
+	text, err := proto.Marshal(described)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signature, err := access.Sign(r.identity.current.Load().key, access.CheckpointSignature, text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	forged := r.upstream.fence(t.Context(), &agentpb.SignedCheckpoint{Checkpoint: text, Signature: signature})
+	if err := errors.Join(r.upstream.fence(t.Context(), current.signed), f.store.Set().CheckFence()); err != nil || status.Code(forged) != codes.FailedPrecondition {
+		t.Errorf("the forged checkpoint: %v; the real one and the store: %v", forged, err)
+	}
+}
