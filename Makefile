@@ -37,6 +37,7 @@ TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod $(G
 TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) $(MANUAL) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
 TEST_FAULTS = cd test && TEST_MESHWRIGHT=$(BINARY) $(GOTEST_VERBOSE) -count=1 -timeout=0 ./faults
 TEST_STORE  = GOGC=400 $(GOTEST_VERBOSE) -count=1 -timeout=0 ./raftstore
+TEST_SIMULATION = GOGC=400 $(GOTEST_VERBOSE) -count=1 -timeout=0 -cpu=1 ./cmd/meshwright/simulation
 
 .PHONY: help
 help:
@@ -222,6 +223,14 @@ test-faults: build ## Kill, stop and disconnect real nodes, and break their disk
 test-linearizability: ## Check HISTORIES (1000) random histories of the store for linearizability.
 	$(TEST_STORE) -run '^TestHistories$$' -histories $(HISTORIES)
 
+.PHONY: test-simulation
+test-simulation: ## Check HISTORIES (1000) random histories of hubs and agents, on a virtual clock.
+	$(TEST_SIMULATION) -histories $(HISTORIES)
+
+.PHONY: test-simulation-mutants
+test-simulation-mutants: ## Put known faults into the code, and check that test-simulation finds each.
+	$(TEST_SIMULATION) $(MANUAL) -run '^TestMutants$$'
+
 .PHONY: test-alerts
 test-alerts: install-prometheus ## Test the alert rules in deploy/monitoring.
 	promtool check rules deploy/monitoring/rules.yaml deploy/monitoring/agent/rules.yaml
@@ -246,7 +255,7 @@ check-results: ## Fail if a test has passed in none of the targets that recorded
 ##@ Test for a long time
 
 .PHONY: soak
-soak: soak-faults soak-linearizability soak-corruption soak-edges ## Run the four targets below, each test for DURATION (30m).
+soak: soak-faults soak-linearizability soak-corruption soak-edges soak-simulation ## Run the five targets below, each test of the first four for DURATION (30m).
 
 soak-%: export TEST_DURATION = $(DURATION)
 
@@ -266,6 +275,14 @@ soak-corruption: ## Flip bits in logs, snapshots and backups, and check that eac
 soak-edges: build ## Push a change a second to 10,000 edges, and check that none is missed and that memory does not grow.
 	$(TEST_BENCH) -run '^TestSoak$$' -name soak -soak $(DURATION)
 	$(TEST_BENCH) -run '^TestReconnects$$' -name reconnects
+
+# Each process checks a thousand, because the virtual clock ends after 260 years.
+.PHONY: soak-simulation
+soak-simulation: ## Check 100,000 new histories like those of test-simulation (4 CPU hours). `make -j` uses more cores.
+soak-simulation: $(addprefix soak-simulation-,$(shell seq 100))
+
+soak-simulation-%:
+	RAPID_SEED= $(TEST_SIMULATION) -histories 1000
 
 ##@ Measure (on a quiet machine)
 

@@ -1,0 +1,435 @@
+package simulation
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+)
+
+// An event is something that the admin does or suffers.
+type event struct {
+	name     string
+	weight   int
+	needsHub bool
+	// happen returns false, and changes nothing, if the event is not possible now.
+	happen func(*world) bool
+}
+
+var events = []event{
+	{"grant", 8, true, (*world).grant},
+	{"grant everywhere", 3, true, (*world).grantEverywhere},
+	{"revoke", 10, true, (*world).revoke},
+	{"revoke everywhere", 6, true, (*world).revokeEverywhere},
+	{"place an app", 5, true, (*world).place},
+	{"delete a service", 2, true, (*world).deleteService},
+	{"delete all services", 1, true, (*world).deleteServices},
+	{"apply the files to a new store", 10, true, (*world).applyFiles},
+	{"pause a rollout", 8, true, func(w *world) bool { return !w.hub().rollout.isPaused && w.controlRollout("pause") }},
+	{"resume a rollout", 15, true, func(w *world) bool { return w.hub().rollout.isPaused && w.controlRollout("resume") }},
+	{"abort a rollout", 8, true, func(w *world) bool { return w.controlRollout("abort") }},
+	{"cut a link", 6, false, (*world).cutLink},
+	{"mend a link", 12, false, (*world).mendLink},
+	{"reset a connection", 2, false, (*world).resetConnection},
+	{"days pass", 1, false, (*world).passDays},
+	{"restart an agent", 4, false, (*world).restartAgent},
+	{"stop an agent", 2, false, (*world).stopAgent},
+	{"start an agent", 12, false, (*world).startAgent},
+	{"lose a volume", 1, true, (*world).loseVolume},
+	{"join again", 15, true, (*world).rejoin},
+	{"stop the hub", 1, true, (*world).stopHub},
+	{"crash the hub", 1, true, (*world).crashHub},
+	{"start the hub", 30, false, (*world).startHub},
+	{"back up", 6, true, (*world).backUp},
+	{"restore", 5, true, (*world).restore},
+	{"restore to a new store", 2, false, (*world).restoreToNewStore},
+	{"move to a new store", 1, true, func(w *world) bool { return w.backUp() && w.replaceHub(w.backups[len(w.backups)-1]) }},
+	{"lose the hub", 1, false, (*world).loseHub},
+	{"a follower falls behind", 2, true, (*world).dropFollower},
+	{"recover", 3, true, (*world).recoverStore},
+	{"a lost hub returns", 10, false, (*world).returnLostHub},
+	{"a lost hub goes", 2, false, (*world).retireLostHub},
+	{"accept", 15, true, (*world).accept},
+}
+
+// pick returns a random one of the items that fit.
+func pick[T any](random *rand.Rand, items []T, fits func(T) bool) (item T, exists bool) {
+	items = slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !fits(item) })
+	if len(items) == 0 {
+		return item, false
+	}
+	return items[random.IntN(len(items))], true
+}
+
+// onEdge does something to a random one of the edges that fit.
+func (w *world) onEdge(fits func(*edge) bool, format string, do func(*edge)) bool {
+	e, exists := pick(w.random, w.edges, fits)
+	if exists {
+		w.notef(format, e.name)
+		do(e)
+	}
+	return exists
+}
+
+func isRunning(e *edge) bool { return e.agent != nil }
+
+// edit changes the intents, at once or in waves.
+func (w *world) edit(title string, change func(*intents)) bool {
+	h := w.hub()
+	next := h.intents.with(write{})
+	if !h.hasGroup {
+		next.placement = w.files.placement
+	}
+	change(&next)
+	if wr := writeBetween(h.intents, next); wr.isEmpty() || wr.overlaps(h.rollout.write) {
+		return false
+	}
+	strategy := ""
+	if h.hasGroup && h.rollout.name == "" && w.random.IntN(4) == 0 {
+		strategy = fmt.Sprintf(`{"waves":[{"percent":50}],"soak":"%ds","timeout":"2m","absent":{"policy":%q,"after":"20s"}}`,
+			1+w.random.IntN(15), []string{"wait", "skip", "late"}[w.random.IntN(3)])
+	}
+	w.submit(title, next, strategy)
+	return true
+}
+
+// submit sends the write that leads to other intents. It confirms the write if the hub asks for that.
+func (w *world) submit(title string, next intents, strategy string) {
+	h := w.hub()
+	wr, query := writeBetween(h.intents, next), url.Values{}
+	if strategy != "" {
+		query.Set("rollout", strategy)
+		title += " in waves " + strategy
+	}
+	w.notef("%s: %s", title, wr)
+	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+	var refusal problem.Problem
+	if a.status == http.StatusConflict && json.Unmarshal(a.body, &refusal) == nil && refusal.Type == problem.UnconfirmedType {
+		w.count("outcome: the guard asks for a confirmation")
+		query.Set("confirm", "true")
+		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
+	}
+	switch {
+	case a.status == http.StatusAccepted:
+		var r response.Rollout
+		a.decode(&r)
+		h.rollout = rollout{name: r.Name, write: wr}
+		if w.count("outcome: a rollout starts"); len(wr.remove) > 0 {
+			w.count("outcome: a rollout revokes")
+		}
+	case strategy != "" && (a.status == http.StatusConflict || a.status == http.StatusUnprocessableEntity):
+		w.notef("  the hub has no safe order for it: %s", a.body)
+	default:
+		a.require()
+		h.apply(wr)
+	}
+}
+
+func (w *world) randomClient() string { return clients[w.random.IntN(len(clients))] }
+
+func (w *world) grant() bool {
+	r := rule{w.random.IntN(w.services), w.randomClient()}
+	return w.edit("grant", func(in *intents) { in.rules[rule{service: r.service}], in.rules[r] = true, true })
+}
+
+func (w *world) grantEverywhere() bool {
+	client := w.randomClient()
+	return w.edit("grant everywhere", func(in *intents) {
+		for service := range w.services {
+			in.rules[rule{service: service}], in.rules[rule{service, client}] = true, true
+		}
+	})
+}
+
+func (w *world) revoke() bool {
+	r, _ := pick(w.random, w.hub().intents.rules.sorted(), func(r rule) bool { return r.client != "" })
+	return r.client != "" && w.remove("revoke", func(other rule) bool { return other == r })
+}
+
+func (w *world) revokeEverywhere() bool {
+	client := w.randomClient()
+	return w.remove("revoke everywhere", func(r rule) bool { return r.client == client })
+}
+
+func (w *world) deleteService() bool {
+	service := w.random.IntN(w.services)
+	return w.remove("delete a service", func(r rule) bool { return r.service == service })
+}
+
+func (w *world) deleteServices() bool {
+	return w.remove("delete all services", func(rule) bool { return true })
+}
+
+func (w *world) remove(title string, fits func(rule) bool) bool {
+	return w.edit(title, func(in *intents) { maps.DeleteFunc(in.rules, func(r rule, _ bool) bool { return fits(r) }) })
+}
+
+func (w *world) place() bool {
+	return w.edit("place", func(in *intents) {
+		app := w.random.IntN(len(apps))
+		for i := range w.edges {
+			in.placement[app][i] = w.random.IntN(4) == 0
+		}
+		in.placement[app][w.random.IntN(len(w.edges))] = true // an app without a cluster is a generation problem
+	})
+}
+
+func (w *world) applyFiles() bool {
+	return !w.hub().hasGroup && w.edit("apply the files", func(in *intents) { *in = w.files })
+}
+
+func (w *world) controlRollout(action string) bool {
+	h := w.hub()
+	if h.rollout.name == "" {
+		return false
+	}
+	a := h.send("POST", "/v2/rollouts/"+h.rollout.name+"/"+action, nil)
+	if a.status == http.StatusConflict { // its phase does not allow that
+		return false
+	}
+	w.notef("%s the rollout", action)
+	a.require()
+	h.rollout.mayFail = h.rollout.mayFail || action == "abort"
+	return true
+}
+
+func (w *world) cutLink() bool {
+	return w.onEdge(func(e *edge) bool { return !e.isCut() }, "the link of %s is cut", func(e *edge) {
+		e.cutAt = time.Now()
+		if w.route(); w.random.IntN(4) == 0 {
+			w.count("outcome: an outage outlasts the keepalives")
+			time.Sleep(keepaliveLimit + time.Duration(w.random.Int64N(int64(time.Minute))))
+		}
+	})
+}
+
+func (w *world) mendLink() bool {
+	return w.onEdge((*edge).isCut, "the link of %s is mended", func(e *edge) { e.cutAt = time.Time{} })
+}
+
+func (w *world) resetConnection() bool {
+	return w.onEdge(isRunning, "the connection of %s is reset", func(e *edge) { w.links.HangUp(e.name) })
+}
+
+// passDays lets days pass, within the lifetime of a certificate. All programs are stopped meanwhile,
+// because their timers would take seconds of real time for each day.
+func (w *world) passDays() bool {
+	const day = 24 * time.Hour
+	days := 1 + w.random.IntN(40)
+	if time.Since(w.start)+time.Duration(days)*day > 80*day {
+		return false
+	}
+	w.notef("%d days pass", days)
+	var starts []func()
+	for _, h := range w.hubs {
+		if h.node != nil {
+			h.stop()
+			starts = append(starts, h.start)
+		}
+	}
+	for _, e := range w.edges {
+		if e.agent != nil {
+			e.stop()
+			starts = append(starts, e.start)
+		}
+		if e.isCut() {
+			w.count("outcome: an outage lasts for days")
+		}
+	}
+	time.Sleep(time.Duration(days) * day)
+	for _, start := range starts {
+		start()
+	}
+	w.hub().rollout.mayFail = true
+	return true
+}
+
+func (w *world) restartAgent() bool {
+	return w.onEdge(isRunning, "the agent of %s restarts", func(e *edge) { e.stop(); e.start() })
+}
+
+func (w *world) stopAgent() bool { return w.onEdge(isRunning, "the agent of %s stops", (*edge).stop) }
+
+func (w *world) startAgent() bool {
+	return w.onEdge(func(e *edge) bool { return e.agent == nil }, "the agent of %s starts", (*edge).start)
+}
+
+// loseVolume gives an agent an empty disk and a token. It has nothing to compare an update with, so the
+// token is the admin's request for the hub's configuration.
+func (w *world) loseVolume() bool {
+	return w.onEdge(func(*edge) bool { return true }, "%s loses its volume, and joins with a new token", func(e *edge) {
+		e.stop()
+		w.checkChanges(e)
+		e.config.DataDir, e.origin = w.newDir(), w.hub().origin
+		e.accept(&w.hub().store, e.index)
+		w.join(e)
+	})
+}
+
+func (w *world) rejoin() bool {
+	isNeedless := w.random.IntN(20) == 0
+	return w.onEdge(func(e *edge) bool { return isNeedless || !e.isKnownTo(&w.hub().store) }, "%s joins with a new token", w.join)
+}
+
+func (w *world) stopHub() bool {
+	w.notef("%s stops", w.hub().name)
+	w.hub().stop()
+	return true
+}
+
+func (w *world) crashHub() bool {
+	w.notef("%s crashes", w.hub().name)
+	w.hub().crash()
+	return true
+}
+
+func (w *world) startHub() bool {
+	h := w.hub()
+	if h.node != nil {
+		return false
+	}
+	w.notef("%s starts", h.name)
+	h.start()
+	return true
+}
+
+func (w *world) backUp() bool {
+	w.notef("back up")
+	h := w.hub()
+	w.backups = append(w.backups, backup{h.store, h.send("GET", "/v2/backup", nil).require().body, time.Now()})
+	return true
+}
+
+// pickBackup returns a backup that has an agent authority.
+func (w *world) pickBackup() (backup, bool) {
+	return pick(w.random, w.backups, func(b backup) bool { return b.authorities != 0 })
+}
+
+func (w *world) restore() bool {
+	b, exists := w.pickBackup()
+	if exists {
+		w.restoreBackup(b)
+	}
+	return exists
+}
+
+func (w *world) restoreBackup(b backup) {
+	h := w.hub()
+	w.notef("restore the backup of %s to %s", w.age(b.at), h.name)
+	id := h.send("HEAD", "/v2/backup", nil).require().header.Get("Meshwright-Store")
+	h.send("POST", "/v2/backup?confirm=true&store="+id, b.data).require()
+	b.authorities |= h.authorities
+	h.store = b.store
+	h.branch()
+}
+
+func (w *world) restoreToNewStore() bool {
+	b, exists := w.pickBackup()
+	return exists && w.replaceHub(b)
+}
+
+// replaceHub restores a backup to a new store. The admin may try a join token there first.
+func (w *world) replaceHub(b backup) bool {
+	h := w.startEmptyHub()
+	if w.random.IntN(2) == 0 {
+		w.count("outcome: a token is made before a restore")
+		w.notef("make a token for a")
+		h.register(w.edges[0])
+		h.newToken(w.edges[0])
+	}
+	w.restoreBackup(b)
+	return true
+}
+
+func (w *world) startEmptyHub() *hub {
+	old := w.hub()
+	if old.stop(); old.hasGroup {
+		w.files = old.intents
+	}
+	h := w.newHub(w.newDir())
+	w.notef("%s is lost, and %s starts empty", old.name, h.name)
+	w.follower = nil
+	h.start()
+	h.advance()
+	w.route()
+	return h
+}
+
+func (w *world) loseHub() bool {
+	w.startEmptyHub().register(w.edges...)
+	return true
+}
+
+func (w *world) dropFollower() bool {
+	w.notef("a follower falls behind")
+	w.follower = &follower{w.hub().store, w.hub().copyDisk()}
+	return true
+}
+
+// recoverStore makes a new store of the follower's disk. The old hub stands for the lost majority.
+func (w *world) recoverStore() bool {
+	old, f := w.hub(), w.follower
+	if f == nil {
+		f = &follower{old.store, old.copyDisk()}
+	} else {
+		w.count("outcome: a recovery loses the newest entries")
+	}
+	old.crash()
+	h := w.newHub(f.dir)
+	w.notef("%s is lost, and %s is recovered from a follower", old.name, h.name)
+	h.store, w.follower = f.store, nil
+	h.rollout.mayFail = true
+	h.branch()
+	_, err := node.Recover(h.config, false)
+	must(err)
+	h.start()
+	return true
+}
+
+// returnLostHub starts an old hub again, and makes all agents dial.
+func (w *world) returnLostHub() bool {
+	h, exists := pick(w.random, w.hubs[:len(w.hubs)-1], func(h *hub) bool { return h.node == nil })
+	if !exists {
+		return false
+	}
+	w.notef("the lost %s returns, and all connections are reset", h.name)
+	h.start()
+	w.route()
+	for _, e := range w.edges {
+		if w.links.HangUp(e.name); w.mustFollow(e) {
+			w.count("outcome: a lost hub returns to an edge that has left it")
+		}
+	}
+	return true
+}
+
+func (w *world) retireLostHub() bool {
+	h, exists := pick(w.random, w.hubs[:len(w.hubs)-1], func(h *hub) bool { return h.node != nil })
+	if exists {
+		w.notef("the lost %s goes", h.name)
+		h.stop()
+	}
+	return exists
+}
+
+func (w *world) accept() bool {
+	e, exists := pick(w.random, w.edges, func(e *edge) bool { return e.isHeld && e.mayBeAhead(&w.hub().store) })
+	if exists {
+		w.acceptOn(e)
+	}
+	return exists
+}
+
+func (w *world) acceptOn(e *edge) {
+	w.notef("the admin accepts the configuration of %s for %s", w.hub().name, e.name)
+	w.hub().send("POST", "/v2/accept?cluster=edge/"+e.name, nil).require()
+	e.accept(&w.hub().store, e.index)
+}

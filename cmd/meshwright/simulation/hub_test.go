@@ -1,0 +1,235 @@
+package simulation
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/meshwright/meshwright/cmd/meshwright/node"
+	"github.com/meshwright/meshwright/internal/testing/memorynetwork"
+)
+
+// hub is the only node of a store.
+type hub struct {
+	store // the model
+
+	world   *world
+	name    string
+	config  node.Config
+	machine *memorynetwork.Network // carries REST and Raft without a delay
+	client  *http.Client
+	node    *node.Node // nil while it is down
+}
+
+// newHub returns a hub that is down, with a data directory.
+func (w *world) newHub(dir string) *hub {
+	number := len(w.hubs) + 1
+	h := &hub{world: w, name: fmt.Sprint("hub ", number), config: node.DefaultConfig(), machine: memorynetwork.New(0, 1)}
+	h.branch()
+	c, local := &h.config, h.machine.Of("localhost")
+	c.DataDir, c.XDSAddr, c.XDSTLSAddr = dir, "", fmt.Sprintf("127.0.1.%d:15012", number)
+	c.XDSCert, c.XDSKey = w.certFile, w.keyFile
+	if c.LogOutput = w.logOutput; w.logOutput == io.Discard {
+		c.LogLevel = "error"
+	}
+	c.Network = new(local)
+	c.Network.Listen = func(addr string) (net.Listener, error) {
+		if addr == c.XDSTLSAddr {
+			return w.links.Of(addr).Listen(addr)
+		}
+		return local.Listen(addr)
+	}
+	h.client = &http.Client{Transport: &http.Transport{
+		DialContext: func(ctx context.Context, _, addr string) (net.Conn, error) { return local.Dial(ctx, addr) },
+	}}
+	w.hubs = append(w.hubs, h)
+	return h
+}
+
+// reserveFile is the store's reserve of disk space. A sparse one takes no time to write.
+const reserveFile, reserveSize = "reserve", 4 << 20
+
+func (h *hub) start() {
+	reserve := filepath.Join(h.config.DataDir, reserveFile)
+	must(os.WriteFile(reserve, nil, 0o600))
+	must(os.Truncate(reserve, reserveSize))
+	var err error
+	h.node, err = node.Start(context.Background(), h.config)
+	must(err)
+	// Nobody sends requests to a lost hub, which may be fenced.
+	for start := time.Now(); h == h.world.hub() && h.send("GET", "/readyz", nil).status != http.StatusOK; time.Sleep(60 * time.Millisecond) {
+		if time.Since(start) > patience {
+			failf("%s does not become ready", h.name)
+		}
+	}
+}
+
+func (h *hub) stop() {
+	if n := h.node; n != nil {
+		h.node = nil
+		h.client.CloseIdleConnections()
+		err := n.Stop()
+		h.machine.HangUp("localhost")
+		h.world.links.HangUp(h.config.XDSTLSAddr)
+		must(err)
+	}
+}
+
+// crash stops the hub, and discards all that it writes while it stops.
+func (h *hub) crash() {
+	dir := h.copyDisk()
+	h.world.links.HangUp(h.config.XDSTLSAddr)
+	h.stop()
+	h.config.DataDir = dir
+}
+
+// copyDisk returns a copy of the data directory. All goroutines must be idle.
+func (h *hub) copyDisk() string {
+	from, to := h.config.DataDir, h.world.newDir()
+	must(fs.WalkDir(os.DirFS(from), ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || path == reserveFile {
+			return err
+		}
+		if entry.IsDir() {
+			return os.MkdirAll(filepath.Join(to, path), 0o700)
+		}
+		data, err := os.ReadFile(filepath.Join(from, path))
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(to, path), data, 0o600)
+	}))
+	return to
+}
+
+// answer is a response of the REST API.
+type answer struct {
+	request string
+	status  int
+	header  http.Header
+	body    []byte
+}
+
+// send sends a request. The body is a backup, or is encoded as JSON. Headers are pairs of name and value.
+func (h *hub) send(method, path string, body any, headers ...string) answer {
+	data, isBackup := body.([]byte)
+	if !isBackup && body != nil {
+		var err error
+		data, err = json.Marshal(body)
+		must(err)
+		headers = append(headers, "Content-Type", "application/json")
+	}
+	request, err := http.NewRequestWithContext(context.Background(), method, "http://"+h.config.RESTAddr+path, bytes.NewReader(data))
+	must(err)
+	for i := 0; i < len(headers); i += 2 {
+		request.Header.Set(headers[i], headers[i+1])
+	}
+	response, err := h.client.Do(request)
+	must(err)
+	defer response.Body.Close()
+	data, err = io.ReadAll(response.Body)
+	must(err)
+	return answer{method + " " + path, response.StatusCode, response.Header, data}
+}
+
+// require fails unless the request has succeeded.
+func (a answer) require() answer {
+	if a.status/100 != 2 {
+		failf("the hub refuses a request: %s: %d %s", a.request, a.status, a.body)
+	}
+	return a
+}
+
+func (a answer) decode(into any) { must(json.Unmarshal(a.require().body, into)) }
+
+const (
+	groupPath        = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod"
+	trafficGroupPath = groupPath + "/traffic-group-intents/web"
+)
+
+type object = map[string]any
+
+func putOperation(path string, spec object) object {
+	return object{"method": "PUT", "path": path, "body": object{"metadata": object{"name": path[strings.LastIndex(path, "/")+1:]}, "spec": spec}}
+}
+
+// register registers the clusters of some edges.
+func (h *hub) register(edges ...*edge) {
+	var operations []object
+	for _, e := range edges {
+		operations = append(operations, putOperation(e.path(), object{
+			"network":  e.name,
+			"gateways": []object{{"name": "eastwestgateway", "role": "eastwest", "addresses": []string{fmt.Sprint("192.0.2.", e.index+1)}}},
+		}))
+	}
+	h.send("POST", "/v2/transactions", object{"operations": operations}).require()
+	h.registeredAt = time.Now()
+}
+
+func (h *hub) newToken(e *edge) string {
+	var created struct{ Token string }
+	h.send("POST", e.path()+"/join-tokens", object{}).decode(&created)
+	if h.authorities == 0 {
+		h.authorities = 1 << len(h.world.hubs)
+	}
+	return created.Token
+}
+
+// transaction returns the body of the request for a write.
+func (h *hub) transaction(w write) object {
+	var operations []object
+	if w.placement != nil || !h.hasGroup {
+		operations = append(operations, putOperation(groupPath, groupSpec(h.intents.with(w).placement)))
+	}
+	if !h.hasGroup {
+		operations = append(operations, putOperation(trafficGroupPath, object{}))
+	}
+	for _, r := range w.remove.sorted() {
+		if r.client == "" || !w.remove[rule{service: r.service}] {
+			operations = append(operations, object{"method": "DELETE", "path": pathOf(r), "cascade": true})
+		}
+	}
+	for _, r := range w.put.sorted() {
+		spec := object{"app": r.client, "appLabel": "app=" + r.client, "serviceName": r.client, "serviceAccount": r.client, "namespaces": []string{}, "cidrs": []string{}}
+		if r.client == "" {
+			spec = object{
+				"app": apps[r.service%len(apps)], "appLabel": "app=" + r.String(), "serviceName": r.String(), "port": 8080, "targetPort": 8080, "protocol": "HTTP",
+				"scope": "fleet", // so each instance admits each client
+			}
+		}
+		operations = append(operations, putOperation(pathOf(r), spec))
+	}
+	return object{"operations": operations}
+}
+
+func pathOf(r rule) string {
+	return trafficGroupPath + "/inbound-intents/" + strings.Replace(r.String(), "/", "/clients/", 1)
+}
+
+func groupSpec(p placement) object {
+	var placements []object
+	accounts := object{}
+	place := func(app string, edges ...string) {
+		var clusters []object
+		for _, name := range edges {
+			clusters = append(clusters, object{"clusterProvider": "edge", "cluster": name})
+		}
+		placements, accounts[app] = append(placements, object{"app": app, "clusters": clusters}), app
+	}
+	for i, app := range apps {
+		place(app, namesOf(p[i])...)
+	}
+	for i, client := range clients {
+		place(client, edgeNames[i])
+	}
+	return object{"namespace": "shop", "placements": placements, "serviceAccounts": accounts}
+}
