@@ -149,6 +149,8 @@ func BenchmarkChain(b *testing.B) {
 			measure("metrics", get("/metrics"))
 			measure("dry-run", func(int) reply { return s.raw("PUT", chainCanary+"?dryRun=true", canary) })
 			measure("dry-run-in-waves", func(int) reply { return s.raw("PUT", chainCanary+inHalves+"&dryRun=true", canary) })
+			group := `{"metadata":{"name":"` + path.Base(chainGroup) + `"},"spec":` + chainGroupWithAccount(b, chain) + "}"
+			measure("dry-run-of-group", func(int) reply { return s.raw("PUT", chainGroup+"?dryRun=true", group) })
 			writes := 0
 			write := func(int) reply {
 				writes++
@@ -164,6 +166,14 @@ func BenchmarkChain(b *testing.B) {
 			measure("new-shop-in-rollout", write)
 		})
 	}
+}
+
+// chainGroupWithAccount returns the spec of a chain's group, with the service account of one app.
+func chainGroupWithAccount(b *testing.B, chain fleettest.Chain) string {
+	ops := chain.Ops(b)
+	spec := ops[slices.IndexFunc(ops, func(op intent.Op) bool { return op.Path == fleettest.ChainGroup })].Object.Spec.(*intent.GroupSpec)
+	spec.ServiceAccounts = map[string]string{"central-0": "other"}
+	return encode(b, spec)
 }
 
 // TestChainWithFleetScope lets each shop fail over to all others, so that the objects together grow with the

@@ -11,19 +11,20 @@ import (
 // A fleet remembers which clusters of a Set are equal, while one request is judged.
 type fleet struct {
 	set      *state.Set
+	classify plan.VariantFunc
 	variants map[*intent.Object]plan.Variant
 	units    map[plan.Variant][]intent.Path
 }
 
 func newFleet(set *state.Set) *fleet {
-	return &fleet{set, map[*intent.Object]plan.Variant{}, map[plan.Variant][]intent.Path{}}
+	return &fleet{set, plan.ClusterVariants(set), map[*intent.Object]plan.Variant{}, map[plan.Variant][]intent.Path{}}
 }
 
 // variantOf returns a cluster's variant in [plan.ClusterVariants].
 func (f *fleet) variantOf(cluster *intent.Object) plan.Variant {
 	variant, isKnown := f.variants[cluster]
 	if !isKnown {
-		variant = plan.ClusterVariants(f.set)(cluster)
+		variant = f.classify(cluster)
 		f.variants[cluster] = variant
 	}
 	return variant

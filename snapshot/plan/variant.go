@@ -64,7 +64,8 @@ func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 }
 
 // ClusterVariants returns the variants of the clusters themselves. Equal clusters have the same units, apps
-// and Istio, so the intents say the same about the workloads there. Their objects may still differ.
+// and Istio, so the intents say the same about the workloads there. Their objects may still differ. The
+// function remembers its work for clusters with the same labels, so callers should keep it.
 func ClusterVariants(set *state.Set) VariantFunc {
 	var byLabels sync.Map // the results of choicesOf
 	return func(cluster *intent.Object) Variant {

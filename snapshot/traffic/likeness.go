@@ -21,8 +21,9 @@ import (
 // objects and prefer different data centers, and shops that fail over to each other get different objects
 // and call alike.
 type likeness struct {
-	sets   []*state.Set // one, or two to compare
-	canSee func(cluster intent.Path, intents ...intent.Path) bool
+	sets     []*state.Set       // one, or two to compare
+	variants []plan.VariantFunc // of each Set
+	canSee   func(cluster intent.Path, intents ...intent.Path) bool
 
 	hasSamePlaces bool // both Sets have the same clusters, and the same intents that choose among them
 
@@ -61,7 +62,11 @@ func (o owners) add(value string, cluster intent.Path) {
 }
 
 func newLikeness(canSee func(intent.Path, ...intent.Path) bool, sets []*state.Set) *likeness {
-	return &likeness{sets: sets, canSee: canSee, ids: map[kindKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
+	l := &likeness{sets: sets, canSee: canSee, ids: map[kindKey]int{}, known: map[intent.Path]int{}, scopeKeys: map[string]bool{}}
+	for _, set := range sets {
+		l.variants = append(l.variants, plan.ClusterVariants(set))
+	}
+	return l
 }
 
 // unreadable is a path that no reader may read. A reader who sees its effect on a cluster sees that of all intents.
@@ -76,7 +81,7 @@ func (l *likeness) kindOf(cluster intent.Path) int {
 	var domains [2]string
 	for i, set := range l.sets {
 		if record := set.Get(cluster); record != nil && (i == 0 || !l.hasSamePlaces) {
-			key.places[i], domains[i] = l.placeOf(set, record), record.Spec.(*intent.ClusterSpec).TrustDomain
+			key.places[i], domains[i] = l.placeOf(record, l.variants[i](record)), record.Spec.(*intent.ClusterSpec).TrustDomain
 		}
 	}
 	key.keepsDomain = domains[0] == domains[1]
@@ -91,11 +96,11 @@ func (l *likeness) kindOf(cluster intent.Path) int {
 
 // placeOf describes a cluster without the values that only identify it: a zone or a trust domain that no
 // other cluster has, and the addresses of its gateways.
-func (l *likeness) placeOf(set *state.Set, record *intent.Object) place {
+func (l *likeness) placeOf(record *intent.Object, variant plan.Variant) place {
 	const own = "*"
 	l.findOwners()
 	spec := record.Spec.(*intent.ClusterSpec)
-	p := place{variant: plan.ClusterVariants(set)(record), region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
+	p := place{variant: variant, region: spec.Region, zone: spec.Zone, trustDomain: spec.TrustDomain}
 	if spec.Zone != "" && l.zones[spec.Region+"/"+spec.Zone] != "" {
 		p.zone = own
 	}
