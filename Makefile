@@ -181,7 +181,7 @@ e2e: build build-istiod build-telemetry install-cosign test-alerts test-traffic 
 
 .PHONY: test-traffic
 test-traffic: build-demo ## Judge the intents by real calls, through Envoy sidecars and gateways on a stock Istio. This needs root.
-	@./test/install.sh apt ipset
+	@./test/install.sh apt ipset /usr/sbin/named=bind9 dig=bind9-dnsutils
 	cd test && go build -ldflags='-s -w' -o $(BIN)/firewall ./mesh/firewall
 	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=40m ./traffic
 	$(TEST_SYSTEM) -count=1 -timeout=20m ./demo

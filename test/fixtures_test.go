@@ -15,7 +15,6 @@ import (
 	"github.com/meshwright/meshwright/test/grpcecho"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
-	"github.com/meshwright/meshwright/test/proxy"
 )
 
 // Most tests begin with the example fleet of deploy/example: the app catalog serves
@@ -36,7 +35,6 @@ const (
 const (
 	edge1 = "{clusterProvider: edge, cluster: shop-1}"
 	edge2 = "{clusterProvider: edge, cluster: shop-2}"
-	edge3 = "{clusterProvider: edge, cluster: shop-3}"
 )
 
 // Gateways of a cluster's record.
@@ -85,39 +83,6 @@ spec:
 		body += fmt.Sprintf("    - {app: %s, clusters: [%s]}\n", app, clusters)
 	}
 	h.Put(t, group, body)
-}
-
-// addClient adds a client with a service account of the same name. more holds
-// further fields, such as cidrs.
-func addClient(t *testing.T, h *meshwright.Node, name, more string) {
-	t.Helper()
-	h.Put(t, catalog+"/clients/"+name, fmt.Sprintf(`
-metadata: {name: %[1]s}
-spec: {app: %[1]s, appLabel: app=%[1]s, namespaces: [], serviceAccount: %[1]s, %[2]s}`, name, more))
-}
-
-// addAccessPoint adds an access point to a client.
-func addAccessPoint(t *testing.T, h *meshwright.Node, client, name, spec string) {
-	t.Helper()
-	h.Put(t, catalog+"/clients/"+client+"/access-points/"+name, fmt.Sprintf("metadata: {name: %s}\nspec: {%s}", name, spec))
-}
-
-// addWorkload adds a workload with a service to shop-1, as a Kubernetes registry
-// would. It returns the workload's sidecar.
-func addWorkload(t *testing.T, h *meshwright.Node, name, ip, ports string) proxy.Node {
-	t.Helper()
-	intent, body := meshwright.Raw(t, "edge/shop-1", fmt.Sprintf(`
-apiVersion: networking.istio.io/v1
-kind: ServiceEntry
-metadata: {name: %[1]s, namespace: shop}
-spec:
-  hosts: [%[1]s.shop.svc.cluster.local]
-  location: MESH_INTERNAL
-  resolution: STATIC
-  ports: [%[3]s]
-  endpoints: [{address: %[2]s, labels: {app: %[1]s}}]`, name, ip, ports))
-	h.Put(t, webIntents+"/istio-resources/"+intent, body)
-	return proxy.Node{Name: name + "-1", Namespace: "shop", IP: ip, Labels: map[string]string{"app": name}, ServiceAccount: name}
 }
 
 // serviceManifest returns a ServiceEntry that takes the place of a Kubernetes

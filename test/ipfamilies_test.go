@@ -29,9 +29,9 @@ metadata: {name: frontend}
 spec: {app: frontend, appLabel: app=frontend, namespaces: [], cidrs: []}`)
 }
 
-// TestIPFamilies checks with real istiods that proxies use the IP families of their
-// cluster, and no others: for the virtual addresses at which they listen, and for
-// the gateways that they call.
+// TestIPFamilies checks with real istiods that proxies use the IP families of their cluster, and no
+// others: for the virtual addresses at which they listen, and for the gateways that they call. The
+// networks of package mesh have no IPv6 between clusters, so no real call shows this.
 func TestIPFamilies(t *testing.T) {
 	t.Parallel()
 	const (
@@ -43,7 +43,6 @@ func TestIPFamilies(t *testing.T) {
 		name, stated, ips, dualStack string
 		listeners, endpoints         []string
 	}{
-		{"IPv4", "[IPv4]", "10.0.0.1", "false", []string{v4}, []string{gw4}},
 		{"IPv6", "[IPv6]", "fd00::1", "false", []string{v6}, []string{gw6}},
 		{"dual stack", "[IPv4, IPv6]", "10.0.0.1,fd00::1", "true", []string{v4, v6}, []string{gw4, gw6}},
 		// A stock istiod has dual stack off. A dual-stack cluster then needs a record without

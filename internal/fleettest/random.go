@@ -48,8 +48,6 @@ func FleetSeeds() []uint64 {
 // fleet has.
 type FleetSize struct {
 	Clusters, Groups, PerGroup, Namespaces int
-
-	SidecarsOnly bool // otherwise every second fleet has ambient and mixed clusters and groups
 }
 
 // FleetBuilder builds a random fleet.
@@ -71,7 +69,7 @@ type FleetBuilder struct {
 func RandomFleet(t testing.TB, roll Dice, size FleetSize, tally *Tally) *FleetBuilder {
 	t.Helper()
 	b := &FleetBuilder{roll: roll, size: size, Store: NewMemoryStore(), tally: tally}
-	b.hasAmbient = !size.SidecarsOnly && b.bool("ambient")
+	b.hasAmbient = b.bool("ambient")
 	for i := range size.Clusters {
 		b.cluster(i)
 	}

@@ -37,8 +37,6 @@ type Config struct {
 	Network string
 	// Namespace is the namespace of istiod. The default is istio-system.
 	Namespace string
-	// RootNamespace is the namespace of mesh-wide policies. The default is Namespace.
-	RootNamespace string
 	// Revision is sent to the source as ISTIO_REVISION, unless it is empty.
 	Revision string
 
@@ -82,7 +80,6 @@ func At(n int, hostport string) string {
 func (c Config) withDefaults() Config {
 	c.ClusterID = cmp.Or(c.ClusterID, "Kubernetes")
 	c.Namespace = cmp.Or(c.Namespace, "istio-system")
-	c.RootNamespace = cmp.Or(c.RootNamespace, c.Namespace)
 	c.HTTPAddr = cmp.Or(c.HTTPAddr, "127.0.0.1:0")
 	c.XDSAddr = cmp.Or(c.XDSAddr, "127.0.0.1:0")
 	c.DebounceAfter = cmp.Or(c.DebounceAfter, 5*time.Millisecond)
@@ -107,7 +104,7 @@ func ShippedValues(t testing.TB) (v Values) {
 // mesh returns the mesh configuration file.
 func (c Config) mesh(shipped Values) ([]byte, error) {
 	mesh := maps.Clone(shipped.MeshConfig)
-	mesh["rootNamespace"], mesh["configSources"] = c.RootNamespace, c.sources()
+	mesh["rootNamespace"], mesh["configSources"] = c.Namespace, c.sources()
 	extra := map[string]any{}
 	if err := yaml.Unmarshal([]byte(c.MeshConfig), &extra); err != nil {
 		return nil, fmt.Errorf("reading MeshConfig: %w", err)

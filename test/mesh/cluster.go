@@ -3,6 +3,7 @@ package mesh
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,6 +18,9 @@ import (
 // nodeIP is the address of each cluster's node in its pod network. All servers of the cluster listen there.
 const nodeIP = "10.244.0.1"
 
+// toIPv6 returns the second address of a node or a pod in a dual-stack cluster.
+func toIPv6(ip string) string { return "fd00::" + strings.ReplaceAll(ip, ".", ":") }
+
 // ClusterConfig describes a cluster. Its record is edge/NAME, and its network has its name.
 type ClusterConfig struct {
 	Name         string
@@ -26,6 +30,8 @@ type ClusterConfig struct {
 	IngressIP    string // default: a free address
 	ConfigSource string // of istiod; default: the hub, at NAME.edge.example
 	HasAgent     bool   // One cluster of a mesh from [NewReplicated] may have an agent.
+
+	Fields string // further ones of the record's spec, in the flow style of YAML
 
 	hasRecord bool // The hub knows the cluster already.
 }
@@ -45,6 +51,7 @@ type Cluster struct {
 	WANIP string            // of its node, from which its pods call other clusters
 
 	mesh      *Mesh
+	record    *intent.ClusterSpec // at the cluster's start
 	istiod    *process.Process
 	discovery corev1.Container // of istiod, as its chart has it
 	proxy     map[string]any   // meshConfig.defaultConfig
@@ -118,6 +125,7 @@ func (c *Cluster) start(t testing.TB) {
 	if !c.hasRecord {
 		c.mesh.Apply(t, c.Record())
 	}
+	c.record = c.mesh.readRecord(t, c.Name)
 	if c.HasAgent {
 		c.startAgent(t)
 	}
@@ -128,6 +136,9 @@ func (c *Cluster) start(t testing.TB) {
 		ip link add pods address 02:00:00:00:00:01 up type bridge; ip address add %s/16 dev pods
 		echo 1 | tee /proc/sys/net/{ipv4/ip_forward,bridge/bridge-nf-call-iptables}
 		iptables -t nat -A POSTROUTING -o wan -j MASQUERADE`, c.WANIP, c.mesh.HubIP, nodeIP))
+	if c.isDualStack() {
+		c.Run(t, "ip address add "+toIPv6(nodeIP)+"/64 dev pods nodad")
+	}
 	c.startKubernetes(t)
 	c.Apply(t, ownObjects)
 	c.installIstio(t)
@@ -135,21 +146,18 @@ func (c *Cluster) start(t testing.TB) {
 	c.isStarted = true
 }
 
+// isDualStack reports whether pods have IPv6 addresses, too. Services and the wide-area network have none.
+func (c *Cluster) isDualStack() bool { return len(c.record.IPFamilies) > 1 }
+
 // Record returns the document of the cluster's record.
 func (c *Cluster) Record() string {
 	return fmt.Sprintf(`anchor: /v2/cluster-providers/edge/clusters
 metadata: { name: %s }
-spec:
-  network: %[1]s
-  region: %q
-  zone: %q
-  trustDomain: %s
-  authorities: [%[1]s.edge.example]
-  gateways:
-    - { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] }
-    - { name: istio-ingressgateway, role: ingress, addresses: [%s], tcpPorts: [{ port: 7432, targetPort: 17432 }] }
-    - { name: istio-egressgateway, role: egress }
-`, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP)
+spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1]s.edge.example], gateways: [
+  { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] },
+  { name: istio-ingressgateway, role: ingress, addresses: [%s], tcpPorts: [{ port: 7432, targetPort: 17432 }] },
+  { name: istio-egressgateway, role: egress }], %s }
+`, c.Name, c.Region, c.Zone, c.TrustDomain, c.EastWestIP, c.IngressIP, c.Fields)
 }
 
 // ownObjects are in each cluster's API server before Meshwright comes, as in a cluster that people use.

@@ -112,9 +112,6 @@ func (h *Host) enter(f func() error) error {
 
 // Lookup returns the addresses of a name, as a program on the host would get them.
 func (h *Host) Lookup(ctx context.Context, name string) ([]string, error) {
-	if net.ParseIP(name) != nil {
-		return []string{name}, nil
-	}
 	return h.lookup(ctx, name)
 }
 
@@ -124,12 +121,15 @@ func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, err
 	if err != nil {
 		return nil, err
 	}
+	if net.ParseIP(name) != nil {
+		return h.dialAddr(ctx, network, address)
+	}
 	ips, err := h.Lookup(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	for _, ip := range ips {
-		if net.ParseIP(ip).To4() != nil { // The hosts have no IPv6 route.
+		if net.ParseIP(ip).To4() != nil { // Most hosts have no IPv6 route.
 			return h.dialAddr(ctx, network, net.JoinHostPort(ip, port))
 		}
 	}

@@ -46,6 +46,8 @@ func (c *Cluster) installIstio(t testing.TB) {
 	meshConfig := fromYAML[corev1.ConfigMap](t, chart["ConfigMap"]).Data["mesh"]
 	c.writeFile(t, "mesh", meshConfig)
 	c.proxy = fromYAML[struct{ DefaultConfig map[string]any }](t, meshConfig).DefaultConfig
+	istiodHost, _, _ := strings.Cut(fmt.Sprint(c.proxy["discoveryAddress"]), ":") // It has the name of the revision.
+	runInRoot(t, "echo "+nodeIP+" "+istiodHost+" >>/etc/hosts")
 	c.discovery = podTemplate(t, chart["Deployment"]).Spec.Containers[0]
 	c.startIstiod(t)
 	c.WaitForIstiod(t)

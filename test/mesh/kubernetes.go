@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -68,20 +69,22 @@ status: { addresses: [{ type: InternalIP, address: %s }] }`, c.Name, c.Region, c
 	c.Host.start(t, "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --controllers endpointslice")
 	c.Host.start(t, `kube-proxy --kubeconfig kubeconfig --hostname-override node --proxy-mode iptables --cluster-cidr 10.244.0.0/16 --oom-score-adj 0
 		--conntrack-max-per-core 0 --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0`)
-	c.writeFile(t, "Corefile", fmt.Sprintf(`cluster.local {
+	// All clusters share resolv.conf, and Envoy gives up on a name unless its search domain is a zone.
+	zones := slices.Compact([]string{"cluster.local", c.record.ClusterDomain})
+	c.writeFile(t, "Corefile", fmt.Sprintf(`%s {
   bind %s
   kubernetes {
     kubeconfig kubeconfig cluster
   }
 }
 . {
-  bind %[1]s
+  bind %[2]s
   hosts %s/hosts {
     reload 500ms
     ttl 5
   }
 }
-`, nodeIP, c.mesh.dir))
+`, strings.Join(zones, " "), nodeIP, c.mesh.dir))
 	c.Host.start(t, "coredns -conf Corefile")
 }
 

@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"crypto/tls"
 	"fmt"
 	"os"
 	"os/exec"
@@ -81,7 +82,7 @@ func newMesh(t testing.TB, atEnd func(func())) *Mesh {
 	return m
 }
 
-// makeCertificate begins the command that makes the key and the certificate of a CA.
+// makeCertificate begins the command that makes a key and its certificate, by default that of a CA.
 const makeCertificate = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30"
 
 func (m *Mesh) bridge() string { return fmt.Sprint("wan", m.number) }
@@ -141,6 +142,19 @@ func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string
 func (m *Mesh) Trust(t testing.TB, caFile string) {
 	t.Helper()
 	runInRoot(t, "mkdir -p /etc/ssl/certs; cat "+caFile+" >>/etc/ssl/certs/ca-certificates.crt")
+}
+
+// Certificate returns a certificate below the mesh's root CA for any identity, TRUST-DOMAIN/ns/NAMESPACE/sa/ACCOUNT.
+func (m *Mesh) Certificate(t testing.TB, identity string) tls.Certificate {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "certificate.pem")
+	runInRoot(t, fmt.Sprintf(`cd %s; %s -subj /O=pod -CA root-cert.pem -CAkey root-key.pem -keyout %[3]s.key -out %[3]s \
+		-addext basicConstraints=CA:FALSE -addext subjectAltName=URI:spiffe://%s`, m.dir, makeCertificate, file, Expand(t, identity)))
+	certificate, err := tls.LoadX509KeyPair(file, file+".key")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return certificate
 }
 
 // AddName publishes a name in the DNS outside the clusters. Clusters know it within a second.

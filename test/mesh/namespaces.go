@@ -67,7 +67,7 @@ cd ` + runDir + `
 mount -n -t overlay overlay -o lowerdir=/etc,upperdir=etc/upper,workdir=etc/work /etc
 rm -f /etc/resolv.conf /etc/hosts
 printf 'nameserver ` + nodeIP + `\nsearch svc.cluster.local cluster.local\noptions ndots:5\n' >/etc/resolv.conf
-printf '127.0.0.1 localhost\n` + nodeIP + ` istiod.istio-system.svc\n' >/etc/hosts
+printf '127.0.0.1 localhost\n' >/etc/hosts
 
 # The proxies' user may be unable to read the folders of these programs.
 for program in pilot-agent envoy; do

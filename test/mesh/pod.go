@@ -87,6 +87,9 @@ func (c *Cluster) createPod(t testing.TB, config PodConfig) *Pod {
 	c.Run(t, fmt.Sprintf("ip link add %s master pods up type veth peer eth0 netns %[1]s; ip link set %[1]s type bridge_slave hairpin on", p.netns))
 	p.Run(t, fmt.Sprintf(`ip address add %s/16 dev eth0; ip link set eth0 up; ip route add default via %s
 		echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start`, p.IP, nodeIP))
+	if c.isDualStack() {
+		p.Run(t, fmt.Sprintf("ip address add %s/64 dev eth0 nodad; ip -6 route add default via %s", toIPv6(p.IP), toIPv6(nodeIP)))
+	}
 
 	ports := []map[string]int{}
 	for _, port := range p.Ports {
@@ -143,7 +146,7 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		"ISTIO_META_CLUSTER_ID="+c.Name, "ISTIO_META_NETWORK="+c.Name, "ISTIO_META_NODE_NAME=node",
 		"PROXY_CONFIG="+toJSON(t, merged(c.proxy, map[string]any{"binaryPath": runDir + "/bin/envoy", "concurrency": 1})))
 	// Envoy opens /dev/stdout for its access log, which only the pipe's owner may do.
-	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc.cluster.local\n")
+	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain+"\n")
 	p.agent = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...)
 	poll(t, "the proxy of "+p.Name, func() error {
 		_, err := p.get(15021, "healthz/ready")

@@ -6,7 +6,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/mesh"
 )
 
@@ -15,15 +17,9 @@ func TestCircuitBreaking(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a, b := m.Cluster(t, "a"), m.Cluster(t, "b")
-	a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8000, 8001, 8002, 8003}})
+	a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8000, 8001, 8002, 8003, 8004, 8005}})
 	broken := a.Pod(t, mesh.PodConfig{App: "server", Ports: []int{8000, 8001, 8002}})
-	var failures atomic.Int64
-	failing, l := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		failures.Add(1)
-		w.WriteHeader(http.StatusInternalServerError)
-	})}, broken.Listen(t, 8003)
-	go func() { _ = failing.Serve(l) }() // It ends with Close.
-	t.Cleanup(func() { failing.Close() })
+	failures, soon, late := serveErrors(t, broken, 8003), serveErrors(t, broken, 8004), serveErrors(t, broken, 8005)
 	near, far := a.Pod(t, mesh.PodConfig{App: "frontend"}), b.Pod(t, mesh.PodConfig{App: "frontend"})
 
 	intents := groupDoc("", "server a", "frontend a b")
@@ -32,6 +28,8 @@ func TestCircuitBreaking(t *testing.T) {
 		{"connections", "maxConnections: 1, http1MaxPendingRequests: 1"},
 		{"requests", "http2MaxRequests: 1"},
 		{"fragile", "consecutive5xxErrors: 2, baseEjectionTime: 1h, maxEjectionPercent: 50"},
+		{"soon", "consecutive5xxErrors: 1, baseEjectionTime: 100ms, maxEjectionPercent: 50, interval: 1s"},
+		{"late", "consecutive5xxErrors: 1, baseEjectionTime: 100ms, maxEjectionPercent: 50, interval: 1h"},
 	} {
 		addServiceOf(t, a, s[0], "server", servicePort("http", 80, 8000+i))
 		intents += inboundDoc(s[0], "server", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {circuitBreaking: {%s}}", 8000+i, s[1])) + clientDoc(s[0], "frontend")
@@ -76,4 +74,30 @@ func TestCircuitBreaking(t *testing.T) {
 	if failures.Load() < 2 {
 		t.Errorf("the pod was ejected after %d errors, want at least 2", failures.Load())
 	}
+
+	// An ejected pod returns only at the end of an interval. Envoy's default is 10 s.
+	wait.Every(t, 100*time.Millisecond, 2*time.Minute, "the pod to return again and again", func() error {
+		makeCall(t, near, "GET http://soon.${NS}.svc.cluster.local")
+		makeCall(t, near, "GET http://late.${NS}.svc.cluster.local")
+		if soon.Load() < 13 || late.Load() == 0 {
+			return fmt.Errorf("it has got %d calls with the short interval, and %d with the long one", soon.Load(), late.Load())
+		}
+		return nil
+	})
+	if late.Load() != 1 {
+		t.Errorf("the pod has got %d calls within the interval of an hour, want 1", late.Load())
+	}
+}
+
+// serveErrors answers each call at a port of a pod with 500, and returns the count of the calls.
+func serveErrors(t *testing.T, pod *mesh.Pod, port int) *atomic.Int64 {
+	t.Helper()
+	var calls atomic.Int64
+	server, l := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		calls.Add(1)
+		w.WriteHeader(http.StatusInternalServerError)
+	})}, pod.Listen(t, port)
+	go func() { _ = server.Serve(l) }() // It ends with Close.
+	t.Cleanup(func() { server.Close() })
+	return &calls
 }

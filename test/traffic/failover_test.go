@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -96,6 +97,60 @@ func TestFailoverByService(t *testing.T) {
 	next := a.Pod(t, mesh.PodConfig{App: "catalog", Labels: map[string]string{"version": "v2"}})
 	m.Apply(t, routingRuleDoc("catalog", "canary", "split: [{weight: 100, version: {labels: {version: v2}}}]"))
 	awaitServers(t, calls, next)
+}
+
+// TestLocality checks to which clusters the calls from a go. Cluster b is in its region, and c in the
+// region south. In the region east, a machine that answers no call stands in for a gateway.
+func TestLocality(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	a, b, c := m.Cluster(t, "a"), m.Cluster(t, "b"), m.Cluster(t, "c")
+	ports := []int{8000, 8001, 8002, 8003}
+	near, far := b.Pod(t, mesh.PodConfig{App: "catalog", Ports: ports}), c.Pod(t, mesh.PodConfig{App: "catalog", Ports: ports})
+	web, east := a.Pod(t, mesh.PodConfig{App: "web"}), m.Outside(t, "")
+	var eastConnections atomic.Int64
+	l := east.Listen(t, 15443)
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			eastConnections.Add(1)
+			conn.Close()
+		}
+	}()
+	intents := intentDoc("/v2/cluster-providers/edge/clusters/east", "network: east, region: east, gateways: [{name: gateway, role: eastwest, addresses: ["+east.IP+"]}]") +
+		groupDoc("", "catalog b c", "remote c east", "web a")
+	for i, s := range [][3]string{
+		{"nearest", "catalog", "circuitBreaking: {maxConnections: 100}"},
+		{"anywhere", "catalog", "locality: {mode: none}"},
+		{"south", "remote", "locality: {failover: [{from: north, to: south}]}"},
+		{"east", "remote", "locality: {failover: [{from: north, to: east}]}"},
+	} {
+		addServiceOf(t, b, s[0], "catalog", servicePort("http", 80, ports[i]))
+		addServiceOf(t, c, s[0], "catalog", servicePort("http", 80, ports[i]))
+		intents += intentDoc(inboundPath(s[0]), fmt.Sprintf("serviceName: %s, app: %s, appLabel: app=catalog, port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {%s}",
+			s[0], s[1], ports[i], s[2])) + clientDoc(s[0], "web")
+	}
+	m.Apply(t, intents)
+	callsTo := func(service string) map[string]namedCall {
+		return callsFrom(t, web.Host, "http://"+service+".${NS}.mesh.internal", "http://"+service+".${NS}.svc.cluster.local")
+	}
+	awaitServers(t, callsTo("anywhere"), near, far)
+
+	// A gateway stands for all pods of its cluster, so the app's own errors must not eject it.
+	awaitServers(t, callsTo("nearest"), near)
+	for range 20 {
+		if got := makeCall(t, web, "GET http://nearest.${NS}.mesh.internal?status=500"); got.Echo.Server != near.Name {
+			t.Fatalf("among errors of the app, a call got %v, want an answer from %s", got, near.Name)
+		}
+	}
+
+	awaitServers(t, callsTo("south"), far)
+	if n := eastConnections.Load(); n > 0 {
+		t.Errorf("the region east got %d connections, although south comes first", n)
+	}
+	awaitServers(t, callsTo("east"), far)
+	if eastConnections.Load() == 0 {
+		t.Error("the region east got no connection, although it comes first")
+	}
 }
 
 // TestIngressFailover checks that the limits of outside callers hold when the ingress leads to another cluster.

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -14,7 +15,7 @@ func TestLoadBalancing(t *testing.T) {
 	t.Parallel()
 	m := mesh.Shared(t)
 	a := m.Cluster(t, "a")
-	ports := []int{8000, 8001, 8002, 8003, 8004, 8005, 8006, 8007}
+	ports := []int{8000, 8001, 8002, 8003, 8004, 8005, 8006, 8007, 8008, 8009}
 	one, two := a.Pod(t, mesh.PodConfig{App: "cart", Ports: ports}), a.Pod(t, mesh.PodConfig{App: "cart", Ports: ports})
 	web := a.Pod(t, mesh.PodConfig{App: "web"})
 	intents := groupDoc("", "cart a", "web a")
@@ -31,6 +32,10 @@ func TestLoadBalancing(t *testing.T) {
 		addServiceOf(t, a, s[0], "cart", servicePort("http", 80, ports[i]))
 		intents += inboundDoc(s[0], "cart", fmt.Sprintf("port: 80, targetPort: %d, protocol: HTTP, trafficPolicy: {loadBalancing: {%s}}", ports[i], s[1])) + clientDoc(s[0], "web")
 	}
+	addServiceOf(t, a, "direct", "cart", servicePort("http", 8008, 8008))
+	addServiceOf(t, a, "balanced", "cart", servicePort("http", 8009, 8009))
+	intents += inboundDoc("direct", "cart", "port: 8008, targetPort: 8008, protocol: HTTP, trafficPolicy: {loadBalancing: {type: PASSTHROUGH}}") + clientDoc("direct", "web") +
+		inboundDoc("balanced", "cart", "port: 8009, targetPort: 8009, protocol: HTTP") + clientDoc("balanced", "web")
 	m.Apply(t, intents)
 
 	// count repeats a call, and returns the number of answers from each pod.
@@ -70,6 +75,18 @@ func TestLoadBalancing(t *testing.T) {
 			return staysWithOnePod("GET http://cookie" + domain + "/cart\nCookie: " + value)
 		})
 	}
+
+	// With PASSTHROUGH a call goes to the address that the app has chosen. Without it only the host counts.
+	awaitServers(t, callsFrom(t, web.Host, "http://direct.${NS}.mesh.internal:8008"), one, two)
+	mesh.Await(t, "calls to the address of one pod", func() error {
+		if _, y := count(20, "GET http://"+two.IP+":8008\nHost: direct.${NS}.svc.cluster.local:8008"); y != 20 {
+			return fmt.Errorf("with PASSTHROUGH it answers %d of 20", y)
+		}
+		if x, _ := count(20, "GET http://"+two.IP+":8009\nHost: balanced.${NS}.svc.cluster.local:8009"); x == 0 {
+			return errors.New("without PASSTHROUGH the other pod answers none")
+		}
+		return nil
+	})
 
 	const warm = "http://warm.${NS}.mesh.internal"
 	awaitRarely(t, "a pod that has just become ready to get few calls", func() error {

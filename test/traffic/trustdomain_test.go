@@ -1,6 +1,9 @@
 package traffic
 
 import (
+	"crypto/tls"
+	"errors"
+	"fmt"
 	"net/http"
 	"testing"
 
@@ -31,4 +34,77 @@ func TestTrustDomains(t *testing.T) {
 		// The server has the client's namespace and service account, in the other trust domain.
 		server.Expect(t, http.StatusForbidden, "GET", mesh.Expand(t, "http://"+server.App+".${NS}.svc.cluster.local:8080/"))
 	}
+}
+
+// TestIdentities calls a pod in c.example with certificates for clients of three trust domains, and for
+// identities that resemble them.
+func TestIdentities(t *testing.T) {
+	t.Parallel()
+	m := mesh.Shared(t)
+	m.Cluster(t, "a")
+	c := m.Cluster(t, "c")
+	c.Service(t, "catalog")
+	catalog := c.Pod(t, mesh.PodConfig{App: "catalog"})
+	// foreignClient returns the client of another group, which has a namespace and a cluster of its own.
+	foreignClient := func(app, cluster, fields string) string {
+		return intentDoc("/v2/projects/${NS}/composite-apps/store/v1/deployment-intent-groups/"+app,
+			fmt.Sprintf("namespace: %[1]s, placements: [{app: %[1]s, clusters: [{clusterProvider: edge, cluster: %s}]}]", app, cluster)) +
+			intentDoc(inboundPath("catalog")+"/clients/"+app, fmt.Sprintf(
+				`app: %[1]s, appLabel: app=%[1]s, namespaces: [], cidrs: [], group: {project: "${NS}", compositeApp: store, version: v1, group: %[1]s}, %s`, app, fields))
+	}
+	m.Apply(t, intentDoc("/v2/cluster-providers/edge/clusters/depot", "trustDomain: depots.example")+
+		groupDoc("", "catalog c", "web a", "far depot", "both a c")+inboundDoc("catalog", "catalog", "port: 8080, protocol: HTTP")+
+		clientDoc("catalog", "web")+clientDoc("catalog", "far")+clientDoc("catalog", "both")+clientDoc("catalog", "nowhere")+
+		accessPointDoc("catalog", "both", "never", "action: DENY, url: [/admin], access: ['*']")+
+		foreignClient("desk", "depot", "")+foreignClient("till", "a", "")+foreignClient("teller", "depot", "serviceAccount: teller"))
+
+	type call struct{ identity, path string }
+	calls := map[call]int{
+		{"cluster.local/ns/${NS}/sa/web", "/"}:      200,
+		{"c.example/ns/${NS}/sa/web", "/"}:          403,
+		{"depots.example/ns/${NS}/sa/web", "/"}:     403,
+		{"evil.cluster.local/ns/${NS}/sa/web", "/"}: 403,
+		{"cluster.local.evil/ns/${NS}/sa/web", "/"}: 403,
+		{"cluster.local/ns/${NS}/sa/other", "/"}:    403,
+		{"cluster.local/ns/teller/sa/web", "/"}:     403,
+
+		{"depots.example/ns/${NS}/sa/far", "/"}: 200,
+		{"c.example/ns/${NS}/sa/far", "/"}:      403,
+		{"cluster.local/ns/${NS}/sa/far", "/"}:  403,
+
+		{"c.example/ns/${NS}/sa/both", "/"}:          200,
+		{"cluster.local/ns/${NS}/sa/both", "/"}:      200,
+		{"depots.example/ns/${NS}/sa/both", "/"}:     403,
+		{"c.example/ns/${NS}/sa/both", "/admin"}:     403,
+		{"cluster.local/ns/${NS}/sa/both", "/admin"}: 403,
+
+		// These two clients are known only by their namespaces.
+		{"depots.example/ns/desk/sa/any", "/"}: 200,
+		{"c.example/ns/desk/sa/any", "/"}:      403,
+		{"cluster.local/ns/desk/sa/any", "/"}:  403,
+		{"cluster.local/ns/till/sa/any", "/"}:  200,
+		{"c.example/ns/till/sa/any", "/"}:      403,
+
+		{"depots.example/ns/teller/sa/teller", "/"}: 200,
+		{"depots.example/ns/${NS}/sa/teller", "/"}:  403,
+
+		// This client is placed nowhere.
+		{"c.example/ns/${NS}/sa/nowhere", "/"}:     403,
+		{"cluster.local/ns/${NS}/sa/nowhere", "/"}: 403,
+	}
+	clients := map[call]*http.Client{}
+	for each := range calls {
+		clients[each] = c.Client()
+		clients[each].Transport.(*http.Transport).TLSClientConfig = &tls.Config{
+			Certificates: []tls.Certificate{m.Certificate(t, each.identity)}, InsecureSkipVerify: true, // The pod's certificate has no host name.
+		}
+	}
+	awaitRarely(t, "each identity to get its status", func() (err error) {
+		for each, want := range calls {
+			if got := mesh.Call(clients[each], "GET", "https://"+catalog.IP+":8080"+each.path); got.Status != want {
+				err = errors.Join(err, fmt.Errorf("%v got %v, want %d", each, got, want))
+			}
+		}
+		return err
+	})
 }

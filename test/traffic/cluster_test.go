@@ -1,0 +1,119 @@
+package traffic
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/test/mesh"
+	"github.com/meshwright/meshwright/test/nameserver"
+)
+
+// TestClusterRecord has a cluster with the defaults, and one whose record changes each of them. Each
+// has a pod that serves the other one.
+func TestClusterRecord(t *testing.T) {
+	t.Parallel()
+	bind, settings := nameserver.Start(t), filepath.Join(t.TempDir(), "dns.yaml")
+	testfile.Write(t, settings, fmt.Sprintf("zones: [{name: %s, server: %q, keyFile: %s}]", nameserver.Zone, bind.Addr, bind.KeyFile))
+	m := mesh.New(t, "--dns-config", settings)
+	a := m.Cluster(t, "a")
+	odd := m.AddCluster(t, mesh.ClusterConfig{Name: "odd", Fields: `clusterDomain: odd.internal, istio: {revision: canary, rootNamespace: mesh-config},
+  ipFamilies: [IPv4, IPv6], dns: {provider: rfc2136, zone: example.com}`})
+	ports := []mesh.Port{servicePort("http", 8080, 8080), servicePort("tcp", 9090, 9090)}
+	a.Service(t, "stock", ports...)
+	odd.Service(t, "orders", ports...)
+	stock, orders := a.Pod(t, mesh.PodConfig{App: "stock"}), odd.Pod(t, mesh.PodConfig{App: "orders"})
+	const bothPorts = "port: 8080, protocol: HTTP, ports: [{port: 9090, protocol: TCP}], "
+	m.Apply(t, groupDoc("", "stock a", "orders odd")+
+		inboundDoc("stock", "stock", bothPorts)+clientDoc("stock", "orders")+inboundDoc("orders", "orders", bothPorts)+clientDoc("orders", "stock"))
+	const getOrders, getStock = "GET http://orders.${NS}.mesh.internal:8080", "GET http://stock.${NS}.mesh.internal:8080"
+
+	t.Run("revision", func(t *testing.T) {
+		expectCases(t, []callCase{{stock, getOrders, 200}, {orders, getStock, 200}, {orders, "GET http://orders.${NS}.svc.odd.internal:8080", 403}})
+	})
+
+	t.Run("clusterDomain", func(t *testing.T) {
+		expectCases(t, []callCase{
+			{orders, "GET http://stock.${NS}.svc.odd.internal:8080", 200},
+			{orders, "GET http://stock.${NS}.svc.cluster.local:8080", mesh.NoAnswer},
+			{stock, "GET http://orders.${NS}.svc.cluster.local:8080", 200},
+			{stock, "GET http://orders.${NS}.svc.odd.internal:8080", mesh.NoAnswer},
+		})
+	})
+
+	t.Run("rootNamespace", func(t *testing.T) {
+		deny := func(namespace, path string) {
+			m.Apply(t, intentDoc(webPath+"/istio-resources/"+namespace, `clusters: {clusters: [{clusterProvider: edge, cluster: odd}]}, resource: {
+  apiVersion: security.istio.io/v1, kind: AuthorizationPolicy, metadata: {name: deny, namespace: `+namespace+`},
+  spec: {action: DENY, rules: [{to: [{operation: {paths: [`+path+`], ports: ["8080"]}}]}]}}`))
+		}
+		deny("istio-system", "/system")
+		deny("mesh-config", "/root")
+		expectCases(t, []callCase{{stock, getOrders + "/system", 200}, {stock, getOrders + "/root", 403}})
+		var calls response.Traffic
+		m.Hub.Get(t, "/v2/traffic", &calls)
+		if graph := fmt.Sprint(calls.Calls); !strings.Contains(graph, "/root") || strings.Contains(graph, "/system") {
+			t.Errorf("the graph does not deny /root alone:\n%s", graph)
+		}
+	})
+
+	t.Run("ipFamilies", func(t *testing.T) {
+		ipv6Of := func(from *mesh.Pod, name string) []string {
+			ips, err := from.Lookup(t.Context(), mesh.Expand(t, name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return slices.DeleteFunc(ips, func(ip string) bool { return net.ParseIP(ip).To4() != nil })
+		}
+		if got := ipv6Of(stock, "orders.${NS}.mesh.internal"); len(got) > 0 {
+			t.Errorf("a pod without IPv6 gets the addresses %v", got)
+		}
+		ips := ipv6Of(orders, "stock.${NS}.mesh.internal")
+		if len(ips) != 1 {
+			t.Fatalf("a dual-stack pod gets the IPv6 addresses %v, want one", ips)
+		}
+		expectCases(t, []callCase{
+			{orders, "GET http://[" + ips[0] + "]:9090", 200},
+			{orders, "GET http://[" + ips[0] + "]:8080\nHost: stock.${NS}.mesh.internal:8080", 200},
+			{stock, "GET http://[" + ips[0] + "]:9090", mesh.NoAnswer},
+		})
+	})
+
+	t.Run("gateway with a host name", func(t *testing.T) {
+		m.AddName(t, "gateway.odd.example", odd.EastWestIP)
+		m.Apply(t, strings.Replace(odd.Record(), odd.EastWestIP, "gateway.odd.example", 1))
+		mesh.Await(t, "the caller to know the name", func() error {
+			if !strings.Contains(stock.Admin(t, "clusters"), "gateway.odd.example") {
+				return errors.New("no endpoint has it")
+			}
+			return nil
+		})
+		expectCases(t, []callCase{{stock, getOrders, 200}, {stock, "GET http://orders.${NS}.mesh.internal:9090", 200}})
+	})
+
+	t.Run("dns", func(t *testing.T) {
+		odd.Gateway(t, "ingress")
+		outside := m.Outside(t, "")
+		awaitRecords := func(want ...string) {
+			mesh.Await(t, "the name server's records", func() error {
+				if got := bind.Lookup(t, "orders.example.com", "A"); !slices.Equal(got, want) {
+					return fmt.Errorf("they are %v, want %v", got, want)
+				}
+				return nil
+			})
+		}
+		m.Apply(t, inboundDoc("orders", "orders", bothPorts+"externalSupport: true, externalName: orders.example.com"))
+		awaitRecords(odd.IngressIP)
+		outside.Expect(t, http.StatusOK, "GET", "http://"+odd.IngressIP, "Host: orders.example.com")
+		m.Apply(t, inboundDoc("orders", "orders", bothPorts))
+		awaitRecords()
+		outside.Expect(t, mesh.NoAnswer, "GET", "http://"+odd.IngressIP, "Host: orders.example.com")
+	})
+}
