@@ -55,6 +55,10 @@ type Config struct {
 	Resolver  *clusters.Resolver
 	Tracker   *clusters.Tracker
 
+	// PreviousSnapshot returns the snapshot that the istiods of a cluster may still have instead of the
+	// current one, or nil. It is asked for clients that this process has not served. It may be nil.
+	PreviousSnapshot func(current *snapshot.Snapshot) *snapshot.Snapshot
+
 	Checkpoints CheckpointSource // nil: agents are not served
 	// Degraded returns an error when the node has lost the others. Agents that have all that
 	// this node has then go on with another one. Nil: it never does.

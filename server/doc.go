@@ -16,7 +16,7 @@
 //	push.go            a stream sends changes
 //	order.go           the order in which types are sent
 //	removal.go         removed resources that a client may still use
-//	sentstate.go       the resources that a client was sent, in case it reconnects
+//	sentstate.go       the resources and routes that a client was sent, in case it reconnects
 //	agentstream.go     the stream of an agent
 //	protocol.go        the two protocols on the wire
 //

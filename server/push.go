@@ -23,6 +23,7 @@ func (s *stream) push(published bool) error {
 	}
 	publishedAt := s.server.publishedAt(snap.Revision, published)
 	span := pushSpan{build: snap.BuildSpan}
+	s.resume(snap)
 	s.updateWarmUp(snap)
 	s.releaseForRoutes(snap)
 	s.releaseForHosts(snap)
@@ -32,6 +33,7 @@ func (s *stream) push(published bool) error {
 		}
 	}
 	span.end()
+	s.saveRoutes(snap)
 	s.pushAgain = s.releaseForHosts(snap) || s.pushAgain
 	s.scheduleWakeUp()
 	if s.nodeKnown && s.subscribeDeadline.IsZero() { // further responses may wait for acknowledgments

@@ -20,10 +20,11 @@ type nodeKey struct {
 }
 
 // sentState remembers which resources a client may still use, so that they can be
-// kept when it reconnects. A client may reconnect before its last stream is seen to
+// kept when it reconnects, and which routes it has, so that new ones can wait. A client may reconnect before its last stream is seen to
 // end. Streams therefore write the state continuously, not at their end.
 type sentState struct {
 	resources [len(resource.Types)]atomic.Pointer[snapshot.ResourceSet]
+	snapshot  atomic.Pointer[snapshot.Snapshot] // the last one whose routes were sent
 
 	streams   int       // guarded by the server's mu
 	lastEnded time.Time // guarded by the server's mu
@@ -65,6 +66,41 @@ func (s *Server) expireSentStates(now time.Time) {
 		if state.streams == 0 && (now.Sub(state.lastEnded) > sentStateTTL || set.Get(key.cluster) == nil) {
 			delete(s.sentStates, key)
 		}
+	}
+}
+
+// resume finds out, before the first response, which routes the client may have from an earlier stream. A
+// starting istiod can't be told from one that reconnects, so it is treated alike.
+//
+// For a client that this process has not served, the previous snapshot is a guess. Only the destinations of
+// its routes are kept then: a policy or a Gateway that the client has already lost must not return.
+func (s *stream) resume(snap *snapshot.Snapshot) {
+	if s.hasResumed || s.sentState == nil {
+		return
+	}
+	s.hasResumed = true
+	guess := s.server.config.PreviousSnapshot
+	if s.previous = s.sentState.snapshot.Load(); s.previous != nil || guess == nil {
+		return
+	}
+	previous := guess(snap)
+	if previous == nil || previous.XDSResources(resource.VirtualService) == snap.XDSResources(resource.VirtualService) {
+		return
+	}
+	s.previous = previous
+	for _, id := range []resource.TypeID{resource.Sidecar, resource.DestinationRule, resource.ServiceEntry} {
+		isNew := s.sentState.resources[id].CompareAndSwap(nil, previous.XDSResources(id)) // for later subscriptions
+		if sub := s.subscriptionTo(id); isNew && sub != nil {
+			sub.usedByRoutes = previous.XDSResources(id)
+		}
+	}
+}
+
+// saveRoutes records a snapshot in the sentState if the client was sent its routes.
+func (s *stream) saveRoutes(snap *snapshot.Snapshot) {
+	if routes := s.subscriptionTo(resource.VirtualService); routes != nil && routes.sent == snap.XDSResources(resource.VirtualService) {
+		s.previous = nil
+		s.sentState.snapshot.Store(snap)
 	}
 }
 

@@ -22,9 +22,11 @@ type stream struct {
 	subscribeDeadline time.Time // first responses wait for more subscriptions until then; zero: they don't
 	removal           removalWindow
 	warmUp            warmUp
-	sentState         *sentState  // nil before the first request
-	pushAgain         bool        // something may be sent now that no event would trigger
-	wakeUpTimer       *time.Timer // nil before its first use
+	sentState         *sentState         // nil before the first request
+	hasResumed        bool               // see resume
+	previous          *snapshot.Snapshot // whose routes the client may have while it waits for its first ones; nil if none is known
+	pushAgain         bool               // something may be sent now that no event would trigger
+	wakeUpTimer       *time.Timer        // nil before its first use
 }
 
 // serveClient serves an istiod, or another client that gets its resources in the order in

@@ -15,15 +15,19 @@ const maxWarmUps = 5
 // endpoints. Calls between the two would get 503.
 type warmUp struct {
 	startedAt time.Time // zero while no routes wait
-	endsAt    time.Time // zero until the client has acknowledged the destinations
+	endsAt    time.Time // zero until the client has acknowledged the destinations, except for first routes
 }
 
 // updateWarmUp starts, extends or ends the warm-up. Each push calls it before it sends anything.
 func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
 	delay := s.server.config.WarmUpDelay
 	routes, hosts, rules := s.subscriptionTo(resource.VirtualService), s.subscriptionTo(resource.ServiceEntry), s.subscriptionTo(resource.DestinationRule)
+	if delay > 0 && s.previous != nil {
+		s.updateFirstWarmUp(snap, hosts, rules)
+		return
+	}
 	for _, sub := range [...]*subscription{routes, hosts, rules} {
-		if delay == 0 || sub == nil || sub.sent == nil { // a starting istiod is not ready without its first routes
+		if delay == 0 || sub == nil || sub.sent == nil {
 			s.warmUp = warmUp{}
 			return
 		}
@@ -44,6 +48,23 @@ func (s *stream) updateWarmUp(snap *snapshot.Snapshot) {
 		}
 	case !now.Before(w.endsAt):
 		*w = warmUp{}
+	}
+}
+
+// updateFirstWarmUp is updateWarmUp for the first routes of a client that may have older ones. It ends in time
+// whatever the client does, because a starting istiod exits without them.
+func (s *stream) updateFirstWarmUp(snap *snapshot.Snapshot, hosts, rules *subscription) {
+	now, w, delay, had := time.Now(), &s.warmUp, s.server.config.WarmUpDelay, s.previous.XDSResources
+	isAcked := func(sub *subscription) bool { return sub != nil && sub.sent != nil && sub.isAcked() }
+	switch {
+	case !w.isActive():
+		if snap.RoutesToNewDestination(had(resource.VirtualService), had(resource.ServiceEntry), had(resource.DestinationRule)) {
+			*w = warmUp{startedAt: now, endsAt: now.Add(maxWarmUps * delay)}
+		}
+	case !now.Before(w.endsAt):
+		*w, s.previous = warmUp{}, nil
+	case isAcked(hosts) && isAcked(rules) && now.Add(delay).Before(w.endsAt):
+		w.endsAt = now.Add(delay)
 	}
 }
 

@@ -6,8 +6,12 @@ import (
 	"testing"
 	"time"
 
+	networking "istio.io/api/networking/v1alpha3"
+
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/snapshot"
 )
 
 // TestWarmUp checks which routes wait for their destinations, and for how long.
@@ -90,4 +94,60 @@ func TestRoutesComeAfterWarmUp(t *testing.T) {
 	m.apply(t, entry(t, "one", "a"), route(t, "r", "one.entry.example", "a"))
 	c.Ack(c.Next())
 	diff(t, "routes", []string{"shop/r"}, xdstest.Names(t, c.Next()))
+}
+
+// TestReconnectInSteps moves the calls to another subset while the client is away. It then gets the change in the
+// same steps as a connected one, whether this process has served it before or only knows the previous snapshot.
+func TestReconnectInSteps(t *testing.T) {
+	const host = "one.entry.example"
+	for _, isRestarted := range []bool{false, true} {
+		t.Run(fmt.Sprint("restarted=", isRestarted), func(t *testing.T) {
+			m := newStore(t)
+			moveTo := func(subset string) {
+				m.apply(t, entry(t, "one", "a"),
+					resourceOp(t, "DestinationRule", "d", fmt.Sprintf(`{"host":%q,"subsets":[{"name":%q}]}`, host, subset), "a"),
+					resourceOp(t, "VirtualService", "r", fmt.Sprintf(`{"hosts":[%[1]q],"http":[{"route":[{"destination":{"host":%[1]q,"subset":%[2]q}}]}]}`, host, subset), "a"))
+			}
+			moveTo("v1")
+			delays := func(c *Config) { c.WarmUpDelay, c.RemovalDelay = time.Hour, time.Hour }
+			h := startServer(t, m, delays)
+			first := newManualStream(t, h, virtualServices, destinationRules, serviceEntries)
+			routes := first.subs[virtualServices]
+			stored := intent.Acknowledgment{Cluster: clusterPath("a"), Type: routes.typeName(), Version: routes.nonce, Revision: m.Set().Revision()}
+			moveTo("v2")
+			if isRestarted {
+				if err := m.Run(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{stored}}); err != nil {
+					t.Fatal(err)
+				}
+				h = startServer(t, m, delays, func(c *Config) { c.PreviousSnapshot = c.Snapshots.(*snapshot.Cache).AcknowledgedSnapshot })
+			}
+
+			s := newManualStream(t, h, virtualServices, destinationRules, serviceEntries)
+			expectSubsets := func(want ...string) {
+				t.Helper()
+				spec, _ := s.subs[destinationRules].sent.Get("shop/d").Spec()
+				var got []string
+				for _, subset := range spec.(*networking.DestinationRule).Subsets {
+					got = append(got, subset.Name)
+				}
+				diff(t, "subsets", want, got)
+			}
+			s.expect("the destinations come alone", destinationRules+"[shop/d]", serviceEntries+"[shop/one]")
+			expectSubsets("v2", "v1")
+			latest := s.warmUp.endsAt
+			s.acknowledge(destinationRules)
+			s.acknowledge(serviceEntries)
+			if latest.IsZero() || !s.warmUp.endsAt.Before(latest) {
+				t.Fatalf("the first routes are due at %v without acknowledgments, and at %v with them", latest, s.warmUp.endsAt)
+			}
+			s.expect("the warm-up")
+			s.warmUp.endsAt = time.Now()
+			s.handleAndPush(request{})
+			s.expect("after the warm-up", virtualServices+"[shop/r]")
+			s.acknowledge(virtualServices)
+			expectSubsets("v2", "v1")
+			s.closeRemovalWindow()
+			expectSubsets("v2")
+		})
+	}
 }

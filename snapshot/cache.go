@@ -59,6 +59,7 @@ type Cache struct {
 	shared  sharedCache
 	inSet   *sharedCache // the shared output of the Set in built
 	built   *builtState  // owned by Run
+	earlier earlierBuilder
 
 	revision atomic.Uint64
 	ready    atomic.Bool

@@ -35,6 +35,7 @@ func (d *downstream) listen(store *servedClusters) error {
 	}
 	c := server.DefaultConfig()
 	c.Snapshots, c.Store, c.Resolver, c.Checkpoints = r.mirror, store, resolver, d
+	c.PreviousSnapshot = storedSnapshots(d.configurations)
 	d.tracker = clusters.NewTracker(clusters.TrackerConfig{Store: store, Member: own.ClusterName()})
 	c.Tracker = d.tracker
 	c.Logger, c.Registerer, c.Network = r.log, r.registry, r.config.Network

@@ -76,12 +76,6 @@ func TestSteadyCalls(t *testing.T) {
 		}
 	}
 
-	// An istiod that reconnects gets all that it has missed at once, and not in steps. This change needs
-	// no steps, and the clusters are in sync after it only if their istiods are back.
-	addOutbound := func(name string) {
-		m.Apply(t, intentDoc(webPath+"/outbound-intents/"+name, "app: frontend, port: 8099, protocol: HTTP, externalServiceName: "+name+".example"))
-	}
-
 	step("adding the first routing rule", split(0), v1)
 	step("shifting the split", split(50), v1, v2)
 	step("completing the split", split(100), v2)
@@ -94,18 +88,16 @@ func TestSteadyCalls(t *testing.T) {
 		nodes[0].Kill()
 		m.Hub = nodes[1]
 		m.Nodes(t) // It waits for the next leader.
-		addOutbound("rates")
+		split(0)()
 		nodes[0].Launch(t)
 		nodes[0].WaitReady(t)
-	}, v1, v2)
-	step("adding a routing rule with the next leader", split(0), v1)
+	}, v1)
 	step("restarting the agent", func() {
 		a.Agent.Kill()
 		a.Agent.Launch(t)
 		a.Agent.WaitReady(t)
-		addOutbound("weather")
-	}, v1)
-	step("removing the routing rule through the restarted agent", removeRule, v1, v2)
+		removeRule()
+	}, v1, v2)
 	step("moving the service", move("b"), onB)
 	step("moving the service back", move("a"), v1, v2)
 	step("revoking another client", func() {

@@ -1,0 +1,47 @@
+package snapshot
+
+import (
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// maxRevisionsBack limits the work of [Cache.AcknowledgedSnapshot], which a whole fleet may ask for at once.
+const maxRevisionsBack = 1000
+
+// earlierBuilder builds snapshots as of one revision. Like clusters have acknowledged the same one, and share the work.
+type earlierBuilder struct {
+	mu       sync.Mutex // guards the rest
+	revision intent.Revision
+	build    func(cluster intent.Path) *Snapshot
+}
+
+// AcknowledgedSnapshot returns the snapshot that the cluster of a current one has acknowledged last, as far as
+// the store knows. It returns nil if that has the same routes, or if it is unknown or too old.
+func (c *Cache) AcknowledgedSnapshot(current *Snapshot) *Snapshot {
+	set := c.config.Source.Set()
+	acknowledged := set.Acknowledged(current.Cluster)
+	routes, isKnown := acknowledged[resource.Types[resource.VirtualService].GroupKind()]
+	if !isKnown || routes.Version == current.XDSResources(resource.VirtualService).Version() {
+		return nil
+	}
+	var revision intent.Revision
+	for _, t := range resource.XDSTypes {
+		revision = max(revision, acknowledged[t.GroupKind()].Revision)
+	}
+	if revision >= set.Revision() || set.Revision()-revision > maxRevisionsBack {
+		return nil
+	}
+	if since, _ := set.ExactSince(current.Cluster); revision < since {
+		return nil
+	}
+	c.earlier.mu.Lock()
+	if c.earlier.build == nil || c.earlier.revision != revision {
+		earlier, _ := set.AsOf(revision)
+		c.earlier.revision, c.earlier.build = revision, c.Builder(earlier, "")
+	}
+	build := c.earlier.build
+	c.earlier.mu.Unlock()
+	return build(current.Cluster)
+}
