@@ -342,7 +342,7 @@ func provokeHeldBackUpdate(t *testing.T) {
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "is held back", remedy)
 	waitForLine(t, func() string { return h.mustRun("", shopStatus...) }, "created", "ServiceEntry")
 	h.mustRun("", "cluster", "accept", "--held")
-	waitForPage(t, r.url+"/status", `"resources":6`)
+	waitForPage(t, r.url+"/status", `"resources":7`)
 }
 
 func provokeMissingParent(t *testing.T) {
