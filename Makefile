@@ -165,7 +165,7 @@ install-chromium:
 	cd test/console && npm ci --silent --no-audit --no-fund
 
 .PHONY: test-console
-test-console: build install-chromium ## Test the web console in a real browser.
+test-console: build build-istiod install-chromium ## Test the web console in a real browser.
 	$(TEST_SYSTEM) -count=1 -timeout=20m ./console
 
 .PHONY: screenshots
@@ -203,6 +203,8 @@ test-kubernetes: build build-istiod install-kubernetes ## Test bundles and Helm 
 test-pods: build build-istiod install-kubernetes install-containerd ## Run the image and the charts as real pods, by the commands of the documentation. This needs root.
 	cd test && go build -o $(BIN)/pause ./pods/pause
 	$(PACK) -name localhost/pause:1 -o $(BIN)/pause.tar $(BIN)/pause
+	cd test && go build -o $(BIN)/idleproxy ./pods/idleproxy
+	$(PACK) -name registry.example/istio/proxyv2:1.31.0 -o $(BIN)/idleproxy.tar $(BIN)/idleproxy
 	$(PACK) -name registry.example/istio/pilot:1.31.0 -o $(BIN)/istiod.tar $(BIN)/istiod
 	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=40m ./pods
 

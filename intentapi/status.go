@@ -33,6 +33,9 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	out := r.Delivery.Cluster(r.Context, r.Set, p, func(intents ...intent.Path) bool { return r.CanSee(p, intents...) })
+	if out.Agent != nil {
+		out.Findings = r.Delivery.Findings(r.Set, &out, r.readerOf(p))
+	}
 	out.DNSNames = r.clusterDNSNames(r.Set.Get(p))
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }

@@ -232,14 +232,6 @@ func TestAgentReports(t *testing.T) {
 	}
 	agent := func() any { return s.must(200, "GET", edge1+"/status", "").member(t, "agent") }
 	fleet := func() string { return s.attention()["acme/edge-1"] }
-	warnings := func() (n int) {
-		for _, w := range s.must(200, "GET", edge1+"/status", "").member(t, "warnings").([]any) {
-			if strings.Contains(w.(map[string]any)["message"].(string), "and its istiod at 10.0.0.7:15014 is release 1.29.6: correct istio.version") {
-				n++
-			}
-		}
-		return n
-	}
 	diff(t, "before any report", nil, agent())
 	diff(t, "fleet before any report", "", fleet())
 
@@ -268,12 +260,6 @@ func TestAgentReports(t *testing.T) {
 		if !strings.Contains(metrics, line+"\n") {
 			t.Errorf("the metrics lack %s", line)
 		}
-	}
-
-	diff(t, "warnings of a cluster whose record names no release", 0, warnings())
-	for version, want := range map[string]int{"1.29.0": 0, "1.28.1": 0, "1.31.0": 1} {
-		s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"istio":{"version":"`+version+`"},"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]}}`)
-		diff(t, "warnings of a cluster whose record says "+version, want, warnings())
 	}
 
 	// The intent changes. The report on its old objects does not count any more.

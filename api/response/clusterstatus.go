@@ -18,7 +18,8 @@ type ClusterStatus struct {
 	Agent         *AgentStatus     `json:"agent,omitempty"`     // nil: none has reported
 	Lag           Lag              `json:"lag"`
 	Problems      []IntentProblem  `json:"problems"`
-	Warnings      []IntentProblem  `json:"warnings"` // about the intents that affect it
+	Warnings      []IntentProblem  `json:"warnings"`           // about the intents that affect it
+	Findings      []ClusterFinding `json:"findings,omitempty"` // about its facts, if it has an agent
 	SilentMembers []string         `json:"silentMembers,omitempty"`
 	DNSNames      []DNSName        `json:"dnsNames,omitempty"` // that lead to the cluster
 }

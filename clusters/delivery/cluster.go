@@ -2,7 +2,6 @@ package delivery
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -52,7 +51,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)
-	out.Warnings = ReadableProblems(slices.Concat(e.releaseWarnings(), e.dataPlaneWarnings(), snap.Warnings(set)), canReadOne)
+	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(set)), canReadOne)
 	return out
 }
 
@@ -94,24 +93,6 @@ func ReadableProblems(all []plan.Problem, canRead func(intent.Path) bool) []resp
 		}
 	}
 	return out
-}
-
-// releaseWarnings warns if the cluster's record names a newer release than one of its istiods runs.
-// That istiod may get fields that it does not know.
-func (e *evidence) releaseWarnings() []plan.Problem {
-	if e.agent == nil {
-		return nil
-	}
-	stated := e.set.Get(e.summary.Cluster).Spec.(*intent.ClusterSpec).Istio
-	for _, i := range e.agent.Istiods {
-		minor, isStated := stated.MinorRelease()
-		if running, isKnown := (&intent.IstioInstall{Version: i.Version}).MinorRelease(); isStated && isKnown && running < minor {
-			return []plan.Problem{{Intent: e.summary.Cluster, Message: fmt.Sprintf(
-				"its record says that it runs Istio %s, and its istiod at %s is release %s: correct istio.version, so that Meshwright refuses the fields that this release does not know",
-				stated.Version, i.Name, i.Version)}}
-		}
-	}
-	return nil
 }
 
 // dataPlaneWarnings compares the data plane in the intents with the one that the cluster reports.

@@ -5,4 +5,7 @@
 // installer (installer.go), and the report of its agent (agent.go). The rules that turn it into a
 // [response.State] are in insync.go for a whole cluster, in intent.go for the objects of one
 // intent, and in rollout.go for the change of a rollout.
+//
+// diagnosis.go adds the findings of package doctor. They affect only the state of a whole cluster, so
+// no rollout waits for them.
 package delivery

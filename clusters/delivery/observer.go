@@ -7,6 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/doctor"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/plugin"
@@ -25,7 +26,7 @@ type Generators interface {
 	GeneratorReport(context.Context, plugin.Query) plugin.Report
 }
 
-// Observer compares the configuration of clusters with their reports. It has no state of its own,
+// Observer compares the configuration of clusters with their reports. It has no state but a cache,
 // and is safe for concurrent use.
 type Observer struct {
 	Snapshots    *snapshot.Cache
@@ -34,6 +35,8 @@ type Observer struct {
 	Generators   Generators        // nil: nobody asks them
 	Now          func() time.Time
 	BuildTimeout time.Duration // limits each wait for the snapshot cache
+
+	faults doctor.FaultCache
 }
 
 // notBuiltMessage is the message of a cluster that the snapshot cache has not reached. The cache
@@ -85,6 +88,8 @@ type view struct {
 	reports []clusters.MemberReport
 	silent  []string // nodes that did not answer
 	wanted  map[wantedKey][]wantedVersion
+
+	faultsOf func(intent.Path) []string
 }
 
 // maxDetailedReports is the number of clusters up to which the other nodes are asked for their
@@ -95,6 +100,7 @@ const maxDetailedReports = 200
 // clusters, in less detail.
 func (o *Observer) newView(ctx context.Context, set *state.Set, only ...intent.Path) *view {
 	v := &view{Observer: o, set: set, now: o.Now(), wanted: map[wantedKey][]wantedVersion{}}
+	v.faultsOf = o.faults.Faults(set, v.now)
 	if len(only) > maxDetailedReports {
 		only = nil
 	}
@@ -117,6 +123,8 @@ func (v *view) xdsStatus(cluster intent.Path) response.XDSStatus {
 
 // evidence is the current configuration of one cluster, and all its reports.
 type evidence struct {
+	faults func(intent.Path) []string // by the facts; only the state of a whole cluster depends on them
+
 	set       *state.Set
 	now       time.Time
 	summary   *snapshot.Summary
@@ -129,7 +137,7 @@ func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	xds := v.xdsStatus(summary.Cluster)
 	xds.Types = withWantedVersions(xds.Types, v.wantedVersions(summary))
 	return &evidence{
-		set: v.set, now: v.now, summary: summary, xds: xds,
+		set: v.set, now: v.now, summary: summary, xds: xds, faults: v.faultsOf,
 		installer: newInstallerReport(v.set, summary), agent: newAgentReport(v.set, summary.Cluster),
 	}
 }

@@ -1,9 +1,7 @@
 package doctor
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -38,14 +36,11 @@ const (
 	checkPortName          = "PortName"
 )
 
-// Examine returns the findings about a cluster that exists in set, the worst first. They name
+// Examine returns the findings about a cluster that exists in set. They name
 // another cluster only if canRead allows it.
 func Examine(set *state.Set, cluster intent.Path, now time.Time, canRead func(intent.Path) bool) []response.ClusterFinding {
 	e := newIntentCache().examine(set, cluster)
 	e.compareRoots(now, canRead)
-	slices.SortStableFunc(e.findings, func(a, b response.ClusterFinding) int {
-		return cmp.Compare(slices.Index(response.Levels, a.Level), slices.Index(response.Levels, b.Level))
-	})
 	return e.findings
 }
 

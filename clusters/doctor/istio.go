@@ -57,9 +57,9 @@ func (e *examination) checkMesh(m intent.MeshFacts) {
 			"The trust domain is %s, and the record says %s, so other clusters refuse the identities of this one.", m.TrustDomain, e.record.TrustDomain)
 	}
 	for _, alias := range m.TrustDomainAliases {
-		if alias != e.record.TrustDomain && e.set.HasTrustDomain(alias) {
+		if alias != e.record.TrustDomain && e.hasCallerIn(func(domain string) bool { return domain == alias }) {
 			e.add(response.LevelWarning, checkTrustDomain, e.cluster, "Remove it from meshConfig.trustDomainAliases.",
-				"The trust domain %s of another cluster is an alias, so policies can't tell the two clusters apart.", alias)
+				"The trust domain %s of a calling cluster is an alias, so policies can't tell the two clusters apart.", alias)
 		}
 	}
 }
@@ -110,7 +110,12 @@ func (e *examination) refusesCallers(m intent.MeshFacts) bool {
 	isUnlisted := func(domain string) bool {
 		return domain != e.record.TrustDomain && !slices.Contains(m.TrustDomainAliases, domain) && !slices.Contains(m.OtherTrustDomains, domain)
 	}
-	return e.hasSidecars() && slices.ContainsFunc(e.callers, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), isUnlisted) })
+	return e.hasSidecars() && e.hasCallerIn(isUnlisted)
+}
+
+// hasCallerIn reports whether the trust domain of a calling cluster matches.
+func (e *examination) hasCallerIn(matches func(domain string) bool) bool {
+	return slices.ContainsFunc(e.callers, func(list []intent.Path) bool { return slices.ContainsFunc(e.trustDomainsOf(list), matches) })
 }
 
 func (e *examination) trustDomainsOf(clusters []intent.Path) []string {

@@ -40,6 +40,8 @@ var symptoms = []symptom{
 	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
 
+	{section: "A cluster is `Misconfigured`", provokedBy: "test/pods TestPods"},
+
 	{section: "It is acknowledged, and the call still fails", provoke: provokeUnplacedClient},
 	{section: "It is acknowledged, and the call still fails", row: "`403 RBAC: access denied`", provokedBy: "test/traffic TestSymptoms"},
 	{section: "It is acknowledged, and the call still fails", row: "`503 UH`", provokedBy: "test/traffic TestSymptoms"},

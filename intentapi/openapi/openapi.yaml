@@ -2593,12 +2593,13 @@ components:
             at: { type: string, format: date-time }
     SyncState:
       type: string
-      enum: [Rejected, Unverified, Incomplete, Pending, Disconnected, NeverSeen, Unknown, InSync]
+      enum: [Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync]
       description: |
         The state of a cluster in a word. The cluster needs attention in every state but InSync. A cluster that is present has
         the first of these states that applies.
         Rejected: it rejects or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its agent
         has the configuration, or that its bundle was applied. Incomplete: a part of its configuration could not be generated.
+        Misconfigured: its diagnosis has an error.
         Pending: it has not confirmed its current configuration yet. Disconnected: it is not connected. NeverSeen: it never was.
         Unknown: this node has not built its configuration yet. InSync: it has confirmed its current configuration.
     Connectivity: { type: string, enum: [Connected, Disconnected, NeverSeen] }
@@ -2620,6 +2621,36 @@ components:
       type: array
       items: { type: string }
       description: 'Members that did not answer. The status of clusters that are connected to them may be incomplete.'
+    ClusterFinding:
+      type: object
+      required: [level, check, message, intent]
+      additionalProperties: false
+      properties:
+        level:
+          type: string
+          enum: [Error, Unknown, Warning]
+          description: 'Error: calls fail, or get around a policy. Unknown: a fact is missing or old. Warning: calls may fail later, or take a longer way.'
+        check: { type: string, description: 'The name of the check, such as DNSCapture.' }
+        message: { type: string }
+        fix: { type: string }
+        intent: { type: string, description: "The path of the intent that needs the fact, or of the cluster's record." }
+    Diagnosis:
+      type: object
+      required: [cluster, level, findings]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: provider/cluster }
+        level: { type: string, enum: [Error, Unknown, Warning, OK], description: 'The worst level of all findings, also of the hidden ones.' }
+        reportedAt: { type: string, format: date-time, description: 'When the agent last confirmed the facts. Without news, that is stored once an hour.' }
+        findings: { type: array, items: { $ref: '#/components/schemas/ClusterFinding' }, description: 'The worst first.' }
+        hidden: { type: integer, description: 'The number of findings about intents that the caller may not read.' }
+        facts:
+          type: object
+          description: "The agent's observations, for callers who may read the cluster's bundle. Fields that are false or empty are left out."
+          properties:
+            meshes: { type: array, items: { type: object }, description: 'The release and the mesh configuration of the istiods. Equal ones appear once.' }
+            kubernetes: { type: object, description: "The istiods' pods, the SHA-256 fingerprints of the root certificates, the localities of the nodes, and the namespaces, pods and Services of the intents." }
+            errors: { type: array, items: { type: string }, description: 'Why some facts are missing.' }
     Analysis:
       type: object
       required: [revision, findings]
@@ -2676,6 +2707,10 @@ components:
           type: array
           items: { $ref: '#/components/schemas/IntentProblem' }
           description: 'Warnings about the intents that affect the cluster.'
+        findings:
+          type: array
+          items: { $ref: '#/components/schemas/ClusterFinding' }
+          description: 'The findings about the facts of a cluster that has an agent, as in its diagnosis.'
         dnsNames:
           type: array
           items: { $ref: '#/components/schemas/DNSNameStatus' }

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
@@ -63,4 +65,30 @@ func TestUnverifiedEdge(t *testing.T) {
 	p.checkAccessibility("an unverified edge in the dark")
 	p.open(node.URL() + "/ui/change?path=" + catalog)
 	p.see("Unverified")
+}
+
+// TestMisconfiguredEdge checks that an edge needs attention if its istiod has the configuration, and
+// a setting that makes calls fail.
+func TestMisconfiguredEdge(t *testing.T) {
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles()
+	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	debugAddr := process.FreeAddr(t)
+	agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--hub-ca", authority.CAFile, "--join-token", node.JoinToken(t, "edge/shop-1"), "--istiod", "http://"+debugAddr)
+	agent.Launch(t)
+	agent.WaitReady(t)
+	istiod.Start(t, istiod.Config{ConfigSource: agent.XDSAddr(), HTTPAddr: debugAddr, MeshConfig: "defaultConfig: {}"})
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL())
+	p.see("1 is misconfigured")
+	p.see("finds errors: DNSCapture")
+	p.checkAccessibility("fleet with a misconfigured edge")
+	p.click("edge/shop-1")
+	p.see("DNS capture is off")
+	p.see("Then restart the pods.")
+	p.see("Unknown: Facts")
+	p.setColors("dark")
+	p.checkAccessibility("a misconfigured edge in the dark")
 }

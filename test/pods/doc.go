@@ -6,6 +6,7 @@
 // containerd, the control plane, a kubelet, kube-proxy and CoreDNS there. The network has no
 // route to the outside, nothing of the host changes, and everything ends with the process.
 //
-// The node lacks a load balancer, and its network plugin does not enforce NetworkPolicies. It
+// The node lacks a load balancer, its sidecars and gateways only pass their probes, and its
+// network plugin does not enforce NetworkPolicies. It
 // has run under cgroup v1 only: the code for cgroup v2 is untried.
 package pods

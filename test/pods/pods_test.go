@@ -31,6 +31,7 @@ func TestPods(t *testing.T) {
 		{"Agent", s.installAgent},
 		{"Installer", s.installInstaller},
 		{"HandOver", s.handOver},
+		{"Doctor", s.breakPrerequisites},
 		{"LeaderDeleted", s.deleteLeader},
 		{"Upgrade", s.upgrade},
 		{"MemberCutOff", s.cutOffMember},
@@ -60,6 +61,7 @@ func newSite(t *testing.T) *site {
 	for _, page := range []string{"deployment", "agent", "installer", "import", "gitops"} {
 		s.blocks = append(s.blocks, doctest.Blocks(t, "docs/"+page+".md")...)
 	}
+	s.blocks = append(s.blocks, doctest.Blocks(t, "docs/troubleshooting.md")...)
 	istio, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "istio.io/istio").Output()
 	if err != nil {
 		t.Fatalf("find Istio's charts: %v", err)
@@ -70,6 +72,7 @@ func newSite(t *testing.T) *site {
 		"xds.meshwright.example": "meshwright-xds.meshwright.svc",
 	})
 	s.Run(t, "ctr --namespace k8s.io images import "+filepath.Join(bin, "istiod.tar"))
+	s.Run(t, "ctr --namespace k8s.io images import "+filepath.Join(bin, "idleproxy.tar"))
 	s.shell = doctest.NewSession(t, doctest.Config{
 		Timeout: patience,
 		Env:     []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "ISTIO=" + strings.TrimSpace(string(istio))},

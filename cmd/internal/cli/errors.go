@@ -23,7 +23,7 @@ const exitHelp = `Exit codes:
   1  The server refused the request, or the work failed.
   2  The command line or a file has a mistake. Nothing was sent.
   3  No server answered, or it can't serve the request now. Try again.
-  79 analyze has found errors.`
+  79 analyze or doctor has found errors.`
 
 // usageError is a mistake in the command line or in a file. Nothing was sent.
 type usageError struct{ err error }
@@ -48,15 +48,10 @@ func FailedComparison(err error) error {
 	return err
 }
 
-// FindingsError says that analyze has done its work, and has found errors.
-type FindingsError struct{ Errors int }
+// FindingsError says that analyze or doctor has done its work, and has found errors.
+type FindingsError struct{ Message string }
 
-func (e *FindingsError) Error() string {
-	if e.Errors == 1 {
-		return "Istio's analyzers have found an error"
-	}
-	return fmt.Sprintf("Istio's analyzers have found %d errors", e.Errors)
-}
+func (e *FindingsError) Error() string { return e.Message }
 
 // ExitCode is the exit code for the error that a command returned.
 func ExitCode(err error) int {

@@ -126,8 +126,11 @@ func checkFindings(f response.FindingList) error {
 			n++
 		}
 	}
-	if n == 0 {
+	switch n {
+	case 0:
 		return nil
+	case 1:
+		return &cli.FindingsError{Message: "Istio's analyzers have found an error"}
 	}
-	return &cli.FindingsError{Errors: n}
+	return &cli.FindingsError{Message: fmt.Sprintf("Istio's analyzers have found %d errors", n)}
 }

@@ -174,6 +174,10 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 		writeHold(w, s.Agent.Hold)
 	}
 	writeDNSNames(w, s.DNSNames)
+	if len(s.Findings) > 0 {
+		fmt.Fprintln(w)
+		writeClusterFindings(w, s.Findings)
+	}
 	writeProblems(w, "PROBLEM", s.Problems)
 	writeProblems(w, "WARNING", s.Warnings)
 }

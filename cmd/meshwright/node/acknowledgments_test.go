@@ -2,9 +2,12 @@ package node
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
 
@@ -58,4 +61,23 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	if want := `"failed":1,"objects":[{"kind":"Service","name":"s","message":"m"}]`; !strings.Contains(text, want) {
 		t.Errorf("%d %s: want %s", status, text, want)
 	}
+}
+
+// TestLargeAcknowledgments checks that reports are stored which together exceed a log entry.
+func TestLargeAcknowledgments(t *testing.T) {
+	n := start(t, testConfig(t))
+	facts := &intent.ClusterFacts{Errors: []string{strings.Repeat("x", intent.MaxFactsBytes)}}
+	var clusters []intent.Path
+	for _, name := range []string{"a", "b", "c", "d", "e"} {
+		cluster := intent.ClusterPath("edge", name)
+		mustCall(t, n, 201, "PUT", string(cluster), `{"metadata":{"name":"`+name+`"}}`)
+		clusters = append(clusters, cluster)
+	}
+	for _, cluster := range clusters {
+		n.tracker.RecordFacts(cluster, "digest", facts)
+	}
+	wait.True(t, "all facts are stored", func() bool {
+		n.writeAcknowledgments(t.Context())
+		return !slices.ContainsFunc(clusters, func(p intent.Path) bool { return n.store.Set().Facts(p).Facts == nil })
+	})
 }

@@ -80,6 +80,14 @@ groups:
           summary: "In {{ $value }} clusters, nothing shows that the configuration is in effect."
           description: "An agent has no istiod or can't ask it, or no installer has reported. `meshwright status` names the clusters and the reasons."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-cluster-is-unverified
+      - alert: MeshwrightClusterMisconfigured
+        expr: max without (instance, pod) (meshwright_fleet_cluster_states{state="Misconfigured"}) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "In {{ $value }} clusters, calls fail because of Istio's settings, a gateway or an app."
+          description: "`meshwright status` names the clusters, and `meshwright doctor` the causes and their fixes."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#a-cluster-is-misconfigured
       - alert: MeshwrightClusterDisconnected
         expr: max without (instance, pod) (meshwright_fleet_disconnected_clusters{longer_than="1h"}) > 0
         for: 5m

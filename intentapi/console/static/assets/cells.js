@@ -55,6 +55,10 @@ function drawCell(context, x, y, size, state, color, style) {
     context.lineTo(x + 1, y + size - 1);
     context.lineTo(x + size - 1, y + size - 1);
     context.fill();
+  } else if (state === 'Misconfigured') { // a slash
+    context.moveTo(x + 1, y + size - 1);
+    context.lineTo(x + size - 1, y + 1);
+    context.stroke();
   } else if (state === 'Unverified') { // a dot
     context.fillRect(x + size / 3, y + size / 3, size / 3, size / 3);
   }

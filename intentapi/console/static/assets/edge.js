@@ -17,7 +17,7 @@ const originsOf = (object) => object.metadata.annotations?.['meshwright.io/inten
 
 const listIntents = (paths) => h('p.intents', paths.length === 1 ? 'Made from the ' : 'Made from ', paths.map((path, i) => [i > 0 && ', ', intentLink(path)]));
 
-/** Lists everything that keeps the edge from having its configuration. */
+/** Lists everything that keeps the edge from having its configuration, or makes its calls fail. */
 function findings(status, items) {
   const found = [];
   const add = (severity, title, message, intents = []) => found.push(h(`li.notice.${severity}`, icon(severity === 'refused' ? 'cross' : 'warning'),
@@ -34,6 +34,10 @@ function findings(status, items) {
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
+  }
+  for (const { level, check, message, fix, intent } of status.findings ?? []) {
+    found.push(h(`li.notice.${level === 'Error' ? 'refused' : 'warned'}`, icon({ Error: 'cross', Unknown: 'question' }[level] ?? 'warning'),
+      h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Needed by the ', intentLink(intent)))));
   }
   for (const problem of status.problems) add('refused', 'An intent could not be carried out', problem.message, [problem.intent]);
   for (const warning of status.warnings) add('warned', 'Warning', warning.message, [warning.intent]);

@@ -7,6 +7,7 @@ export const states = {
   Rejected: { label: 'Rejected', icon: 'cross', phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
   Unverified: { label: 'Unverified', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} unverified` },
   Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },
+  Misconfigured: { label: 'Misconfigured', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} misconfigured` },
   Pending: { label: 'Pending', icon: 'clock', phrase: (n) => `${n === 1 ? 'is' : 'are'} pending` },
   Disconnected: { label: 'Disconnected', icon: 'away', phrase: (n) => `${n === 1 ? 'is' : 'are'} disconnected` },
   NeverSeen: { label: 'Never seen', icon: 'question', phrase: (n) => `${n === 1 ? 'was' : 'were'} never seen` },

@@ -1,0 +1,102 @@
+package doctor_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/clusters/doctor"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// newChain returns a healthy data center, cluster 0, with ten services, and shops that call all of them.
+func newChain(t testing.TB, shops int) *fleettest.MemoryStore {
+	m := fleettest.Clusters(t, 1)
+	for i := 1; i <= shops; i++ {
+		spec := fleettest.ClusterSpec(i)
+		spec.TrustDomain = fmt.Sprintf("c%d.shops.example", i)
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", "shop"))
+	}
+	group := fleettest.GroupSpec("shop", 0, 0)
+	group.Placements[1] = intent.Placement{App: "client", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
+	m.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+	for i := range 10 {
+		m.MustApply(t, fleettest.ServiceOps(t, 0, i)...)
+	}
+	var all []intent.Acknowledgment
+	for i := range shops + 1 {
+		all = append(all, report(fleettest.ClusterPath(i), healthyFacts(m.Set(), fleettest.ClusterPath(i)), fleettest.Epoch)...)
+	}
+	acknowledge(t, m, all...)
+	return m
+}
+
+// TestFaultCache checks that the cache follows the facts of a cluster, those of its peers, the
+// intents and the time.
+func TestFaultCache(t *testing.T) {
+	m, cache, now := newChain(t, 3), &doctor.FaultCache{}, fleettest.Epoch
+	changeFacts := func(i int, change func(*intent.ClusterFacts)) {
+		facts := healthyFacts(m.Set(), fleettest.ClusterPath(i))
+		change(facts)
+		now = now.Add(time.Second)
+		acknowledge(t, m, report(fleettest.ClusterPath(i), facts, now)...)
+	}
+	for _, step := range []struct {
+		name   string
+		change func()
+		want   string
+	}{
+		{"all is well", func() {}, "[] [] [] []"},
+		{"a shop's facts", func() { changeFacts(1, func(f *intent.ClusterFacts) { f.Meshes[0].DNSCapture = false }) }, "[] [DNSCapture] [] []"},
+		{"a shop's root", func() { changeFacts(2, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture] [RootCA] []"},
+		{"the center's root", func() { changeFacts(0, func(f *intent.ClusterFacts) { f.Kubernetes.Roots[0] = otherRoot }) }, "[RootCA] [DNSCapture RootCA] [] [RootCA]"},
+		{"the reports get old", func() { now = now.Add(3 * time.Hour) }, "[] [DNSCapture] [] []"},
+		{"an intent", func() {
+			client := fleettest.ClientSpec()
+			client.ServiceAccount = "till"
+			m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 3)+"/clients/c", client))
+		}, "[] [DNSCapture ServiceAccount] [ServiceAccount] [ServiceAccount]"},
+	} {
+		step.change()
+		var got []string
+		faults := cache.Faults(m.Set(), now)
+		for i := range 4 {
+			got = append(got, fmt.Sprint(faults(fleettest.ClusterPath(i))))
+		}
+		if diff := cmp.Diff(step.want, strings.Join(got, " ")); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", step.name, diff)
+		}
+	}
+}
+
+// BenchmarkFaults measures the share of the facts in one status of a fleet with 10,000 shops.
+func BenchmarkFaults(b *testing.B) {
+	set := newChain(b, 10_000).Set()
+	pass := func(cache *doctor.FaultCache) {
+		faults := cache.Faults(set, fleettest.Epoch)
+		for o := range set.List(intent.KindCluster, "") {
+			if found := faults(o.Path); len(found) > 0 {
+				b.Fatal(o.Path, found)
+			}
+		}
+	}
+	b.Run("after a write", func(b *testing.B) {
+		for b.Loop() {
+			pass(&doctor.FaultCache{})
+		}
+		text, _ := json.Marshal(set.Facts(fleettest.ClusterPath(1)).Facts)
+		b.ReportMetric(float64(len(text)), "B/shop")
+	})
+	b.Run("idle", func(b *testing.B) {
+		cache := &doctor.FaultCache{}
+		pass(cache)
+		for b.Loop() {
+			pass(cache)
+		}
+	})
+}

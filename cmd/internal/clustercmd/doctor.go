@@ -1,0 +1,74 @@
+package clustercmd
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+const doctorLong = `Print what would make calls fail in a cluster, and how to fix it. The cluster's agent reports its facts: Istio's
+settings and root CA, the nodes, the gateways, and the pods and Services of the intents. The hub compares them with the
+cluster's record, the intents, and the clusters at the other end of its calls. With -o yaml, the facts are printed too.
+
+The exit code is 79 if there is an error, 1 if a fact is unknown or old, and 0 if there are at most warnings.`
+
+func newDoctor(conn *cli.Connection) *cobra.Command {
+	f := cli.FormatTable
+	cmd := &cobra.Command{
+		Use:               "doctor PROVIDER/CLUSTER",
+		Short:             "Print what would make calls fail in a cluster",
+		Long:              doctorLong,
+		Example:           "  meshwright doctor edge/shop-1",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: cli.CompletePath(conn),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, cluster, err := openCluster(conn, args[0])
+			if err != nil {
+				return err
+			}
+			d, err := c.Diagnosis(cmd.Context(), cluster)
+			if err != nil {
+				return err
+			}
+			if err := cli.PrintValue(cmd.OutOrStdout(), f, d, func(w io.Writer) { writeDiagnosis(w, &d) }); err != nil {
+				return err
+			}
+			switch d.Level {
+			case response.LevelOK, response.LevelWarning:
+				return nil
+			case response.LevelError:
+				return &cli.FindingsError{Message: "cluster " + d.Cluster + " has errors"}
+			}
+			return fmt.Errorf("some facts of cluster %s are unknown", d.Cluster)
+		},
+	}
+	cli.AddOutputFlag(cmd, &f, "The output format.")
+	return conn.AddTo(cmd)
+}
+
+func writeDiagnosis(w io.Writer, d *response.Diagnosis) {
+	if d.Level == response.LevelOK {
+		fmt.Fprintln(w, "Nothing was found.")
+	}
+	writeClusterFindings(w, d.Findings)
+	if d.Hidden > 0 {
+		fmt.Fprintf(w, "Findings about intents that you may not read: %d.\n", d.Hidden)
+	}
+}
+
+// writeClusterFindings writes each finding with its fix in the next line.
+func writeClusterFindings(w io.Writer, findings []response.ClusterFinding) {
+	if len(findings) > 0 {
+		cli.WriteRow(w, "LEVEL", "CHECK", "FINDING")
+	}
+	for _, f := range findings {
+		cli.WriteRow(w, f.Level, f.Check, f.Message)
+		if f.Fix != "" {
+			cli.WriteRow(w, " ", " ", f.Fix)
+		}
+	}
+}

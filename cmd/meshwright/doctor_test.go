@@ -1,0 +1,33 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+)
+
+// TestDoctorWithoutFacts checks that doctor does not call a cluster healthy whose agent can ask
+// nobody. TestPods has the clusters with facts.
+func TestDoctorWithoutFacts(t *testing.T) {
+	t.Parallel()
+	h := startHub(t)
+	h.startAgent(t.TempDir(), nil, "--join-token", h.newToken("edge/shop-1"), "--istiod", "http://127.0.0.1:1")
+	env := cli.Environment{"MESHWRIGHT_SERVER": h.url()}
+	waitForLine(t, func() string { return h.mustRun("", "status", "edge/shop-1") }, "Unknown", "Facts", "no permissions")
+	got := meshwright("", env, "doctor", "edge/shop-1")
+	want := []any{cli.ExitRefused, "meshwright: some facts of cluster edge/shop-1 are unknown\n", `LEVEL     CHECK      FINDING
+Unknown   Delivery   The cluster is Unverified: no istiod is connected to the agent: check that istiod runs, and that the agent is in its meshConfig.configSources.
+                     See ` + "`meshwright status edge/shop-1`" + `.
+Unknown   Facts      Some facts are unknown, because the agent can't read istiod's mesh configuration: istiod at 127.0.0.1:1: Get "http://127.0.0.1:1/version": dial tcp 127.0.0.1:1: connect: connection refused.
+Unknown   Facts      Some facts are unknown, because the agent has no permissions in Kubernetes: set permissions in its chart, or start it with --kubeconfig.
+`}
+	if diff := cmp.Diff(want, []any{got.Code, got.Stderr, got.Stdout}); diff != "" {
+		t.Errorf("doctor (-want +got):\n%s", diff)
+	}
+	if got := meshwright("", env, "doctor", "edge/shop-2", "-o", "json"); got.Code != cli.ExitRefused || !strings.Contains(got.Stdout, "No agent has reported the cluster's facts.") {
+		t.Errorf("doctor for a cluster without an agent: %+v", got)
+	}
+}

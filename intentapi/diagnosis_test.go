@@ -1,0 +1,140 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+// healthyFacts are those of edge-1, as its agent would report them.
+const healthyFacts = `{
+	"meshes":[{"release":"1.30.1","hasXdsSource":true,"trustDomain":"cluster.local","rootNamespace":"istio-system","dnsCapture":true,"pathNormalization":"DECODE_AND_MERGE_SLASHES"}],
+	"kubernetes":{"istiods":[{"namespace":"istio-system","clusterDomain":"cluster.local"}],"roots":["fleet"],"network":"n1","namespaces":[{"name":"shop","injection":"enabled"}],"workloads":[
+		{"workload":{"namespace":"istio-system","selector":"istio=eastwestgateway","service":"eastwestgateway","isGateway":true},"hasReadyPod":true,"service":{"ports":[{"port":15443}],"addresses":["192.0.2.1"]}},
+		{"workload":{"namespace":"shop","selector":"app=basket","service":"basket"},"hasReadyPod":true,"pods":[{"dataPlane":"sidecar"}],"service":{"ports":[{"port":8080,"protocol":"HTTP"}]}}]}}`
+
+// reportFacts stores the facts of a cluster, and a report about its current configuration.
+func (s *server) reportFacts(cluster, text string) {
+	s.t.Helper()
+	facts, err := intent.DecodeClusterFacts([]byte(text))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
+	s.tracker.RecordReport(snap.Cluster, snap.Summary().XDSHash(), snap.Revision, &intent.AgentReport{})
+	s.tracker.RecordFacts(snap.Cluster, fmt.Sprint(time.Now().UnixNano()), facts)
+	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// diagnosis returns the diagnosis of edge-1, and its levels and checks in a line.
+func (s *server) diagnosis() (d response.Diagnosis, summary string) {
+	s.t.Helper()
+	parseInto(s.t, s.must(200, "GET", edge1+"/diagnosis", "").body, &d)
+	summary = string(d.Level) + ":"
+	for _, f := range d.Findings {
+		summary += fmt.Sprintf(" %s/%s", f.Level, f.Check)
+	}
+	return d, summary
+}
+
+// TestDiagnosis checks that the diagnosis, the status of the cluster and that of the fleet agree, and
+// that no fact changes the configuration of a cluster or the delivery of an intent.
+func TestDiagnosis(t *testing.T) {
+	var later atomic.Int64
+	s := start(t, func(c *intentapi.Config, _ *raftstore.Config) {
+		c.Now = func() time.Time { return time.Now().Add(time.Duration(later.Load())) }
+	})
+	s.fleet()
+	configuration := func() (out []any) {
+		for _, name := range []string{"edge-1", "edge-2"} {
+			out = append(out, s.must(200, "GET", clustersPath+"/"+name+"/bundle", "").body, s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", name)).Summary().XDSHash())
+		}
+		return append(out, s.store.Set().Revision())
+	}
+	before := configuration()
+	var agent *clusters.Connection
+	broken := strings.NewReplacer(`"dnsCapture":true,`, "", `"port":8080`, `"port":80`, "192.0.2.1", "203.0.113.1", `"trustDomain":"cluster.local"`, `"trustDomain":"evil.example"`).Replace(healthyFacts)
+	for _, step := range []struct {
+		name                     string
+		change                   func()
+		diagnosis, state, intent string
+	}{
+		{"no agent", func() {}, "Unknown: Unknown/Delivery Unknown/Facts", "NeverSeen ", "Pending"},
+		{"a peer without an agent", func() {
+			agent = s.connect("edge-1", clusters.AgentProtocol)
+			s.acknowledgeAll(agent, "edge-1")
+			s.reportFacts("edge-1", healthyFacts)
+		}, "Unknown: Unknown/RootCA", "InSync ", "InSync"},
+		{"all is well", func() { s.reportFacts("edge-2", healthyFacts) }, "OK:", "InSync ", "InSync"},
+		{"a warning", func() { s.reportFacts("edge-1", strings.Replace(healthyFacts, `"n1"`, `"n9"`, 1)) }, "Warning: Warning/Network", "InSync ", "InSync"},
+		{"errors", func() { s.reportFacts("edge-1", broken) },
+			"Error: Error/DNSCapture Error/TrustDomain Error/Service Warning/GatewayAddress", "Misconfigured `meshwright doctor` finds errors: DNSCapture, TrustDomain, Service", "InSync"},
+		{"a peer with another root", func() {
+			s.reportFacts("edge-1", healthyFacts)
+			s.reportFacts("edge-2", strings.Replace(healthyFacts, "fleet", "own", 1))
+		}, "Error: Error/RootCA", "Misconfigured `meshwright doctor` finds errors: RootCA", "InSync"},
+		{"an agent that has stopped reporting", func() {
+			s.reportFacts("edge-2", healthyFacts)
+			later.Store(int64(3 * time.Hour))
+		}, "Unknown: Unknown/Delivery Unknown/Facts Unknown/RootCA", "Unverified the cluster's agent has not reported", "Unverified"},
+		{"an agent that has left", func() { later.Store(0); agent.Close() }, "Unknown: Unknown/Delivery Unknown/Facts", "Disconnected ", "InSync"},
+	} {
+		step.change()
+		d, summary := s.diagnosis()
+		diff(t, step.name+": the diagnosis", step.diagnosis, summary)
+		var status response.ClusterStatus
+		parseInto(t, s.must(200, "GET", edge1+"/status", "").body, &status)
+		got := fmt.Sprint(status.State, " ", status.Message)
+		if !strings.HasPrefix(got, step.state) {
+			t.Errorf("%s: the cluster is %q, want %q", step.name, got, step.state)
+		}
+		if listed, ok := s.attention()["acme/edge-1"]; ok || status.State != response.StateInSync {
+			diff(t, step.name+": the fleet", got, listed)
+		}
+		if strings.Contains(summary, "Delivery") {
+			d.Findings = d.Findings[1:]
+		}
+		if status.Agent != nil {
+			diff(t, step.name+": the findings of the status", d.Findings, append([]response.ClusterFinding{}, status.Findings...))
+		}
+		diff(t, step.name+": the intent", step.intent, s.states(inboundPath)["acme/edge-1"])
+		diff(t, step.name+": the configuration", before, configuration())
+	}
+}
+
+// TestDiagnosisByRole checks that a reader learns only of the intents and clusters that it may read.
+func TestDiagnosisByRole(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	s.acknowledgeAll(s.connect("edge-1", clusters.AgentProtocol), "edge-1")
+	s.reportFacts("edge-1", strings.Replace(healthyFacts, `"port":8080`, `"port":80`, 1))
+	s.reportFacts("edge-2", strings.Replace(healthyFacts, "fleet", "own", 1))
+	got := map[string]string{}
+	for _, caller := range []string{"admin", "edge", "viewer", "viewer-elsewhere"} {
+		reader := s.withToken(issuer.Token(caller))
+		d, summary := reader.diagnosis()
+		got[caller] = fmt.Sprintf("%s, hidden %d, facts %t", summary, d.Hidden, d.Facts != nil)
+		answers := encode(t, d) + reader.must(200, "GET", edge1+"/status", "").body
+		for _, name := range []string{"shop/basket", "that of acme/edge-2"} {
+			if strings.Contains(answers, name) {
+				got[caller] += ", " + name
+			}
+		}
+	}
+	diff(t, "the readers", map[string]string{
+		"admin":            "Error: Error/Service Error/RootCA, hidden 0, facts true, shop/basket, that of acme/edge-2",
+		"edge":             "Error: Error/RootCA, hidden 1, facts false",
+		"viewer":           "Error: Error/Service Error/RootCA, hidden 0, facts false, shop/basket, that of acme/edge-2",
+		"viewer-elsewhere": "Error: Error/RootCA, hidden 1, facts false, that of acme/edge-2",
+	}, got)
+}
