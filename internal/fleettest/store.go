@@ -2,6 +2,7 @@ package fleettest
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"sync"
@@ -138,7 +139,7 @@ func (m *MemoryStore) Restore(t testing.TB, backup *state.Set) {
 // Recovered returns the store that a recovery makes of a copy of this one.
 func (m *MemoryStore) Recovered() *MemoryStore {
 	next := NewMemoryStore()
-	next.set = m.Set().WithNewStoreID(next.set.StoreID())
+	next.set = m.Set().WithNewStoreID(fmt.Sprintf("%.16x", sha256.Sum256([]byte(next.set.StoreID())))) // as long as a real one
 	next.base = next.set.Revision()
 	return next
 }

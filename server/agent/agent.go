@@ -176,6 +176,7 @@ func (a *Agent) openConfigurations() error {
 			served = append(served, p)
 		}
 	}
+	a.removeStoredSecrets(served[0])
 	store, err := newServedClusters(served)
 	if err != nil {
 		return err

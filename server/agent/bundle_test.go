@@ -143,11 +143,11 @@ func TestAlteredBundle(t *testing.T) {
 				t.Fatal(err)
 			}
 			test.alter(file.Types[slices.IndexFunc(file.Types, func(s *agentpb.StoredType) bool { return s.Type == resource.Types[test.id].GroupKind() })])
-			encoder, err := fileEncoder()
+			data, err := encodeLastKnownGood(file)
 			if err != nil {
 				t.Fatal(err)
 			}
-			testfile.Write(t, path, encoder.EncodeAll([]byte(resource.MustMarshal(file)), nil))
+			testfile.Write(t, path, data)
 			a := startAgent(t, c)
 			defer mustStop(t, a)
 			if status := statusOf(t, a); ownVersion(a) != nil || !strings.Contains(status, "not those that the checkpoint describes") {

@@ -70,7 +70,7 @@ func (c *configuration) load() {
 	}
 	if err == nil {
 		var next *version
-		if next, err = c.buildStored(stored); err == nil {
+		if next, err = c.build(nil, stored.checkpoint, stored.signed, stored.updates); err == nil {
 			next.position = c.position.MoveTo(checkpoint.PositionOf(next.checkpoint))
 			c.publish(next)
 			c.log.Info("the last configuration is served until a hub sends a newer one", "revision", next.checkpoint.Revision, "resources", next.snap.Len())

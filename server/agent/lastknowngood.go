@@ -33,6 +33,8 @@ type lastKnownGood struct {
 	revisionPath string
 }
 
+const lastKnownGoodName = "last-known-good"
+
 // fileEncoder is for the files of all clusters, because it takes megabytes.
 var fileEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
 	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
@@ -43,7 +45,7 @@ func openLastKnownGood(dataDir string, cluster intent.Path) (*lastKnownGood, err
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the directory of a cluster: %w", err)
 	}
-	f := &lastKnownGood{path: filepath.Join(dir, "last-known-good"), revisionPath: filepath.Join(dir, "revision")}
+	f := &lastKnownGood{path: filepath.Join(dir, lastKnownGoodName), revisionPath: filepath.Join(dir, "revision")}
 	atomicfile.RemovePartial(f.path)
 	atomicfile.RemovePartial(f.revisionPath)
 	return f, nil
@@ -98,6 +100,19 @@ func (f *lastKnownGood) read(authorities []*x509.Certificate, cluster intent.Pat
 		out.updates[t.ID] = update
 	}
 	return out, nil
+}
+
+// encodeLastKnownGood returns the content of the file.
+func encodeLastKnownGood(file *agentpb.LastKnownGood) ([]byte, error) {
+	plain, err := proto.Marshal(file)
+	if err != nil {
+		return nil, fmt.Errorf("encode the configuration: %w", err)
+	}
+	encoder, err := fileEncoder()
+	if err != nil {
+		return nil, fmt.Errorf("prepare the compression: %w", err)
+	}
+	return encoder.EncodeAll(plain, nil), nil
 }
 
 // decodeLastKnownGood decodes the content of the file.
@@ -155,16 +170,12 @@ func (f *lastKnownGood) write(v *version) error {
 			file.Types = append(file.Types, stored)
 		}
 	}
-	plain, err := proto.Marshal(file)
+	data, err := encodeLastKnownGood(file)
 	if err != nil {
-		return fmt.Errorf("encode the configuration: %w", err)
-	}
-	encoder, err := fileEncoder()
-	if err != nil {
-		return fmt.Errorf("prepare the compression: %w", err)
+		return err
 	}
 	// The revision is written last: after a crash it may be too low, but never too high.
-	if err = atomicfile.Write(f.path, encoder.EncodeAll(plain, nil)); err == nil {
+	if err = atomicfile.Write(f.path, data); err == nil {
 		err = atomicfile.Write(f.revisionPath, fmt.Appendln(nil, v.position))
 	}
 	if err != nil {

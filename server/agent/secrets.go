@@ -2,8 +2,15 @@ package agent
 
 import (
 	"errors"
+	"io/fs"
 	"maps"
+	"os"
+	"path/filepath"
+	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/atomicfile"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -36,20 +43,39 @@ func withoutStaleSecrets(old *snapshot.Snapshot, next snapshot.Description, upda
 	return all
 }
 
-// buildStored returns the configuration in the agent's file. An agent that no longer takes Secrets
-// removes them from the file at once, because it may not reach a hub for a long time.
-func (c *configuration) buildStored(stored *storedConfiguration) (*version, error) {
-	_, hasSecrets := stored.updates[resource.Secret]
-	if !hasSecrets || c.takesSecrets {
-		return c.build(nil, stored.checkpoint, stored.signed, stored.updates)
+// removeStoredSecrets removes the Secrets from all stored configurations but that of the agent's own
+// cluster, and from that one too if the agent only relays. The disk may be from a time when the agent
+// had rights or another cluster, and no update may come to replace a file.
+func (a *Agent) removeStoredSecrets(own intent.Path) {
+	files, _ := fs.Glob(os.DirFS(a.config.DataDir), "*/*/"+lastKnownGoodName) // the pattern is valid
+	for _, name := range files {
+		if a.config.Kubernetes != nil && name == own.ClusterName()+"/"+lastKnownGoodName {
+			continue
+		}
+		file := filepath.Join(a.config.DataDir, filepath.FromSlash(name))
+		if err := removeSecretsFrom(file); err != nil {
+			a.log.Warn("a stored configuration may keep Secrets that the agent does not need", "file", file, "error", err.Error())
+		}
 	}
-	delete(stored.updates, resource.Secret)
-	v, err := c.build(nil, stored.checkpoint, stored.signed, stored.updates)
+}
+
+func removeSecretsFrom(path string) error {
+	atomicfile.RemovePartial(path)
+	data, err := os.ReadFile(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := c.file.write(v); err != nil {
-		c.log.Error("the stored configuration keeps Secrets that the agent no longer needs", "file", c.file.path, "error", err.Error())
+	file, err := decodeLastKnownGood(data)
+	if err != nil {
+		return err
 	}
-	return v, nil
+	i := slices.IndexFunc(file.Types, func(t *agentpb.StoredType) bool { return t.Type == resource.Types[resource.Secret].GroupKind() })
+	if i < 0 {
+		return nil
+	}
+	file.Types = slices.Delete(file.Types, i, i+1)
+	if data, err = encodeLastKnownGood(file); err != nil {
+		return err
+	}
+	return atomicfile.Write(path, data)
 }

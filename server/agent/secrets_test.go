@@ -176,6 +176,13 @@ func TestSecretsNeedRights(t *testing.T) {
 	}
 
 	h.stop()
+	other := withKubernetes(t, f.config(fleettest.ClusterPath(0), h))
+	stored := filepath.Join("edge", "c1", lastKnownGoodName)
+	testfile.Write(t, filepath.Join(other.DataDir, stored), testfile.Read(t, filepath.Join(applying.DataDir, stored)))
+	mustStop(t, startAgent(t, other))
+	if storesKey(t, other) {
+		t.Error("the agent of another cluster keeps the key that it has found on its disk")
+	}
 	a = startAgent(t, relaying)
 	if !a.mirror.IsReady() || storesKey(t, relaying) {
 		t.Errorf("without rights and without a hub, the agent is ready: %t, and stores the key: %t", a.mirror.IsReady(), storesKey(t, relaying))

@@ -1,16 +1,22 @@
 package agent
 
 import (
+	"fmt"
 	"io"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/bundle"
@@ -65,21 +71,40 @@ type cost struct {
 	wire     int // with TLS and HTTP/2
 }
 
-// connectionCost starts an agent, and stops it when the hub at an address has served it.
-func connectionCost(t *testing.T, c Config, addr string) cost {
+// connectionCost starts an agent, and stops it when the hub at an address has served it, and a
+// condition is met.
+func connectionCost(t *testing.T, c Config, addr string, isDone func() bool) cost {
 	t.Helper()
 	meter := startWireMeter(t, addr)
 	c.Hubs = []string{meter.addr}
 	a := startAgent(t, c)
 	waitForStatus(t, a, "the hub serves the agent", `"connected":true`)
+	wait.True(t, "the hub has the agent's report", isDone)
 	mustStop(t, a)
 	up, down := int(testutil.ToFloat64(a.metrics.traffic.WithLabelValues("sent"))), int(testutil.ToFloat64(a.metrics.traffic.WithLabelValues("received")))
-	t.Logf("%d objects: messages %d up, %d down; on the wire %d up, %d down", ownVersion(a).snap.Len(), up, down, meter.up.Load(), meter.down.Load())
+	t.Logf("%s, %d objects: messages %d up, %d down; on the wire %d up, %d down", t.Name(), ownVersion(a).snap.Len(), up, down, meter.up.Load(), meter.down.Load())
 	return cost{up + down, int(meter.up.Load() + meter.down.Load())}
 }
 
-// TestReconnectCost checks that a reconnect costs next to nothing for the types without news.
+func withoutReport() bool { return true }
+
+// storeReport returns a condition that stores a hub's acknowledgments as a node does, and is met once the
+// report of cluster 1 is at the store's revision.
+func (f *fleet) storeReport(h *hub) func() bool {
+	return func() bool {
+		if taken := h.tracker.TakeAcknowledgments(); len(taken) > 0 {
+			if err := f.store.Run(state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: taken}); err != nil {
+				f.t.Error(err)
+			}
+		}
+		return f.store.Set().AgentReport(fleettest.ClusterPath(1)).Revision == f.store.Set().Revision()
+	}
+}
+
+// TestReconnectCost checks that a reconnect, with the report that follows it, costs next to nothing for the
+// types without news. Each one is also a restart of the agent, and the store has had many recoveries.
 func TestReconnectCost(t *testing.T) {
+	t.Parallel()
 	routes := func(count int) (ops []intent.Op) {
 		for i := range count {
 			ops = append(ops, route(t, i, "first"))
@@ -90,20 +115,35 @@ func TestReconnectCost(t *testing.T) {
 	for _, kind := range resource.Types[resource.NetworkPolicy:] {
 		everyKind = append(everyKind, rawObject(t, kind.ID, "{}"))
 	}
+	var fleets sync.WaitGroup // they mostly wait for reports, and t.Parallel would let them take turns
+	defer fleets.Wait()
 	for name, ops := range map[string][]intent.Op{"10 objects": routes(4), "10,000 objects": routes(9_994), "every kind": everyKind} {
-		t.Run(name, func(t *testing.T) {
-			f := newFleet(t, fleettest.Fleet(t, 2))
+		test := func(t *testing.T) {
+			store := fleettest.Fleet(t, 2)
+			for range 8 {
+				store = store.Recovered()
+			}
+			f := newFleet(t, store)
 			for ops := range slices.Chunk(append(ops, regionRole(t, 1)), intent.MaxOps) {
 				f.store.MustApply(t, ops...)
 			}
 			h := f.startHub("")
 			c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
-			t.Run("first sync", func(t *testing.T) { connectionCost(t, c, h.addr) })
-			for via, addr := range map[string]string{
-				"the same node": h.addr, "another node": f.startHub("").addr, "another agent": startAgent(t, f.region([]int{1}, h)).XDSTLSAddr().String(),
-			} {
+			t.Run("first sync", func(t *testing.T) {
+				connectionCost(t, c, h.addr, func() bool {
+					_, err := os.Stat(filepath.Join(c.DataDir, "workloads.json")) // is in the answer to the report
+					return err == nil && f.storeReport(h)()
+				})
+			})
+			for i, via := range []string{"another node", "another agent"} {
 				t.Run(via, func(t *testing.T) {
-					if got := connectionCost(t, c, addr); got.messages > 2000 || got.wire > 8000 {
+					f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 20_000+i), fleettest.IstioResourceSpec(fmt.Sprint("elsewhere", i), 0)))
+					other := f.startHub("")
+					addr := other.addr
+					if via == "another agent" {
+						addr = startAgent(t, f.region([]int{1}, other)).XDSTLSAddr().String()
+					}
+					if got := connectionCost(t, c, addr, f.storeReport(other)); got.messages > 2000 || got.wire > 8000 {
 						t.Errorf("a reconnect without news costs %+v", got)
 					}
 				})
@@ -112,12 +152,13 @@ func TestReconnectCost(t *testing.T) {
 				for _, host := range []string{"new", "changed"} {
 					f.store.MustApply(t, rawObject(t, resource.HTTPRoute, `{"hostnames":["`+host+`.example"]}`))
 					wait.True(t, "the hub has the change", func() bool { return h.snapshots.Revision() == f.store.Set().Revision() })
-					if got := connectionCost(t, c, h.addr); got.messages > 3000 {
+					if got := connectionCost(t, c, h.addr, withoutReport); got.messages > 3000 {
 						t.Errorf("a reconnect with a %s object costs %+v", host, got)
 					}
 				}
 			})
-		})
+		}
+		fleets.Go(func() { t.Run(name, test) })
 	}
 }
 
@@ -135,7 +176,7 @@ func TestFirstSyncCost(t *testing.T) {
 		spec.Delivery = delivery
 		f.store.MustApply(t, fleettest.PutOp(t, cluster, spec, "index", "0"))
 		h := f.startHub("")
-		costs = append(costs, connectionCost(t, withKubernetes(t, f.config(cluster, h)), h.addr).messages)
+		costs = append(costs, connectionCost(t, withKubernetes(t, f.config(cluster, h)), h.addr, withoutReport).messages)
 		objects, err := new(bundle.Query).Objects(h.snapshots.Build(f.store.Set(), cluster))
 		if err != nil {
 			t.Fatal(err)
