@@ -6,7 +6,7 @@
 //
 // The stream of an agent has the gRPC metadata meshwright-agent-version. The agent subscribes
 // with one request for the type of SignedCheckpoint. Its initial_resource_versions have the
-// URL of each type that the agent wants, with the first 12 characters of the version that it
+// URL of each type that the agent wants, with the first 8 characters of the version that it
 // has, or "". If the hub has another version of some types, it names them as the resources of
 // a response of the type "list". The agent answers with one request for each, whose
 // initial_resource_versions have the fingerprints of its resources.

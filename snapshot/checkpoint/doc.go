@@ -16,7 +16,7 @@ const ListTypeURL = "list"
 // ShortVersion returns the version of a type as an agent names it in its subscription. A prefix is
 // enough, because the hash in the checkpoint covers the whole version:
 // after a collision the agent asks for everything.
-func ShortVersion(version string) string { return version[:min(len(version), 12)] }
+func ShortVersion(version string) string { return version[:min(len(version), 8)] }
 
 // These are the keys of gRPC metadata of an agent's stream.
 const (
