@@ -32,7 +32,7 @@ var events = []event{
 	{"place an app", 5, true, (*world).place},
 	{"delete a service", 2, true, (*world).deleteService},
 	{"delete all services", 1, true, (*world).deleteServices},
-	{"apply the files to a new store", 10, true, (*world).applyFiles},
+	{"apply the files to a new store", 30, true, (*world).applyFiles},
 	{"pause a rollout", 8, true, func(w *world) bool { return !w.hub().rollout.isPaused && w.controlRollout("pause") }},
 	{"resume a rollout", 15, true, func(w *world) bool { return w.hub().rollout.isPaused && w.controlRollout("resume") }},
 	{"abort a rollout", 8, true, func(w *world) bool { return w.controlRollout("abort") }},
@@ -53,8 +53,9 @@ var events = []event{
 	{"restore to a new store", 2, false, (*world).restoreToNewStore},
 	{"move to a new store", 1, true, func(w *world) bool { return w.backUp() && w.replaceHub(w.backups[len(w.backups)-1]) }},
 	{"lose the hub", 1, false, (*world).loseHub},
-	{"a follower falls behind", 2, true, (*world).dropFollower},
-	{"recover", 3, true, (*world).recoverStore},
+	{"a follower loses contact", 2, true, (*world).dropFollower},
+	{"recover", 2, true, func(w *world) bool { return w.dropFollower() && w.recoverStore() }},
+	{"recover from a follower that is behind", 6, true, (*world).recoverStore},
 	{"a lost hub returns", 10, false, (*world).returnLostHub},
 	{"a lost hub goes", 2, false, (*world).retireLostHub},
 	{"accept", 15, true, (*world).accept},
@@ -204,7 +205,12 @@ func (w *world) controlRollout(action string) bool {
 func (w *world) cutLink() bool {
 	return w.onEdge(func(e *edge) bool { return !e.isCut() }, "the link of %s is cut", func(e *edge) {
 		e.cutAt = time.Now()
-		if w.route(); w.random.IntN(4) == 0 {
+		w.route()
+		switch n := w.random.IntN(100); {
+		case n < 2:
+			w.count("outcome: an outage lasts for an hour")
+			time.Sleep(time.Hour)
+		case n < 20:
 			w.count("outcome: an outage outlasts the keepalives")
 			time.Sleep(keepaliveLimit + time.Duration(w.random.Int64N(int64(time.Minute))))
 		}
@@ -369,7 +375,7 @@ func (w *world) loseHub() bool {
 }
 
 func (w *world) dropFollower() bool {
-	w.notef("a follower falls behind")
+	w.notef("a follower loses contact")
 	w.follower = &follower{w.hub().store, w.hub().copyDisk()}
 	return true
 }
@@ -378,13 +384,11 @@ func (w *world) dropFollower() bool {
 func (w *world) recoverStore() bool {
 	old, f := w.hub(), w.follower
 	if f == nil {
-		f = &follower{old.store, old.copyDisk()}
-	} else {
-		w.count("outcome: a recovery loses the newest entries")
+		return false
 	}
 	old.crash()
 	h := w.newHub(f.dir)
-	w.notef("%s is lost, and %s is recovered from a follower", old.name, h.name)
+	w.notef("%s is lost, and %s is recovered from the follower", old.name, h.name)
 	h.store, w.follower = f.store, nil
 	h.rollout.mayFail = true
 	h.branch()

@@ -29,6 +29,12 @@ const (
 	keepaliveLimit = time.Minute
 )
 
+// status is the hub's opinion of a cluster.
+type status struct {
+	State   response.State
+	Message string
+}
+
 // isReachable reports whether the edge is connected to the newest hub, or has every means to connect.
 // An edge may stay with a lost hub that runs, unless it has followed a successor of that hub.
 func (w *world) isReachable(e *edge) bool {
@@ -59,14 +65,14 @@ func (w *world) advance() {
 
 // observe checks the properties that hold at any time. It returns the status of each cluster, or nil if
 // the hub is down.
-func (w *world) observe() []response.ClusterStatus {
+func (w *world) observe() []status {
 	synctest.Wait()
 	w.advance()
 	h := w.hub()
-	var statuses []response.ClusterStatus
+	var statuses []status
 	// The answers describe one state of the world only if no time has passed between them.
 	for start := (time.Time{}); h.node != nil && !start.Equal(time.Now()); synctest.Wait() {
-		start, statuses = time.Now(), make([]response.ClusterStatus, len(w.edges))
+		start, statuses = time.Now(), make([]status, len(w.edges))
 		w.followRollout()
 		for i, e := range w.edges {
 			if h.send("GET", e.path()+"/status", nil).decode(&statuses[i]); statuses[i].State != response.StateInSync {

@@ -29,7 +29,6 @@ const stepsPerHistory = 12
 // outcomes must occur in a long run, like all events. Otherwise the oracle has had nothing to judge.
 var outcomes = []string{
 	"a lost hub returns to an edge that has left it",
-	"a recovery loses the newest entries",
 	"a rollout is rolled back",
 	"a rollout revokes",
 	"a rollout starts",
@@ -40,6 +39,7 @@ var outcomes = []string{
 	"an edge is in sync",
 	"an edge loses a dozen rules",
 	"an edge loses all rules",
+	"an outage lasts for an hour",
 	"an outage lasts for days",
 	"an outage outlasts the keepalives",
 	"the guard asks for a confirmation",
