@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -48,7 +47,7 @@ type identityFile struct {
 
 	// replacing is held during a join or a renewal, so that the renewal of an old certificate
 	// can't undo a join.
-	replacing sync.Mutex
+	replacing channelLock
 }
 
 const (
