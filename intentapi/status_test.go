@@ -466,6 +466,19 @@ func TestClusterStates(t *testing.T) {
 			s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
 			agent(s)
 		}, time.Hour, "InSync ", "InSync"},
+		"a change that is undone before it is reported": {func(s *server) {
+			c := agent(s)
+			s.agentReports(used)
+			for _, body := range []string{strings.Replace(inboundBody, "8080", "8081", 1), inboundBody} {
+				s.must(200, "PUT", inboundPath, body)
+				s.acknowledgeAll(c, "edge-1")
+			}
+		}, 0, "Pending " + awaited, "Sent"},
+		"a change that is undone before it is answered": {func(s *server) {
+			c := agent(s)
+			s.agentReports(used)
+			c.Sent(resource.Types[resource.AuthorizationPolicy].GroupKind(), "undone", s.store.Set().Revision())
+		}, 0, "Pending " + awaited, "InSync"},
 		"an agent that left without an istiod": {func(s *server) {
 			c := agent(s)
 			s.agentReports(intent.AgentReport{AckError: noIstiod})

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -52,7 +53,25 @@ func (e *evidence) isViaAgent() bool {
 
 // isAgentReportCurrent reports whether the agent's report is about the current configuration.
 func (e *evidence) isAgentReportCurrent() bool {
-	return e.agent != nil && e.agent.hash == e.summary.XDSHash()
+	return e.agent != nil && e.agent.hash == e.summary.XDSHash() && !e.mayHaveChangedSinceReport()
+}
+
+// mayHaveChangedSinceReport reports whether the agent may have had another configuration after its
+// last report. If a write is undone, that report has the current hash again before istiod is back.
+func (e *evidence) mayHaveChangedSinceReport() bool {
+	for _, c := range e.xds.Connections {
+		isUnanswered := func(t response.TypeStatus) bool {
+			return t.Sent != nil && (t.Acknowledged == nil || t.Acknowledged.Version != t.Sent.Version)
+		}
+		if c.Protocol == clusters.AgentProtocol && slices.ContainsFunc(c.Types, isUnanswered) {
+			return true
+		}
+	}
+	// The wait has a limit, because an agent of agents passes on no checkpoint that changes only the revision.
+	return slices.ContainsFunc(e.xds.Types, func(t response.TypeStatus) bool {
+		a := t.Acknowledged
+		return a != nil && a.Revision > e.agent.Revision && a.At.After(e.agent.At) && e.now.Sub(a.At) < reportTimeout
+	})
 }
 
 // istiodState returns the state of objects that the cluster acknowledged at a time: InSync, Sent
