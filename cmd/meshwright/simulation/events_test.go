@@ -274,7 +274,7 @@ func (w *world) loseVolume() bool {
 	return w.onEdge(func(*edge) bool { return true }, "%s loses its volume, and joins with a new token", func(e *edge) {
 		e.stop()
 		w.checkChanges(e)
-		e.config.DataDir, e.origin = w.newDir(), w.hub().origin
+		e.config.DataDir, e.origin, e.positions = w.newDir(), w.hub().origin, nil
 		e.accept(&w.hub().store, e.index)
 		w.join(e)
 	})

@@ -206,6 +206,10 @@ type knowledge struct {
 	asked     map[change]bool // since then
 	positions []*moment       // the edge's configuration is not newer than these
 
+	// The admin has given up these positions. That holds until the store is restored or recovered again.
+	givenUp    []*moment
+	givenUpFor *moment // the origin of the store
+
 	authorities uint64 // one of them has issued the certificate
 	joinedAt    time.Time
 }
@@ -239,12 +243,14 @@ func (k *knowledge) accept(s *store, edge int) {
 			}
 		}
 	}
-	k.positions = []*moment{s.now}
+	k.givenUp, k.givenUpFor = slices.Clone(k.positions), s.origin
 }
 
 // mayBeAhead reports whether the edge can have a configuration that a store does not know of.
 func (k *knowledge) mayBeAhead(s *store) bool {
-	return slices.ContainsFunc(k.positions, func(m *moment) bool { return !s.now.follows(m) })
+	return slices.ContainsFunc(k.positions, func(m *moment) bool {
+		return !s.now.follows(m) && (s.origin != k.givenUpFor || !slices.Contains(k.givenUp, m))
+	})
 }
 
 // hasLeft reports whether the edge has followed a successor of a store.
