@@ -25,7 +25,7 @@ const module = "github.com/meshwright/meshwright"
 // lead downward, from the command to the API.
 var folders = map[string][]string{
 	"cmd":       {"intentapi", "server", "raftstore", "clusters", "snapshot", "internal", "api", "deploy"},
-	"intentapi": {"clusters", "snapshot", "internal", "api"},
+	"intentapi": {"clusters", "snapshot", "internal", "api", "deploy"},
 	"server":    {"clusters", "snapshot", "internal", "api"},
 	"clusters":  {"snapshot", "internal", "api"},
 	"snapshot":  {"internal", "api"},

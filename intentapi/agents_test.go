@@ -140,6 +140,7 @@ func TestAgentAuthority(t *testing.T) {
 	s.must(422, "PUT", "/v2/agent-authority", agentAuthorityBody(t, &intent.AgentAuthoritySpec{Certificate: first.Certificate, PrivateKey: second.PrivateKey}))
 	both := &intent.AgentAuthoritySpec{Certificate: second.Certificate + first.Certificate, PrivateKey: second.PrivateKey}
 	s.must(200, "PUT", "/v2/agent-authority", agentAuthorityBody(t, both))
+	diff(t, "the keys during the rotation", second.PrivateKey+first.PrivateKey, s.store.Set().Get(intent.AgentAuthorityPath).Spec.(*intent.AgentAuthoritySpec).PrivateKey)
 	// Later the old certificate goes, by somebody who does not have the key.
 	shown := s.must(200, "GET", "/v2/agent-authority", "").decoded(t).(map[string]any)
 	shown["spec"].(map[string]any)["certificate"] = second.Certificate

@@ -45,6 +45,9 @@ type Config struct {
 	// Orchestrators returns the reports of this node to orchestrators. nil: there are none.
 	Orchestrators func() []response.OrchestratorStatus
 
+	// AgentHubs has the addresses at which agents reach the nodes. nil: they are not known.
+	AgentHubs []string
+
 	// SigningKey signs bundles. nil: they are not signed.
 	SigningKey ed25519.PrivateKey
 

@@ -193,6 +193,8 @@ func TestOpenAPIExamples(t *testing.T) {
 		"KeyValueMap":          clustersPath + "/edge-1/kv-pairs",
 		"Transaction":          "/v2/transactions",
 		"JoinTokenRequest":     clustersPath + "/edge-1/join-tokens",
+		"AddClusterRequest":    clustersPath + "/edge-8/add",
+		"SharedTokenRequest":   "/v2/shared-tokens",
 		"ImpliedResource":      "/v2/projects",
 		"ClusterLabel":         clustersPath + "/edge-1/labels",
 		"AppIntent":            groupPath + "/generic-placement-intents/placement/app-intents",

@@ -127,7 +127,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	logs := &process.Log{}
 	logger := slog.New(logging.WithTraceID(slog.NewJSONHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	config, storeConfig := intentapi.DefaultConfig(), raftstore.DefaultConfig()
-	storeConfig.Dir = t.TempDir()
+	storeConfig.Dir, config.AgentHubs = t.TempDir(), []string{"hub.example:15012"}
 	for _, f := range configure {
 		f(&config, &storeConfig)
 	}

@@ -16,9 +16,14 @@ const errUntrustedCertificate access.CredentialError = "the client certificate h
 // certificate, and checks that the client has its key. Whether the certificate is good is
 // decided for each stream: the authorities may have changed since the handshake, the client
 // hears the reason, and an agent can join again although its old certificate has expired.
-func (s *Server) tlsConfigForClient(*tls.ClientHelloInfo) (*tls.Config, error) {
+//
+// An agent that names an agent authority gets the certificate of that, instead of the listener's.
+func (s *Server) tlsConfigForClient(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	c := s.certificateFiles.CurrentConfig().Clone()
 	c.ClientAuth, c.ClientCAs = tls.RequestClientCert, nil
+	if certificate := s.agentAuthority().HubCertificate(hello.SupportedProtos); certificate != nil {
+		c.Certificates, c.MinVersion = []tls.Certificate{*certificate}, tls.VersionTLS13
+	}
 	return c, nil
 }
 
@@ -48,7 +53,7 @@ func (s *Server) verifyCertificate(certificates []*x509.Certificate) (*access.Id
 		return nil, nil, nil
 	}
 	if authority != nil {
-		agent, err := authority.IdentifyAgent(certificates[0], time.Now())
+		agent, err := authority.IdentifyAgent(certificates[0], s.config.CredentialTime())
 		if err == nil || err == access.ErrAgentExpired || others == nil {
 			return agent, nil, err
 		}

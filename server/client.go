@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -87,7 +86,7 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		}
 		return cluster, nil
 	}
-	if !time.Now().Before(c.identity.ExpiresAt) {
+	if !s.config.CredentialTime().Before(c.identity.ExpiresAt) {
 		return "", errCredentialExpired
 	}
 	set := s.config.Store.Set()

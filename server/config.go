@@ -95,6 +95,8 @@ type Config struct {
 	// RequireCredentials refuses TLS clients without a credential. Plaintext clients
 	// need none, because plaintext is for clients on this machine.
 	RequireCredentials bool
+	// CredentialTime returns the time by which credentials expire. In an agent it is the hub's.
+	CredentialTime func() time.Time
 
 	CatchUpTimeout    time.Duration // how long a stream waits while this node is not up to date
 	AdmissionTimeout  time.Duration // how long a stream waits while its cluster is unknown or full
@@ -125,6 +127,7 @@ type Config struct {
 // DefaultConfig returns the limits for thousands of edges. It has no addresses.
 func DefaultConfig() Config {
 	return Config{
+		CredentialTime:       time.Now,
 		CatchUpTimeout:       10 * time.Second, // a starting istiod exits after 20 s without a response
 		AdmissionTimeout:     30 * time.Second,
 		MaxWaitingStreams:    1_000,

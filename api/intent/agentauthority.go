@@ -5,8 +5,10 @@ import (
 	"crypto/elliptic"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -17,7 +19,7 @@ const AgentAuthorityPath Path = "/v2/agent-authority"
 // AgentAuthoritySpec is the authority that issues the certificates of agents.
 type AgentAuthoritySpec struct {
 	Certificate string `json:"certificate" max:"65536"` // PEM; those of earlier authorities may follow
-	PrivateKey  string `json:"privateKey" max:"65536"`  // PEM, of the first certificate
+	PrivateKey  string `json:"privateKey" max:"65536"`  // PEM, of the first certificate; those of the others may follow
 }
 
 func (a *AgentAuthoritySpec) normalize() {}
@@ -50,4 +52,52 @@ func (a *AgentAuthoritySpec) Parse() ([]*x509.Certificate, *ecdsa.PrivateKey, er
 		certificates = append(certificates, c)
 	}
 	return certificates, key, nil
+}
+
+// Keys returns all private keys that can be read.
+func (a *AgentAuthoritySpec) Keys() (keys []*ecdsa.PrivateKey) {
+	for _, k := range parseKeys(a.PrivateKey) {
+		keys = append(keys, k.key)
+	}
+	return keys
+}
+
+// WithKeysOf returns the authority with the key of each of its certificates that it or an earlier
+// one has, and with no other key. A hub identifies itself with these keys to the agents that were
+// away during a rotation.
+func (a *AgentAuthoritySpec) WithKeysOf(earlier *AgentAuthoritySpec) *AgentAuthoritySpec {
+	certificates, _, err := a.Parse()
+	if err != nil {
+		return a
+	}
+	known, text := slices.Concat(parseKeys(a.PrivateKey), parseKeys(earlier.PrivateKey)), ""
+	for _, c := range certificates {
+		if i := slices.IndexFunc(known, func(k pemKey) bool { return k.key.PublicKey.Equal(c.PublicKey) }); i >= 0 {
+			text += string(pem.EncodeToMemory(known[i].block))
+		}
+	}
+	next := &AgentAuthoritySpec{Certificate: a.Certificate, PrivateKey: text}
+	if slices.EqualFunc(a.Keys(), next.Keys(), func(a, b *ecdsa.PrivateKey) bool { return a.Equal(b) }) {
+		return a // with its own spelling
+	}
+	return next
+}
+
+// pemKey is a private key, with the block from which it was read.
+type pemKey struct {
+	key   *ecdsa.PrivateKey
+	block *pem.Block
+}
+
+func parseKeys(text string) (keys []pemKey) {
+	for block, rest := pem.Decode([]byte(text)); block != nil; block, rest = pem.Decode(rest) {
+		parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
+		if err != nil {
+			parsed, err = x509.ParseECPrivateKey(block.Bytes)
+		}
+		if key, ok := parsed.(*ecdsa.PrivateKey); ok && err == nil {
+			keys = append(keys, pemKey{key, block})
+		}
+	}
+	return keys
 }

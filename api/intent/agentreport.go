@@ -19,6 +19,8 @@ type AgentReport struct {
 	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
 	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
 
+	ClockSkewSeconds int64 `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's, in whole minutes
+
 	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
 }
 

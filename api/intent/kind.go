@@ -27,6 +27,8 @@ const (
 
 	KindAgentAuthority Kind = "AgentAuthority" // there is at most one
 	KindAgent          Kind = "Agent"          // written by Meshwright only
+	KindSharedToken    Kind = "SharedToken"    // written by Meshwright only
+	KindJoinRequest    Kind = "JoinRequest"    // written by Meshwright only
 
 	KindRollout Kind = "Rollout" // written by Meshwright only
 	KindKeySet  Kind = "KeySet"  // written by Meshwright only
@@ -40,7 +42,7 @@ var Kinds = []Kind{
 }
 
 // AllKinds are all kinds, in the order of the records of a Set.
-var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentAuthority, KindAgent, KindRollout, KindKeySet)
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentAuthority, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest)
 
 // kindDetails has how messages call an object of a kind, and an empty spec.
 var kindDetails = map[Kind]struct {
@@ -62,6 +64,8 @@ var kindDetails = map[Kind]struct {
 	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},
 	KindAgentAuthority:  {"agent authority", func() Spec { return &AgentAuthoritySpec{} }},
 	KindAgent:           {"agent record", func() Spec { return &AgentSpec{} }},
+	KindSharedToken:     {"shared token", func() Spec { return &SharedTokenSpec{} }},
+	KindJoinRequest:     {"join request", func() Spec { return &JoinRequestSpec{} }},
 	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
 	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
 }

@@ -9,7 +9,8 @@ import (
 // Spec is the part of an object that depends on its kind: one of *ClusterSpec,
 // *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *InboundSpec, *ClientSpec, *AccessPointSpec,
 // *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *RoleBindingSpec, *GeneratorSpec,
-// *GeneratorResultSpec, *AgentAuthoritySpec, *AgentSpec, *RolloutSpec and *KeySetSpec.
+// *GeneratorResultSpec, *AgentAuthoritySpec, *AgentSpec, *SharedTokenSpec, *JoinRequestSpec,
+// *RolloutSpec and *KeySetSpec.
 type Spec interface {
 	// normalize replaces alternative spellings and fills in defaults.
 	normalize()

@@ -37,6 +37,8 @@ var pathTemplates = []pathTemplate{
 	{KindGeneratorResult, KindGenerator, segments("v2/dtc-controllers/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
 	{KindAgentAuthority, "", segments("v2/agent-authority")},
 	{KindAgent, KindCluster, segments("v2/cluster-providers/{provider}/clusters/{cluster}/agent")},
+	{KindSharedToken, "", segments("v2/shared-tokens/{sharedToken}")},
+	{KindJoinRequest, "", segments("v2/join-requests/{provider}/{cluster}/{key}")},
 	{KindRollout, "", segments("v2/rollouts/{rollout}")},
 	{KindKeySet, "", segments("v2/key-sets/{keySet}")},
 }
@@ -107,10 +109,16 @@ func (p Path) Kind() Kind {
 		if strings.HasPrefix(string(p), "/v2/key-sets/") {
 			return KindKeySet
 		}
+		if strings.HasPrefix(string(p), "/v2/shared-tokens/") {
+			return KindSharedToken
+		}
 		return KindRoleBinding
 	case 5:
 		if strings.HasPrefix(string(p), "/v2/projects/") {
 			return KindLogicalCloud
+		}
+		if strings.HasPrefix(string(p), "/v2/join-requests/") {
+			return KindJoinRequest
 		}
 		return KindCluster
 	case 6:

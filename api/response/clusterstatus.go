@@ -14,8 +14,9 @@ type ClusterStatus struct {
 	Revision intent.Revision `json:"revision"`          // at which its configuration last changed
 	Delivery intent.Delivery `json:"delivery"`
 	XDSStatus
-	Installer     *InstallerStatus `json:"installer,omitempty"` // nil: none has reported
-	Agent         *AgentStatus     `json:"agent,omitempty"`     // nil: none has reported
+	Installer     *InstallerStatus `json:"installer,omitempty"`    // nil: none has reported
+	Agent         *AgentStatus     `json:"agent,omitempty"`        // nil: none has reported
+	JoinRequests  []JoinRequest    `json:"joinRequests,omitempty"` // of agents that the hub refuses
 	Lag           Lag              `json:"lag"`
 	Problems      []IntentProblem  `json:"problems"`
 	Warnings      []IntentProblem  `json:"warnings"`           // about the intents that affect it

@@ -35,6 +35,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	e := v.evidence(summary)
 	out := e.status(len(problems))
 	out.SilentMembers = v.silent
+	out.JoinRequests = JoinRequests(set, intent.JoinRequestsOf(cluster), e.now)
 	for i, t := range out.Types {
 		out.Types[i].State = e.typeState(t)
 	}
@@ -51,7 +52,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)
-	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(set)), canReadOne)
+	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), e.clockWarnings(), snap.Warnings(set)), canReadOne)
 	return out
 }
 

@@ -49,6 +49,7 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 			add(response.StatePending, "")
 		}
 	}
+	add(response.StateInSync, e.explainRefusal())
 	if problems == 1 {
 		add(response.StateIncomplete, "it has 1 generation problem")
 	} else if problems > 1 {

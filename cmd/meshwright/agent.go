@@ -62,7 +62,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
 
 	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of servers, or of other agents.")
-	text(&c.HubCA, "hub-ca", "PEM `file` of the authority that issues the hubs' certificates. The agent reads it again when it changes. By default any authority that this machine trusts may.")
+	text(&c.HubCA, "hub-ca", "PEM `file` of the CA of hubs that are agents. The agent reads it again when it changes. Servers need none: the join token identifies them.")
 	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
 	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
 	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")

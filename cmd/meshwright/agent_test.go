@@ -71,7 +71,7 @@ type agentProcess struct {
 
 // agentArgs returns the command line of an agent of the hub. Later flags win.
 func (h *testHub) agentArgs(flags ...string) []string {
-	return append([]string{"agent", "--hub", h.addr, "--hub-ca", h.authority.CAFile, "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0"}, flags...)
+	return append([]string{"agent", "--hub", h.addr, "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0"}, flags...)
 }
 
 // startAgent starts an agent that keeps its data below dir.
@@ -185,18 +185,14 @@ func TestJoinTokenFileIsReadAgain(t *testing.T) {
 	}
 }
 
-// TestHubCAIsReadAgain gives the hub a certificate of another CA, and then replaces the file of
-// --hub-ca. A file that can't be used changes nothing.
+// TestHubCAIsReadAgain starts an agent that needs --hub-ca, because its token has no pin, and
+// replaces that file. A file that can't be used changes nothing.
 func TestHubCAIsReadAgain(t *testing.T) {
 	t.Parallel()
-	h := startHub(t)
-	file := h.authority.CAFile
-	r := h.startAgent(h.joinAgent(), nil)
-	r.waitUntilConnected("edge/shop-1")
-	h.stop()
-	h.authority = accesstest.NewAuthority(t)
-	h.start()
-	waitForPage(t, r.url+"/status", "certificate signed by unknown authority")
+	h, file := startHub(t), accesstest.NewAuthority(t).CAFile
+	token, _, _ := strings.Cut(h.newToken("edge/shop-1"), ":")
+	r := h.startAgent(t.TempDir(), nil, "--hub-ca", file, "--join-token", token)
+	waitForPage(t, r.url+"/readyz", "certificate signed by unknown authority")
 
 	replaceFile(t, file, "half a file")
 	r.waitForLog("the changed certificate files can't be used: the old ones stay in use", "holds no PEM certificate")
@@ -210,16 +206,16 @@ func TestUnwritableDirectoryKeepsToken(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), t.TempDir()
 	// Permissions don't stop root, so a directory is in the way of the agent's first write.
-	testfile.Write(t, filepath.Join(dir, "agent-data", "identity.pem.probe", "obstacle"), "")
+	testfile.Write(t, filepath.Join(dir, "agent-data", "next-key.pem", "obstacle"), "")
 	token := h.newToken("edge/shop-1")
-	checkFailure(t, h.startAgent(dir, nil, "--join-token", token).wait(), cli.ExitRefused, "--data-dir: the agent can't store its certificate")
+	checkFailure(t, h.startAgent(dir, nil, "--join-token", token).wait(), cli.ExitRefused, "--data-dir: the agent can't store its key")
 	h.startAgent(t.TempDir(), nil, "--join-token", token).waitUntilReady()
 }
 
 // TestStopWhileJoining checks that SIGTERM is no failure for an agent that waits for a hub.
 func TestStopWhileJoining(t *testing.T) {
 	t.Parallel()
-	p := startProcess(t, t.TempDir(), nil, "agent", "--hub", "127.0.0.1:1", "--join-token", "edge/shop-1/X", "--http-addr", "127.0.0.1:0")
+	p := startProcess(t, t.TempDir(), nil, "agent", "--hub", "127.0.0.1:1", "--join-token", "edge/shop-1/X:"+strings.Repeat("0", 32), "--http-addr", "127.0.0.1:0")
 	p.waitForLog("the agent can't join yet")
 	p.stop()
 }

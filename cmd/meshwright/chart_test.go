@@ -166,7 +166,7 @@ settings: { log-level: debug }`,
 			if err = errors.Join(err, config.Validate()); err != nil {
 				t.Fatalf("the agent refuses its flags: %v", err)
 			}
-			for _, path := range []string{config.DataDir, config.HubCA, config.XDSCert, config.XDSKey, config.Istiods.TokenFile} {
+			for _, path := range []string{config.DataDir, config.HubCA, config.TokenFile, config.XDSCert, config.XDSKey, config.Istiods.TokenFile} {
 				if path != "" && !mounts(pod, path) {
 					t.Errorf("%s is on no volume", path)
 				}

@@ -72,6 +72,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 
 	text(&c.XDSAddr, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
 	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for agents and istiods over TLS. It needs --xds-cert. If other machines can reach it, clients need a credential, which agents have.")
+	text(&c.XDSAdvertiseAddr, "xds-advertise-addr", "The `addresses` at which agents reach --xds-tls-addr of the nodes, separated by commas. The script for a new site has them. The default is --xds-tls-addr, if that names a host.")
 	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The node reads it again when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
 	text(&c.XDSClientCA, "xds-client-ca", "PEM `file` of an authority that issues certificates to clusters. Agents get theirs from the server itself.")

@@ -94,12 +94,11 @@ func TestFailedStart(t *testing.T) {
 	t.Parallel()
 	h, dir := startHub(t), newStartDirectory(t)
 	busy := process.Listen(t)
-	usedToken := h.newToken("edge/shop-1")
-	h.startAgent(t.TempDir(), nil, "--join-token", usedToken).waitUntilReady()
 	createStore(t, filepath.Join(dir, "encrypted"), func(c *node.Config) { c.EncryptionKeyFile = filepath.Join(dir, "keys") })
 	createStore(t, filepath.Join(dir, "damaged"))
 	replaceFile(t, filepath.Join(dir, "damaged", "raft.db"), strings.Repeat("damage", 10_000))
-	values := []string{"BUSY", busy.Addr().String(), "IN_USE", h.dataDir, "JOINED", filepath.Join(h.joinAgent(), "agent-data"), "HUB_URL", h.url(), "USED_TOKEN", usedToken}
+	_, pin, _ := strings.Cut(strings.TrimSpace(h.newToken("edge/shop-1")), ":")
+	values := []string{"PIN", pin, "BUSY", busy.Addr().String(), "IN_USE", h.dataDir, "JOINED", filepath.Join(h.joinAgent(), "agent-data"), "HUB_URL", h.url()}
 	expand := strings.NewReplacer(values...)
 	slices.Reverse(values)
 	abbreviate := strings.NewReplacer(values...)
@@ -120,6 +119,7 @@ func TestFailedStart(t *testing.T) {
 		{"server --config text", 2, "text: yaml: line 1: did not find expected ',' or '}'"},
 		{"server --rest-cert cert.pem --rest-key other-key.pem", 2, "--rest-cert and --rest-key: tls: private key does not match public key"},
 		{"server --oidc-issuer https://login.example --oidc-audience a --oidc-jwks missing", 2, "--oidc-jwks: open missing: no such file or directory"},
+		{"server --xds-advertise-addr :15012", 2, `--xds-advertise-addr: must be the host:port that agents dial, is ":15012"`},
 		{"server --default-cluster shop-1", 2, `--default-cluster: must be PROVIDER/CLUSTER, is "shop-1"`},
 		{"server --prometheus-url prometheus", 2, "--prometheus-url: must be a URL such as http://prometheus:9090"},
 		{"server --otlp-endpoint collector", 2, "--otlp-endpoint: must be a URL such as http://collector:4317"},
@@ -147,9 +147,9 @@ func TestFailedStart(t *testing.T) {
 		{"agent --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},
-		{"agent --join-token text", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one"},
-		{"agent --join-token edge/shop-1/UNKNOWN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},
-		{"agent --join-token USED_TOKEN", 1, "the hub refuses the join token: the join token was used at *, and is good for one agent: make a new one"},
+		{"agent --join-token text", 1, "the join token does not end with the fingerprint that identifies the hub: copy the whole token"},
+		{"agent --join-token text:PIN", 1, "the hub refuses the join token: this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its *"},
+		{"agent --join-token edge/shop-1/UNKNOWN:PIN", 1, "the hub refuses the join token: the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one"},
 		{"agent --data-dir text", 1, "--data-dir: mkdir text: not a directory"},
 		{"agent --data-dir damaged-agent", 1, "damaged-agent/identity.pem can't be used: it is not complete: remove it, and start the agent with a new join token"},
 		{"agent --data-dir JOINED --http-addr BUSY", 1, "listen for HTTP: listen tcp BUSY: bind: address already in use"},

@@ -49,7 +49,8 @@ var symptoms = []symptom{
 	{section: "It is acknowledged, and the call still fails", row: "the host can't be resolved", provokedBy: "test/traffic TestSymptoms"},
 
 	{section: "An agent does not become ready", row: "the agent has no certificate", provoke: provokeMissingCertificate},
-	{section: "An agent does not become ready", row: "the hub refuses the join token", provoke: provokeUsedToken},
+	{section: "An agent does not become ready", row: "the hub refuses the join token", provoke: provokeRevokedToken},
+	{section: "An agent does not become ready", row: "the agent waits for `meshwright cluster approve`", provokedBy: "cmd/meshwright TestRefusedAgent"},
 	{section: "An agent does not become ready", row: "the agent can't join yet", provoke: provokeFailingJoin},
 	{section: "An agent does not become ready", row: "no hub serves the agent", provoke: provokeDamagedConfiguration},
 	{section: "An agent reaches no hub", provoke: provokeLostHub},
@@ -285,19 +286,19 @@ func provokeMissingCertificate(t *testing.T) {
 	checkFailure(t, got, cli.ExitRefused, "the agent has no certificate")
 }
 
-func provokeUsedToken(t *testing.T) {
+func provokeRevokedToken(t *testing.T) {
 	h := startHub(t)
 	token := h.newToken("edge/shop-1")
-	h.startAgent(t.TempDir(), nil, "--join-token", token).waitUntilReady()
-	checkFailure(t, h.startAgent(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "good for one agent")
+	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	checkFailure(t, h.startAgent(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "it was revoked")
 }
 
 func provokeFailingJoin(t *testing.T) {
 	h := startHub(t)
 	for reason, flags := range map[string][]string{
-		"connection refused":                      {"--hub", "127.0.0.1:1", "--hub-ca", h.authority.CAFile},
-		"does not look like a TLS handshake":      {"--hub", h.node.XDSAddr(), "--hub-ca", h.authority.CAFile},
-		"certificate signed by unknown authority": {"--hub", h.addr, "--hub-ca", accesstest.NewAuthority(t).CAFile},
+		"connection refused":                        {"--hub", "127.0.0.1:1", "--hub-ca", h.authority.CAFile},
+		"does not look like a TLS handshake":        {"--hub", h.node.XDSAddr(), "--hub-ca", h.authority.CAFile},
+		"the hub does not have the agent authority": {"--hub", startHub(t).addr},
 	} {
 		p := startProcess(t, t.TempDir(), nil, append([]string{"agent", "--http-addr", "127.0.0.1:0", "--join-token", h.newToken("edge/shop-1")}, flags...)...)
 		p.waitForLog("the agent can't join yet", reason)

@@ -2,7 +2,6 @@
 data-dir: /var/lib/meshwright-agent
 
 hub: [hub-1.example:15012, hub-2.example:15012, hub-3.example:15012]
-hub-ca: /etc/meshwright/hub-ca.pem
 join-token-file: /etc/meshwright/join-token
 
 # Istiod runs in a pod, so it needs an address of this machine. The agent does not authenticate

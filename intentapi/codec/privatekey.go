@@ -23,6 +23,11 @@ func RedactKeys(o *intent.Object) *intent.Object {
 		}
 		return withSpec(o, &open)
 	}
+	if spec, ok := o.Spec.(*intent.SharedTokenSpec); ok {
+		open := *spec
+		open.Hash = ""
+		return withSpec(o, &open)
+	}
 	if key := privateKey(o); key != "" {
 		return withKey(o, fingerprint(key))
 	}

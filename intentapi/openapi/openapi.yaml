@@ -111,6 +111,13 @@ components:
     generator: { name: generator, in: path, required: true, description: 'The external generator.', schema: { $ref: '#/components/schemas/Name' } }
     member: { name: member, in: path, required: true, description: 'The id of a member, from the list of members.', schema: { $ref: '#/components/schemas/Name' } }
     lease: { name: lease, in: path, required: true, description: "The lease.", schema: { $ref: '#/components/schemas/Name' } }
+    sharedToken: { name: sharedToken, in: path, required: true, description: "The ID of the shared token.", schema: { $ref: '#/components/schemas/Name' } }
+    key: { name: key, in: path, required: true, description: "The fingerprint of the agent's key.", schema: { $ref: '#/components/schemas/Name' } }
+    replace:
+      name: replace
+      in: query
+      description: 'Let a site with a shared token take the name of a registered cluster, which keeps its record.'
+      schema: { type: boolean }
     labelSelector:
       name: labelSelector
       in: query
@@ -602,6 +609,10 @@ components:
       value:
         metadata: { name: rate-limits }
         spec: { host: rate-limits.mesh.example, port: 9443, priority: 10 }
+    AddClusterRequest:
+      value: { cluster: { metadata: { name: edge-8, labels: { tier: edge } }, spec: { region: eu-west } }, spec: { validFor: 24h } }
+    SharedTokenRequest:
+      value: { spec: { provider: acme, labels: { tier: edge }, trustDomainSuffix: shops.example } }
     JoinTokenRequest:
       value: { spec: { validFor: 30m } }
     AgentAuthority:
@@ -1920,7 +1931,7 @@ components:
                 properties:
                   expiresAt: { type: string, format: date-time }
                   usedAt: { type: string, format: date-time, description: 'When an agent joined with it.' }
-                  usedBy: { type: string, description: 'The SHA-256 of the public key with which the agent joined.' }
+                  usedBy: { type: string, description: 'The fingerprint of the key with which the agent joined, or which an admin approved.' }
             certificatesValidFrom: { type: string, format: date-time, description: 'Certificates that were issued earlier are revoked.' }
             accepted:
               type: object
@@ -1948,15 +1959,66 @@ components:
           additionalProperties: false
           properties:
             validFor: { type: string, description: 'How long the token can be used: from 1s to 168h, 1h by default.' }
+    AddClusterRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        cluster: { $ref: '#/components/schemas/Cluster', description: 'The record. Its default network is the name of the cluster.' }
+        spec:
+          type: object
+          additionalProperties: false
+          properties:
+            validFor: { type: string, description: 'How long the token can be used: from 1s to 168h, 1h by default.' }
+    SharedTokenRequest:
+      type: object
+      required: [spec]
+      additionalProperties: false
+      properties:
+        spec:
+          type: object
+          required: [provider]
+          additionalProperties: false
+          properties:
+            provider: { $ref: '#/components/schemas/Name' }
+            labels: { $ref: '#/components/schemas/Labels' }
+            trustDomainSuffix: { type: string, description: 'Each site has the trust domain of its name below this one. By default all have cluster.local.' }
+            validFor: { type: string, description: 'How long the token can be used: from 1s to 2160h, 168h by default.' }
     JoinToken:
       type: object
       required: [cluster, token, expiresAt]
       additionalProperties: false
       properties:
-        cluster: { type: string, description: 'The cluster, provider/cluster.' }
-        token: { type: string, description: 'The token. It is good for one agent.' }
+        cluster: { type: string, description: 'The cluster, provider/cluster, or provider/* for a shared token.' }
+        id: { type: string, description: 'The ID of a shared token.' }
+        token: { type: string, description: 'The token. It ends with the fingerprint by which the agent authenticates the hub.' }
         expiresAt: { type: string, format: date-time }
+        script: { type: string, description: 'The shell script for the site. It contains the token.' }
+        registered: { type: boolean, description: 'Whether the request has registered the cluster.' }
         warnings: { $ref: '#/components/schemas/Warnings' }
+    SharedToken:
+      type: object
+      required: [id, provider, expiresAt]
+      additionalProperties: false
+      properties:
+        id: { type: string }
+        provider: { type: string }
+        labels: { $ref: '#/components/schemas/Labels' }
+        trustDomainSuffix: { type: string }
+        expiresAt: { type: string, format: date-time }
+    JoinRequest:
+      type: object
+      required: [cluster, key, reason, address, since]
+      additionalProperties: false
+      description: 'An agent that the hub refuses unless an admin approves it.'
+      properties:
+        cluster: { type: string, description: provider/cluster }
+        key: { type: string, description: "The fingerprint of the agent's key, which its log shows too." }
+        reason: { type: string, description: 'Why the hub refuses the agent.' }
+        address: { type: string, description: 'The address from which the request came.' }
+        since: { type: string, format: date-time }
+        sharedToken: { type: string, description: 'The ID of its shared token.' }
+        nameTaken: { type: boolean, description: 'Whether it has a shared token, and the name of a registered cluster.' }
+        denied: { type: boolean }
     Invitation:
       type: object
       required: [address]
@@ -2491,6 +2553,7 @@ components:
         acknowledges everything, even objects that it drops. The report is missing if the cluster has no agent.
       properties:
         version: { type: string, description: 'The version of the agent.' }
+        clockSkewSeconds: { type: integer, description: "The agent's clock minus the hub's, in whole minutes." }
         revision: { type: integer, description: 'The store revision of the configuration that the report is about.' }
         at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour, and new numbers of proxies once a minute.' }
         istiods:
@@ -2701,6 +2764,7 @@ components:
         types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         installer: { $ref: '#/components/schemas/InstallerReport' }
         agent: { $ref: '#/components/schemas/AgentReport' }
+        joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The agents of the cluster that the hub refuses.' }
         lag: { $ref: '#/components/schemas/Lag' }
         problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
         warnings:

@@ -16,10 +16,10 @@ import (
 const MaxAgentClockSkew = 5 * time.Minute
 
 // ErrRevoked is the error for a certificate that was revoked.
-const ErrRevoked CredentialError = "the client certificate was revoked: start the agent with a new join token"
+const ErrRevoked CredentialError = "the client certificate was revoked: start the agent with a new join token, or approve it"
 
 // ErrAgentExpired is the error for the certificate of an agent that has expired.
-const ErrAgentExpired CredentialError = "the agent's certificate has expired: start the agent with a new join token"
+const ErrAgentExpired CredentialError = "the agent's certificate has expired: start the agent with a new join token, or approve it"
 
 // AgentName is the name of a cluster's agents, a SPIFFE ID.
 func AgentName(cluster intent.Path) string {

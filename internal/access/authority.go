@@ -29,13 +29,14 @@ const (
 const edgeTrustDomain = "meshwright"
 
 // Authority is the agent authority of a store. It issues the client certificates of
-// agents, and signs the checkpoints that agents keep and pass on.
+// agents, signs the checkpoints that agents keep and pass on, and identifies the hub to them.
 type Authority struct {
 	// Certificates are the authorities whose certificates and signatures count. The first
 	// one has the key. The others had it earlier.
 	Certificates []*x509.Certificate
 
-	key *ecdsa.PrivateKey
+	key  *ecdsa.PrivateKey
+	keys []*ecdsa.PrivateKey // of all certificates, as far as the store has them
 }
 
 // NewAuthority returns an authority with a new key. It is valid for 10 years.
@@ -58,7 +59,7 @@ func NewAuthority(now time.Time) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make the certificate of the agent authority: %w", err)
 	}
-	return &Authority{Certificates: []*x509.Certificate{certificate}, key: key}, nil
+	return &Authority{Certificates: []*x509.Certificate{certificate}, key: key, keys: []*ecdsa.PrivateKey{key}}, nil
 }
 
 // ParseAuthority returns the authority that a store has.
@@ -67,10 +68,10 @@ func ParseAuthority(spec *intent.AgentAuthoritySpec) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the agent authority: %w", err)
 	}
-	return &Authority{Certificates: certificates, key: key}, nil
+	return &Authority{Certificates: certificates, key: key, keys: spec.Keys()}, nil
 }
 
-// Spec returns the authority as a store has it.
+// Spec returns the authority as an admin writes it, with the key of the first certificate.
 func (a *Authority) Spec() (*intent.AgentAuthoritySpec, error) {
 	var certificates strings.Builder
 	for _, certificate := range a.Certificates {

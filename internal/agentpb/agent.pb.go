@@ -92,7 +92,7 @@ func (x HeldResource_Effect) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HeldResource_Effect.Descriptor instead.
 func (HeldResource_Effect) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12, 0}
 }
 
 type UnusedResource_State int32
@@ -143,7 +143,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15, 0}
 }
 
 type JoinRequest struct {
@@ -264,6 +264,96 @@ func (x *RenewRequest) GetSignature() []byte {
 	return nil
 }
 
+type HubInfoRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HubInfoRequest) Reset() {
+	*x = HubInfoRequest{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HubInfoRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HubInfoRequest) ProtoMessage() {}
+
+func (x *HubInfoRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HubInfoRequest.ProtoReflect.Descriptor instead.
+func (*HubInfoRequest) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{2}
+}
+
+type HubInfo struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The time of the hub, in seconds.
+	UnixTime int64 `protobuf:"varint,1,opt,name=unix_time,json=unixTime,proto3" json:"unix_time,omitempty"`
+	// The key fingerprints of the authorities that Credentials would have.
+	Authorities   []string `protobuf:"bytes,2,rep,name=authorities,proto3" json:"authorities,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HubInfo) Reset() {
+	*x = HubInfo{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HubInfo) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HubInfo) ProtoMessage() {}
+
+func (x *HubInfo) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HubInfo.ProtoReflect.Descriptor instead.
+func (*HubInfo) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *HubInfo) GetUnixTime() int64 {
+	if x != nil {
+		return x.UnixTime
+	}
+	return 0
+}
+
+func (x *HubInfo) GetAuthorities() []string {
+	if x != nil {
+		return x.Authorities
+	}
+	return nil
+}
+
 type Credentials struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The cluster, provider/cluster.
@@ -278,7 +368,7 @@ type Credentials struct {
 
 func (x *Credentials) Reset() {
 	*x = Credentials{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[2]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -290,7 +380,7 @@ func (x *Credentials) String() string {
 func (*Credentials) ProtoMessage() {}
 
 func (x *Credentials) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[2]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -303,7 +393,7 @@ func (x *Credentials) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credentials.ProtoReflect.Descriptor instead.
 func (*Credentials) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{2}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Credentials) GetCluster() string {
@@ -358,7 +448,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[3]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -370,7 +460,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[3]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -383,7 +473,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{3}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Checkpoint) GetCluster() string {
@@ -489,7 +579,7 @@ type Timeline struct {
 
 func (x *Timeline) Reset() {
 	*x = Timeline{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -501,7 +591,7 @@ func (x *Timeline) String() string {
 func (*Timeline) ProtoMessage() {}
 
 func (x *Timeline) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[4]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -514,7 +604,7 @@ func (x *Timeline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline.ProtoReflect.Descriptor instead.
 func (*Timeline) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Timeline) GetId() string {
@@ -542,7 +632,7 @@ type SignedCheckpoint struct {
 
 func (x *SignedCheckpoint) Reset() {
 	*x = SignedCheckpoint{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -554,7 +644,7 @@ func (x *SignedCheckpoint) String() string {
 func (*SignedCheckpoint) ProtoMessage() {}
 
 func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[5]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -567,7 +657,7 @@ func (x *SignedCheckpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedCheckpoint.ProtoReflect.Descriptor instead.
 func (*SignedCheckpoint) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{5}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SignedCheckpoint) GetCheckpoint() []byte {
@@ -596,7 +686,7 @@ type LastKnownGood struct {
 
 func (x *LastKnownGood) Reset() {
 	*x = LastKnownGood{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -608,7 +698,7 @@ func (x *LastKnownGood) String() string {
 func (*LastKnownGood) ProtoMessage() {}
 
 func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[6]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -621,7 +711,7 @@ func (x *LastKnownGood) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastKnownGood.ProtoReflect.Descriptor instead.
 func (*LastKnownGood) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *LastKnownGood) GetCheckpoint() *SignedCheckpoint {
@@ -648,7 +738,7 @@ type StoredType struct {
 
 func (x *StoredType) Reset() {
 	*x = StoredType{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -660,7 +750,7 @@ func (x *StoredType) String() string {
 func (*StoredType) ProtoMessage() {}
 
 func (x *StoredType) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[7]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -673,7 +763,7 @@ func (x *StoredType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StoredType.ProtoReflect.Descriptor instead.
 func (*StoredType) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{7}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *StoredType) GetType() string {
@@ -726,14 +816,16 @@ type ReportRequest struct {
 	// The timeline of the revision.
 	Timeline string `protobuf:"bytes,50,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// The update that waits for an admin's acceptance, if any.
-	Hold          *Hold `protobuf:"bytes,51,opt,name=hold,proto3" json:"hold,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Hold *Hold `protobuf:"bytes,51,opt,name=hold,proto3" json:"hold,omitempty"`
+	// The agent's clock minus the hub's, in whole minutes.
+	ClockSkewSeconds int64 `protobuf:"zigzag64,60,opt,name=clock_skew_seconds,json=clockSkewSeconds,proto3" json:"clock_skew_seconds,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -745,7 +837,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[8]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -758,7 +850,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{8}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ReportRequest) GetDigest() string {
@@ -887,6 +979,13 @@ func (x *ReportRequest) GetHold() *Hold {
 	return nil
 }
 
+func (x *ReportRequest) GetClockSkewSeconds() int64 {
+	if x != nil {
+		return x.ClockSkewSeconds
+	}
+	return 0
+}
+
 // Hold says how an update that no write explains would change the cluster.
 type Hold struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -902,7 +1001,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -914,7 +1013,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[9]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -927,7 +1026,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{9}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Hold) GetTimeline() string {
@@ -977,7 +1076,7 @@ type HeldResource struct {
 
 func (x *HeldResource) Reset() {
 	*x = HeldResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -989,7 +1088,7 @@ func (x *HeldResource) String() string {
 func (*HeldResource) ProtoMessage() {}
 
 func (x *HeldResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[10]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1002,7 +1101,7 @@ func (x *HeldResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldResource.ProtoReflect.Descriptor instead.
 func (*HeldResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{10}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *HeldResource) GetEffect() HeldResource_Effect {
@@ -1041,7 +1140,7 @@ type FenceResponse struct {
 
 func (x *FenceResponse) Reset() {
 	*x = FenceResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1053,7 +1152,7 @@ func (x *FenceResponse) String() string {
 func (*FenceResponse) ProtoMessage() {}
 
 func (x *FenceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1066,7 +1165,7 @@ func (x *FenceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FenceResponse.ProtoReflect.Descriptor instead.
 func (*FenceResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{11}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13}
 }
 
 type Istiod struct {
@@ -1083,7 +1182,7 @@ type Istiod struct {
 
 func (x *Istiod) Reset() {
 	*x = Istiod{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1095,7 +1194,7 @@ func (x *Istiod) String() string {
 func (*Istiod) ProtoMessage() {}
 
 func (x *Istiod) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1108,7 +1207,7 @@ func (x *Istiod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Istiod.ProtoReflect.Descriptor instead.
 func (*Istiod) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Istiod) GetName() string {
@@ -1166,7 +1265,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1178,7 +1277,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1191,7 +1290,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -1242,7 +1341,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1254,7 +1353,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1267,7 +1366,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{14}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ReportResponse) GetNeedsFullReport() bool {
@@ -1294,7 +1393,7 @@ type Timeline_Ancestor struct {
 
 func (x *Timeline_Ancestor) Reset() {
 	*x = Timeline_Ancestor{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1306,7 +1405,7 @@ func (x *Timeline_Ancestor) String() string {
 func (*Timeline_Ancestor) ProtoMessage() {}
 
 func (x *Timeline_Ancestor) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1319,7 +1418,7 @@ func (x *Timeline_Ancestor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Timeline_Ancestor.ProtoReflect.Descriptor instead.
 func (*Timeline_Ancestor) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{4, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{6, 0}
 }
 
 func (x *Timeline_Ancestor) GetId() string {
@@ -1347,7 +1446,11 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\fRenewRequest\x12 \n" +
 	"\vcertificate\x18\x01 \x01(\fR\vcertificate\x12/\n" +
 	"\x13certificate_request\x18\x02 \x01(\fR\x12certificateRequest\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"k\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x10\n" +
+	"\x0eHubInfoRequest\"H\n" +
+	"\aHubInfo\x12\x1b\n" +
+	"\tunix_time\x18\x01 \x01(\x03R\bunixTime\x12 \n" +
+	"\vauthorities\x18\x02 \x03(\tR\vauthorities\"k\n" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
@@ -1387,7 +1490,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\xee\x04\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\x9c\x05\n" +
 	"\rReportRequest\x12\x16\n" +
 	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
 	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
@@ -1408,7 +1511,8 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"read_error\x18\v \x01(\tR\treadError\x12\x1a\n" +
 	"\btimeline\x182 \x01(\tR\btimeline\x12-\n" +
-	"\x04hold\x183 \x01(\v2\x19.meshwright.agent.v1.HoldR\x04hold\"\xb3\x01\n" +
+	"\x04hold\x183 \x01(\v2\x19.meshwright.agent.v1.HoldR\x04hold\x12,\n" +
+	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\"\xb3\x01\n" +
 	"\x04Hold\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\acreated\x18\x02 \x01(\rR\acreated\x12\x1a\n" +
@@ -1445,11 +1549,13 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\bSHADOWED\x10\x02\"Z\n" +
 	"\x0eReportResponse\x12*\n" +
 	"\x11needs_full_report\x18\x01 \x01(\bR\x0fneedsFullReport\x12\x1c\n" +
-	"\tworkloads\x18\x02 \x01(\fR\tworkloads2\xa6\x01\n" +
+	"\tworkloads\x18\x02 \x01(\fR\tworkloads2\xf7\x01\n" +
 	"\n" +
 	"Enrollment\x12J\n" +
 	"\x04Join\x12 .meshwright.agent.v1.JoinRequest\x1a .meshwright.agent.v1.Credentials\x12L\n" +
-	"\x05Renew\x12!.meshwright.agent.v1.RenewRequest\x1a .meshwright.agent.v1.Credentials2\xb0\x01\n" +
+	"\x05Renew\x12!.meshwright.agent.v1.RenewRequest\x1a .meshwright.agent.v1.Credentials\x12O\n" +
+	"\n" +
+	"GetHubInfo\x12#.meshwright.agent.v1.HubInfoRequest\x1a\x1c.meshwright.agent.v1.HubInfo2\xb0\x01\n" +
 	"\aReports\x12Q\n" +
 	"\x06Report\x12\".meshwright.agent.v1.ReportRequest\x1a#.meshwright.agent.v1.ReportResponse\x12R\n" +
 	"\x05Fence\x12%.meshwright.agent.v1.SignedCheckpoint\x1a\".meshwright.agent.v1.FenceResponseB3Z1github.com/meshwright/meshwright/internal/agentpbb\x06proto3"
@@ -1467,51 +1573,55 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 }
 
 var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_internal_agentpb_agent_proto_goTypes = []any{
 	(HeldResource_Effect)(0),      // 0: meshwright.agent.v1.HeldResource.Effect
 	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
 	(*JoinRequest)(nil),           // 2: meshwright.agent.v1.JoinRequest
 	(*RenewRequest)(nil),          // 3: meshwright.agent.v1.RenewRequest
-	(*Credentials)(nil),           // 4: meshwright.agent.v1.Credentials
-	(*Checkpoint)(nil),            // 5: meshwright.agent.v1.Checkpoint
-	(*Timeline)(nil),              // 6: meshwright.agent.v1.Timeline
-	(*SignedCheckpoint)(nil),      // 7: meshwright.agent.v1.SignedCheckpoint
-	(*LastKnownGood)(nil),         // 8: meshwright.agent.v1.LastKnownGood
-	(*StoredType)(nil),            // 9: meshwright.agent.v1.StoredType
-	(*ReportRequest)(nil),         // 10: meshwright.agent.v1.ReportRequest
-	(*Hold)(nil),                  // 11: meshwright.agent.v1.Hold
-	(*HeldResource)(nil),          // 12: meshwright.agent.v1.HeldResource
-	(*FenceResponse)(nil),         // 13: meshwright.agent.v1.FenceResponse
-	(*Istiod)(nil),                // 14: meshwright.agent.v1.Istiod
-	(*UnusedResource)(nil),        // 15: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 16: meshwright.agent.v1.ReportResponse
-	(*Timeline_Ancestor)(nil),     // 17: meshwright.agent.v1.Timeline.Ancestor
-	(*timestamppb.Timestamp)(nil), // 18: google.protobuf.Timestamp
+	(*HubInfoRequest)(nil),        // 4: meshwright.agent.v1.HubInfoRequest
+	(*HubInfo)(nil),               // 5: meshwright.agent.v1.HubInfo
+	(*Credentials)(nil),           // 6: meshwright.agent.v1.Credentials
+	(*Checkpoint)(nil),            // 7: meshwright.agent.v1.Checkpoint
+	(*Timeline)(nil),              // 8: meshwright.agent.v1.Timeline
+	(*SignedCheckpoint)(nil),      // 9: meshwright.agent.v1.SignedCheckpoint
+	(*LastKnownGood)(nil),         // 10: meshwright.agent.v1.LastKnownGood
+	(*StoredType)(nil),            // 11: meshwright.agent.v1.StoredType
+	(*ReportRequest)(nil),         // 12: meshwright.agent.v1.ReportRequest
+	(*Hold)(nil),                  // 13: meshwright.agent.v1.Hold
+	(*HeldResource)(nil),          // 14: meshwright.agent.v1.HeldResource
+	(*FenceResponse)(nil),         // 15: meshwright.agent.v1.FenceResponse
+	(*Istiod)(nil),                // 16: meshwright.agent.v1.Istiod
+	(*UnusedResource)(nil),        // 17: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 18: meshwright.agent.v1.ReportResponse
+	(*Timeline_Ancestor)(nil),     // 19: meshwright.agent.v1.Timeline.Ancestor
+	(*timestamppb.Timestamp)(nil), // 20: google.protobuf.Timestamp
 }
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
-	18, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
-	18, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
-	6,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
-	17, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
-	7,  // 4: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
-	9,  // 5: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
-	14, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	15, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
-	11, // 8: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
-	12, // 9: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
+	20, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
+	20, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
+	8,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
+	19, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
+	9,  // 4: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
+	11, // 5: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
+	16, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
+	17, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	13, // 8: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
+	14, // 9: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
 	0,  // 10: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
 	1,  // 11: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
 	2,  // 12: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
 	3,  // 13: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
-	10, // 14: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	7,  // 15: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
-	4,  // 16: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	4,  // 17: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	16, // 18: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	13, // 19: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
-	16, // [16:20] is the sub-list for method output_type
-	12, // [12:16] is the sub-list for method input_type
+	4,  // 14: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
+	12, // 15: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
+	9,  // 16: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
+	6,  // 17: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	6,  // 18: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	5,  // 19: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
+	18, // 20: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	15, // 21: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
+	17, // [17:22] is the sub-list for method output_type
+	12, // [12:17] is the sub-list for method input_type
 	12, // [12:12] is the sub-list for extension type_name
 	12, // [12:12] is the sub-list for extension extendee
 	0,  // [0:12] is the sub-list for field type_name
@@ -1528,7 +1638,7 @@ func file_internal_agentpb_agent_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_agentpb_agent_proto_rawDesc), len(file_internal_agentpb_agent_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   16,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

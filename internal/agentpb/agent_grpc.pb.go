@@ -40,20 +40,24 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Enrollment_Join_FullMethodName  = "/meshwright.agent.v1.Enrollment/Join"
-	Enrollment_Renew_FullMethodName = "/meshwright.agent.v1.Enrollment/Renew"
+	Enrollment_Join_FullMethodName       = "/meshwright.agent.v1.Enrollment/Join"
+	Enrollment_Renew_FullMethodName      = "/meshwright.agent.v1.Enrollment/Renew"
+	Enrollment_GetHubInfo_FullMethodName = "/meshwright.agent.v1.Enrollment/GetHubInfo"
 )
 
 // EnrollmentClient is the client API for Enrollment service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Enrollment gives agents their certificates.
+// Enrollment gives agents their certificates. FAILED_PRECONDITION says that the agent waits for
+// an admin's approval. It then asks again with the same key.
 type EnrollmentClient interface {
 	// Join exchanges a join token for the first certificate of an agent.
 	Join(ctx context.Context, in *JoinRequest, opts ...grpc.CallOption) (*Credentials, error)
-	// Renew exchanges a certificate that is still valid for a new one.
+	// Renew exchanges a certificate for a new one.
 	Renew(ctx context.Context, in *RenewRequest, opts ...grpc.CallOption) (*Credentials, error)
+	// GetHubInfo tells an agent when to renew, whatever its own clock says.
+	GetHubInfo(ctx context.Context, in *HubInfoRequest, opts ...grpc.CallOption) (*HubInfo, error)
 }
 
 type enrollmentClient struct {
@@ -84,16 +88,29 @@ func (c *enrollmentClient) Renew(ctx context.Context, in *RenewRequest, opts ...
 	return out, nil
 }
 
+func (c *enrollmentClient) GetHubInfo(ctx context.Context, in *HubInfoRequest, opts ...grpc.CallOption) (*HubInfo, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(HubInfo)
+	err := c.cc.Invoke(ctx, Enrollment_GetHubInfo_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // EnrollmentServer is the server API for Enrollment service.
 // All implementations must embed UnimplementedEnrollmentServer
 // for forward compatibility.
 //
-// Enrollment gives agents their certificates.
+// Enrollment gives agents their certificates. FAILED_PRECONDITION says that the agent waits for
+// an admin's approval. It then asks again with the same key.
 type EnrollmentServer interface {
 	// Join exchanges a join token for the first certificate of an agent.
 	Join(context.Context, *JoinRequest) (*Credentials, error)
-	// Renew exchanges a certificate that is still valid for a new one.
+	// Renew exchanges a certificate for a new one.
 	Renew(context.Context, *RenewRequest) (*Credentials, error)
+	// GetHubInfo tells an agent when to renew, whatever its own clock says.
+	GetHubInfo(context.Context, *HubInfoRequest) (*HubInfo, error)
 	mustEmbedUnimplementedEnrollmentServer()
 }
 
@@ -109,6 +126,9 @@ func (UnimplementedEnrollmentServer) Join(context.Context, *JoinRequest) (*Crede
 }
 func (UnimplementedEnrollmentServer) Renew(context.Context, *RenewRequest) (*Credentials, error) {
 	return nil, status.Error(codes.Unimplemented, "method Renew not implemented")
+}
+func (UnimplementedEnrollmentServer) GetHubInfo(context.Context, *HubInfoRequest) (*HubInfo, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetHubInfo not implemented")
 }
 func (UnimplementedEnrollmentServer) mustEmbedUnimplementedEnrollmentServer() {}
 func (UnimplementedEnrollmentServer) testEmbeddedByValue()                    {}
@@ -167,6 +187,24 @@ func _Enrollment_Renew_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Enrollment_GetHubInfo_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(HubInfoRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(EnrollmentServer).GetHubInfo(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Enrollment_GetHubInfo_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(EnrollmentServer).GetHubInfo(ctx, req.(*HubInfoRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Enrollment_ServiceDesc is the grpc.ServiceDesc for Enrollment service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -181,6 +219,10 @@ var Enrollment_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Renew",
 			Handler:    _Enrollment_Renew_Handler,
+		},
+		{
+			MethodName: "GetHubInfo",
+			Handler:    _Enrollment_GetHubInfo_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

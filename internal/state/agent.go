@@ -41,10 +41,5 @@ func (s *Set) HasSameAgents(other *Set) bool {
 // PutAgent returns the operation that replaces the agent record of a cluster. It fails
 // with [intent.Precondition] if that has changed since s.
 func (s *Set) PutAgent(cluster intent.Path, spec intent.AgentSpec) intent.Op {
-	p := intent.AgentPath(cluster)
-	op := intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: &spec}, IfNoneMatch: true}
-	if old := s.Get(p); old != nil {
-		op.IfNoneMatch, op.IfMatch = false, []string{old.Metadata.ResourceVersion}
-	}
-	return op
+	return s.Replace(intent.AgentPath(cluster), &spec)
 }

@@ -197,6 +197,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 		}
 	}
 	tx.keepAgents(backup)
+	tx.keepJoinRequests()
 	tx.pauseRestoredRollouts()
 	if s.history == (history{}) {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps

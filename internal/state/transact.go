@@ -151,6 +151,7 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	o := *op.Object
 	o.Path = op.Path
 	defaultAuthorization(&o)
+	keepAuthorityKeys(&o, old)
 	m := &o.Metadata
 	m.ResourceVersion, m.Generation = "", 0
 	m.CreatedAt, m.UpdatedAt = time.Time{}, time.Time{}
@@ -185,7 +186,7 @@ func sameUserMetadata(a, b intent.Metadata) bool {
 
 // delete removes an object, and with Cascade everything below it. Objects that Meshwright
 // itself has written don't prevent it: the results of generators go with their generator
-// and their cluster, and the agent record goes with its cluster.
+// and their cluster, and the agent record and the join requests go with their cluster.
 func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	if old == nil {
 		return intent.Errorf(intent.NotFound, "the %s does not exist", op.Path.Kind().Noun())
@@ -199,6 +200,7 @@ func (tx *txn) delete(op intent.Op, old *intent.Object) error {
 	}
 	if op.Path.Kind() == intent.KindCluster {
 		below = slices.AppendSeq(below, tx.next.GeneratorResults(op.Path))
+		below = slices.AppendSeq(below, tx.next.List(intent.KindJoinRequest, intent.JoinRequestsOf(op.Path)))
 		if agent := tx.next.Get(intent.AgentPath(op.Path)); agent != nil {
 			below = append(below, agent)
 		}

@@ -30,14 +30,14 @@ type Agent struct {
 	identity *identityFile
 	upstream *upstream
 	joiner   *joiner
+	renewer  *renewer
+	clock    *hubClock
 	mirror   *snapshot.Mirror
 	http     net.Listener
 
 	downstream *downstream // nil before the agent has joined
 
 	observer *observer // of the cluster's facts; nil before the agent has joined
-
-	needsRenewal chan struct{} // wakes renewCertificates when the hub has another authority
 
 	running *errgroup.Group
 	cancel  context.CancelFunc
@@ -73,12 +73,14 @@ func Start(ctx context.Context, c Config) (*Agent, error) {
 	if err != nil {
 		return nil, err
 	}
+	clock := upstream.trust.clock
 	ctx, cancel := context.WithCancel(ctx)
 	a := &Agent{
 		config: c, log: c.Logger, registry: registry, metrics: metrics,
 		identity: identity, upstream: upstream, mirror: snapshot.NewMirror(), cancel: cancel,
-		joiner:       &joiner{config: c, upstream: upstream, identity: identity, log: c.Logger},
-		needsRenewal: make(chan struct{}, 1),
+		joiner:  &joiner{config: c, upstream: upstream, identity: identity, log: c.Logger},
+		renewer: &renewer{upstream: upstream, identity: identity, clock: clock, log: c.Logger, wake: make(chan struct{}, 1)},
+		clock:   clock,
 	}
 	a.running, ctx = errgroup.WithContext(ctx)
 	if err := a.startComponents(ctx); err != nil {
@@ -110,7 +112,7 @@ func (a *Agent) startComponents(ctx context.Context) error {
 	}
 	a.running.Go(func() error { return a.downstream.server.Run(ctx) })
 	a.running.Go(func() error { return a.joiner.run(ctx) })
-	a.running.Go(func() error { return a.renewCertificates(ctx) })
+	a.running.Go(func() error { return a.renewer.run(ctx) })
 	if err := a.startObserver(ctx); err != nil {
 		return err
 	}
@@ -197,7 +199,7 @@ func (a *Agent) openConfigurations() error {
 		c.load()
 		a.downstream.configurations[cluster] = c
 		links = append(links, &link{
-			upstream: a.upstream, configuration: c, needsRenewal: a.needsRenewal, log: log,
+			upstream: a.upstream, configuration: c, renewer: a.renewer, log: log,
 			status: &linkStatus{gauge: a.metrics.connected.WithLabelValues(cluster.ClusterName()), log: log, now: a.config.now},
 		})
 	}

@@ -24,8 +24,8 @@ type Config struct {
 	// Hubs has the host:port of each hub: the TLS port for xDS of a server, or of another
 	// agent.
 	Hubs []string
-	// HubCA issues the certificates of the hubs. By default an authority that this machine
-	// trusts does.
+	// HubCA issues the certificates of hubs that are agents. Servers identify themselves by the
+	// agent authority.
 	HubCA string
 	// Token is a join token. The agent exchanges it for a certificate, unless it has done so
 	// already.

@@ -43,7 +43,7 @@ func (d *downstream) listen(store *servedClusters) error {
 	if c.Authenticator, err = access.New(access.Config{Logger: r.log, Now: r.config.now}); err != nil {
 		return err
 	}
-	c.AgentAuthority = d.authority
+	c.AgentAuthority, c.CredentialTime = d.authority, d.agent.clock.now
 	c.ForwardReport, c.WithholdsSecrets = d.report, true
 	c.Fence = d.agent.upstream.fence
 	c.RegisterServices = func(services grpc.ServiceRegistrar) {
@@ -86,6 +86,11 @@ func (d *downstream) Join(ctx context.Context, request *agentpb.JoinRequest) (*a
 // Renew implements agentpb.EnrollmentServer. The hub decides.
 func (d *downstream) Renew(ctx context.Context, request *agentpb.RenewRequest) (*agentpb.Credentials, error) {
 	return forward(ctx, d, request, agentpb.EnrollmentClient.Renew, agentpb.NewEnrollmentClient)
+}
+
+// GetHubInfo implements agentpb.EnrollmentServer. The hub answers.
+func (d *downstream) GetHubInfo(ctx context.Context, request *agentpb.HubInfoRequest) (*agentpb.HubInfo, error) {
+	return forward(ctx, d, request, agentpb.EnrollmentClient.GetHubInfo, agentpb.NewEnrollmentClient)
 }
 
 // report passes on the report of another agent. The xDS server has checked that it reports on

@@ -74,15 +74,6 @@ func (f *identityFile) load() error {
 	return nil
 }
 
-// checkWritable returns an error if store would fail.
-func (f *identityFile) checkWritable() error {
-	probe := f.path + ".probe"
-	if err := atomicfile.Write(probe, []byte{0}); err != nil {
-		return fmt.Errorf("--data-dir: the agent can't store its certificate: %w", err)
-	}
-	return os.Remove(probe)
-}
-
 // expiration returns when the certificate expires, in Unix time, or 0 if there is none.
 func (f *identityFile) expiration() float64 {
 	if id := f.current.Load(); id != nil {
@@ -154,6 +145,7 @@ func (f *identityFile) store(id *identity) error {
 		return fmt.Errorf("store the agent's certificate: %w", err)
 	}
 	f.current.Store(id)
+	_ = os.Remove(f.nextKeyPath()) // at worst the next certificate has the same key
 	return nil
 }
 

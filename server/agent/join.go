@@ -3,7 +3,6 @@ package agent
 import (
 	"cmp"
 	"context"
-	"crypto/ecdsa"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -11,8 +10,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
@@ -24,17 +21,14 @@ const tokenCheckInterval = time.Second
 
 var errNoCertificate = errors.New("the agent has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the agent with it")
 
+var errNoPin = errors.New("the join token does not end with the fingerprint that identifies the hub: copy the whole token")
+
 // joiner exchanges join tokens for certificates.
 type joiner struct {
 	config   Config
 	upstream *upstream
 	identity *identityFile
 	log      *slog.Logger
-
-	// All attempts with a token have the same key: if a hub used up the token and its answer
-	// was lost, it answers this agent again.
-	key     *ecdsa.PrivateKey
-	request []byte
 
 	unusableToken string // is not tried again
 	readFailure   string // why the token file could not be read the last time
@@ -52,19 +46,18 @@ func (j *joiner) enroll(ctx context.Context) error {
 		if token == "" || j.canKeepCluster(token) {
 			break
 		}
-		if err := j.identity.checkWritable(); err != nil { // the token would be used up for nothing
+		if access.PinOf(token) == "" && j.config.HubCA == "" {
+			return errNoPin
+		}
+		if _, _, err := j.identity.nextKey(); err != nil { // no attempt can succeed with such a disk
 			return err
 		}
 		if isDecided := j.tryToken(ctx, token); !isDecided && !pauses.Wait(ctx) {
 			return ctx.Err()
 		}
 	}
-	id := j.identity.current.Load()
-	if id == nil {
+	if j.identity.current.Load() == nil {
 		return cmp.Or(j.lastFailure(), errNoCertificate)
-	}
-	if !j.config.now().Before(id.certificate.NotAfter) {
-		j.log.Error("the agent's certificate has expired: the cluster keeps its last configuration until the agent has joined with a new token", "notAfter", id.certificate.NotAfter)
 	}
 	return nil
 }
@@ -115,12 +108,13 @@ func (j *joiner) canKeepCluster(token string) bool {
 // tryToken makes one attempt to join. It returns true if a hub has accepted or refused the
 // token, and false if another attempt is needed.
 func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
+	j.upstream.trust.pin.Store(access.PinOf(token))
 	err := j.exchangeToken(ctx, token)
 	var failure error
-	switch status.Code(err) {
-	case codes.OK:
+	switch {
+	case err == nil:
 		isDecided = true
-	case codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound:
+	case isFinalRefusal(err):
 		isDecided, j.unusableToken = true, token
 		failure = fmt.Errorf("the hub refuses the join token: %s", reasonOf(err))
 		if j.identity.current.Load() != nil { // the old one may still be good
@@ -131,6 +125,9 @@ func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
 		if ctx.Err() == nil {
 			j.log.Warn("the agent can't join yet, and tries again", "error", reasonOf(err))
 		}
+	}
+	if isDecided { // the token stays in its file, and its authority may be retired one day
+		j.upstream.trust.pin.Store("")
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -146,28 +143,26 @@ func (j *joiner) lastFailure() error {
 }
 
 // exchangeToken gets a certificate for a token, and stores it.
-func (j *joiner) exchangeToken(ctx context.Context, token string) (err error) {
-	if j.key == nil {
-		if j.key, j.request, err = newCertificateRequest(); err != nil {
-			return err
-		}
-	}
+func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 	j.identity.replacing.Lock()
 	defer j.identity.replacing.Unlock()
+	key, request, err := j.identity.nextKey()
+	if err != nil {
+		return err
+	}
 	return j.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
 		defer j.upstream.abandon(conn) // the next connection shows the new certificate, or leads to another hub
-		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: j.request})
+		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: request})
 		if err != nil {
 			return err
 		}
-		id, err := newIdentity(credentials, j.key, hashToken(token))
+		id, err := newIdentity(credentials, key, hashToken(token))
 		if err != nil {
 			return err
 		}
 		if err := j.identity.store(id); err != nil {
 			return err
 		}
-		j.key, j.request = nil, nil
 		j.log.Info("the agent has joined", "cluster", id.cluster.ClusterName(), "certificateNotAfter", id.certificate.NotAfter)
 		return nil
 	})

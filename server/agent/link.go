@@ -22,7 +22,7 @@ import (
 type link struct {
 	upstream      *upstream
 	configuration *configuration
-	needsRenewal  chan<- struct{} // asks for a certificate, and with it for the hub's authorities
+	renewer       *renewer
 	log           *slog.Logger
 	status        *linkStatus
 }
@@ -47,16 +47,11 @@ func (l *link) run(ctx context.Context) error {
 				l.log.Warn("a hub of a replaced store could not be fenced", "error", reasonOf(err))
 			}
 		}
-		if errors.Is(err, errUnknownAuthority) {
-			select {
-			case l.needsRenewal <- struct{}{}:
-			default: // somebody has asked already
-			}
-		}
 		if !needsUpdateAgain(err) || isOutdated(err) { // else the hub has not failed
 			l.upstream.abandon(conn)
 		}
 		l.upstream.release(conn)
+		l.renewer.linkFailed(err)
 		if wasServed {
 			pauses.Reset()
 			failed = 0
@@ -124,6 +119,7 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 		if !wasServed {
 			l.upstream.resetTimeouts()
 			l.status.connected()
+			l.renewer.linkServed()
 			wasServed = true
 		}
 	}

@@ -2,49 +2,129 @@ package agent
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
+	"errors"
 	"fmt"
+	"log/slog"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 )
 
-// renewalInterval is how often the agent checks whether its certificate is due.
-const renewalInterval = time.Hour
+// renewalInterval is how often the agent asks the hub whether its certificate is due.
+const renewalInterval = 10 * time.Minute
 
-// renewCertificates replaces the certificate when a third of its time is over, and when the
-// hub has an authority that the agent does not know: with the certificate it learns them all.
-func (a *Agent) renewCertificates(ctx context.Context) error {
-	for isNeeded := false; ; {
-		id := a.identity.current.Load()
-		age, lifetime := a.config.now().Sub(id.certificate.NotBefore), id.certificate.NotAfter.Sub(id.certificate.NotBefore)
-		if isNeeded || age > lifetime/3 && age < lifetime {
-			if err := a.renew(ctx); err != nil && ctx.Err() == nil {
-				a.log.Warn("the agent's certificate could not be renewed, the agent tries again", "notAfter", id.certificate.NotAfter, "error", reasonOf(err))
-			}
-		}
+// renewer replaces the agent's certificate: when a third of its time is over by the hub's clock,
+// when the hub has other authorities, and when the hub refuses it.
+type renewer struct {
+	upstream *upstream
+	identity *identityFile
+	clock    *hubClock
+	log      *slog.Logger
+
+	wake            chan struct{}
+	isRefused       atomic.Bool // a hub has refused the certificate
+	lacksAuthority  atomic.Bool // a hub has signed with a key that the agent does not know
+	hopeless        *identity   // a hub has refused to renew it for good
+	isCheckComplete bool        // the last check needs no second attempt
+	failure         string      // of the last renewal
+}
+
+// linkServed tells the renewer that a hub can be reached.
+func (r *renewer) linkServed() {
+	select {
+	case r.wake <- struct{}{}:
+	default: // it is about to wake up
+	}
+}
+
+// linkFailed tells the renewer why a stream has ended. The backoff of the link thus paces an agent
+// that waits for approval.
+func (r *renewer) linkFailed(err error) {
+	switch {
+	case errors.Is(err, errUnknownAuthority):
+		r.lacksAuthority.Store(true)
+	case status.Code(err) == codes.Unauthenticated:
+		r.isRefused.Store(true)
+	default:
+		return
+	}
+	r.linkServed()
+}
+
+// run renews the certificate until ctx ends.
+func (r *renewer) run(ctx context.Context) error {
+	ticker := time.NewTicker(renewalInterval)
+	defer ticker.Stop()
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(renewalInterval):
-			isNeeded = false
-		case <-a.needsRenewal:
-			isNeeded = true
+		case <-ticker.C:
+			r.hopeless, r.isCheckComplete = nil, false
+		case <-r.wake:
+		}
+		isRefused := r.isRefused.Swap(false) && r.hopeless != r.identity.current.Load()
+		isDue := r.lacksAuthority.Swap(false) || isRefused
+		if !isDue && !r.isCheckComplete {
+			var err error
+			isDue, err = r.check(ctx)
+			r.isCheckComplete = err == nil // the link logs that no hub answers
+		}
+		if isDue {
+			r.tryRenewal(ctx, isRefused)
 		}
 	}
 }
 
-func (a *Agent) renew(ctx context.Context) error {
-	a.identity.replacing.Lock()
-	defer a.identity.replacing.Unlock()
-	old := a.identity.current.Load()
-	key, request, err := newCertificateRequest()
+// check sets the clock, and reports whether the certificate is due.
+func (r *renewer) check(ctx context.Context) (isDue bool, err error) {
+	var info *agentpb.HubInfo
+	err = r.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+		info, err = agentpb.NewEnrollmentClient(conn).GetHubInfo(ctx, &agentpb.HubInfoRequest{})
+		return err
+	})
+	if err != nil {
+		return false, err
+	}
+	now := time.Unix(info.UnixTime, 0)
+	r.clock.set(now)
+	id := r.identity.current.Load()
+	age, lifetime := now.Sub(id.certificate.NotBefore), id.certificate.NotAfter.Sub(id.certificate.NotBefore)
+	return age > lifetime/3 || !slices.Equal(info.Authorities, access.KeyFingerprints(id.authorities)), nil
+}
+
+func (r *renewer) tryRenewal(ctx context.Context, isRefused bool) {
+	id := r.identity.current.Load()
+	err := r.renew(ctx, id, isRefused)
+	if err == nil || ctx.Err() != nil {
+		r.failure = ""
+		return
+	}
+	// After a final refusal, more attempts would only use up the hub's limit for this address.
+	if r.isCheckComplete = isFinalRefusal(err); r.isCheckComplete {
+		r.hopeless = id
+	}
+	if reason := reasonOf(err); reason != r.failure { // each reason is logged once
+		r.failure = reason
+		r.log.Warn("the agent's certificate could not be renewed, the agent tries again", "notAfter", id.certificate.NotAfter, "error", reason)
+	}
+}
+
+// renew replaces an identity. isRefused says that the connection is of no use with the old one.
+func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) error {
+	r.identity.replacing.Lock()
+	defer r.identity.replacing.Unlock()
+	if old != r.identity.current.Load() { // the agent has joined again meanwhile
+		return nil
+	}
+	key, request, err := r.identity.nextKey()
 	if err != nil {
 		return err
 	}
@@ -52,40 +132,32 @@ func (a *Agent) renew(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var credentials *agentpb.Credentials
-	err = a.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-		credentials, err = agentpb.NewEnrollmentClient(conn).Renew(ctx, &agentpb.RenewRequest{
+	return r.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		credentials, err := agentpb.NewEnrollmentClient(conn).Renew(ctx, &agentpb.RenewRequest{
 			Certificate: old.certificate.Raw, CertificateRequest: request, Signature: signature,
 		})
-		return err
+		if err != nil {
+			return err
+		}
+		id, err := newIdentity(credentials, key, old.tokenHash)
+		if err != nil {
+			return err
+		}
+		if id.cluster != old.cluster {
+			return fmt.Errorf("the hub sent a certificate for cluster %s", id.cluster.ClusterName())
+		}
+		if err := r.identity.store(id); err != nil {
+			return err
+		}
+		if isRefused {
+			r.upstream.abandon(conn)
+		}
+		r.log.Info("the agent's certificate is renewed", "notAfter", id.certificate.NotAfter)
+		return nil
 	})
-	if err != nil {
-		return err
-	}
-	id, err := newIdentity(credentials, key, old.tokenHash)
-	if err != nil {
-		return err
-	}
-	if id.cluster != old.cluster {
-		return fmt.Errorf("the hub sent a certificate for cluster %s", id.cluster.ClusterName())
-	}
-	if err := a.identity.store(id); err != nil {
-		return err
-	}
-	a.log.Info("the agent's certificate is renewed", "notAfter", id.certificate.NotAfter)
-	return nil
 }
 
-// newCertificateRequest returns a new key, and the request for its certificate. The hub
-// takes only the public key.
-func newCertificateRequest() (*ecdsa.PrivateKey, []byte, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return nil, nil, fmt.Errorf("make a key: %w", err)
-	}
-	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{}, key)
-	if err != nil {
-		return nil, nil, fmt.Errorf("make a certificate request: %w", err)
-	}
-	return key, request, nil
+// isFinalRefusal reports whether each hub would give the same answer to a request for a certificate.
+func isFinalRefusal(err error) bool {
+	return slices.Contains([]codes.Code{codes.Unauthenticated, codes.PermissionDenied, codes.InvalidArgument, codes.NotFound}, status.Code(err))
 }

@@ -37,8 +37,7 @@ const (
 // them, because the cause may be a slow link.
 type upstream struct {
 	hubs           []string
-	hubCA          *access.CertificateReloader
-	identity       *identityFile
+	trust          *hubTrust
 	options        []grpc.DialOption
 	initialTimeout time.Duration // for a connection
 
@@ -57,7 +56,7 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upst
 	hubs := slices.Clone(c.Hubs)
 	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
 	u := &upstream{
-		hubs: hubs, hubCA: hubCA, identity: identity, initialTimeout: c.connectTimeout, users: map[*grpc.ClientConn]int{},
+		hubs: hubs, trust: &hubTrust{identity: identity, hubCA: hubCA, clock: &hubClock{local: c.now}}, initialTimeout: c.connectTimeout, users: map[*grpc.ClientConn]int{},
 		options: []grpc.DialOption{
 			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
 			grpc.WithStatsHandler(traffic),
@@ -87,8 +86,8 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.conn == nil {
-		tlsConfig := u.hubCA.CurrentConfig().Clone()
-		tlsConfig.GetClientCertificate = u.identity.clientCertificate
+		host, _ := access.ParseHost(u.hubs[u.next]) // Config.Validate has checked it
+		tlsConfig := u.trust.tlsConfig(host)
 		conn, err := grpc.NewClient("passthrough:///"+u.hubs[u.next], append([]grpc.DialOption{
 			grpc.WithTransportCredentials(credentials.NewTLS(tlsConfig)),
 			grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: u.connectTimeout(), Backoff: grpcbackoff.DefaultConfig}),

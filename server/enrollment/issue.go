@@ -17,9 +17,9 @@ import (
 // maxRequestBytes bounds the size of an agent's request. A request with a P-256 key takes 300 bytes.
 const maxRequestBytes = 4096
 
-// parseRequest returns the public key in a certificate request, after the agent has proved
-// that it has the private key.
-func parseRequest(der []byte) (*ecdsa.PublicKey, error) {
+// parseRequest returns the agent of a certificate request, after it has proved that it has the
+// private key.
+func parseRequest(der []byte) (*applicant, error) {
 	if len(der) > maxRequestBytes {
 		return nil, refusef(codes.InvalidArgument, "the certificate request has %d bytes, and may have %d", len(der), maxRequestBytes)
 	}
@@ -34,7 +34,7 @@ func parseRequest(der []byte) (*ecdsa.PublicKey, error) {
 	if !ok || key.Curve != elliptic.P256() {
 		return nil, refusef(codes.InvalidArgument, "the certificate request must be for an ECDSA key on the curve P-256")
 	}
-	return key, nil
+	return &applicant{key: key, fingerprint: access.KeyFingerprint(request.RawSubjectPublicKeyInfo)}, nil
 }
 
 func (s *Server) authority(set *state.Set) (*access.Authority, error) {

@@ -3,57 +3,72 @@ package enrollment
 import (
 	"context"
 	"crypto/x509"
+	"errors"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// Renew exchanges a certificate that is still valid for a new one.
+// Renew exchanges a certificate for a new one. One that has expired or was revoked needs an
+// admin's approval.
 func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.Credentials, error) {
-	return s.answer(ctx, "renew", func() (*agentpb.Credentials, error) {
-		key, err := parseRequest(r.CertificateRequest)
+	return s.answer(ctx, "renew", r.CertificateRequest, func(set *state.Set, a *applicant) error {
+		authority, err := s.authority(set)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		// A node that is behind could renew a certificate that is revoked already.
-		if err := s.config.Store.Barrier(ctx); err != nil {
-			return nil, err
-		}
-		set := s.config.Store.Set()
-		cluster, err := s.identify(set, r)
+		agent, err := identify(authority, r, a.now)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		return s.issue(set, cluster, key)
+		a.cluster = agent.EdgeCluster()
+		switch {
+		case set.Get(a.cluster) == nil:
+			return refusef(codes.Unauthenticated, "%v", access.ErrRevoked)
+		case a.isAdmitted(set):
+			return nil
+		case agent.IsRevoked(set, authority):
+			return s.requestApproval(ctx, set, a, "the agent's certificate was revoked", "")
+		case !a.now.Before(agent.ExpiresAt):
+			return s.requestApproval(ctx, set, a, "the agent's certificate expired at "+agent.ExpiresAt.UTC().Format(time.RFC3339), "")
+		}
+		return nil
 	})
 }
 
-// identify returns the cluster of an agent that asks for its next certificate.
-func (s *Server) identify(set *state.Set, r *agentpb.RenewRequest) (intent.Path, error) {
+// identify returns the identity of an agent that has the key of a certificate from the authority.
+// The certificate may have expired.
+func identify(authority *access.Authority, r *agentpb.RenewRequest, now time.Time) (*access.Identity, error) {
 	if len(r.Certificate) > maxRequestBytes {
-		return "", refusef(codes.InvalidArgument, "the certificate has %d bytes, and may have %d", len(r.Certificate), maxRequestBytes)
+		return nil, refusef(codes.InvalidArgument, "the certificate has %d bytes, and may have %d", len(r.Certificate), maxRequestBytes)
 	}
 	certificate, err := x509.ParseCertificate(r.Certificate)
 	if err != nil {
-		return "", refusef(codes.InvalidArgument, "the certificate is not valid: %v", err)
+		return nil, refusef(codes.InvalidArgument, "the certificate is not valid: %v", err)
 	}
-	authority, err := s.authority(set)
-	if err != nil {
-		return "", err
-	}
-	agent, err := authority.IdentifyAgent(certificate, s.config.Now())
-	if err == nil && agent.IsRevoked(set, authority) {
-		err = access.ErrRevoked
+	agent, err := authority.IdentifyAgent(certificate, now)
+	if errors.Is(err, access.ErrAgentExpired) && now.After(certificate.NotAfter) { // which says nothing of the issuer
+		agent, err = authority.IdentifyAgent(certificate, certificate.NotAfter)
 	}
 	if err == nil {
 		err = access.VerifySignature([]*x509.Certificate{certificate}, access.RenewalSignature, r.CertificateRequest, r.Signature)
 	}
 	if err != nil {
-		return "", refusef(codes.Unauthenticated, "%v", err)
+		return nil, refusef(codes.Unauthenticated, "%v", err)
 	}
-	return agent.EdgeCluster(), nil
+	return agent, nil
+}
+
+// GetHubInfo tells an agent the time and the current authorities, by which it knows when to renew.
+// Neither is a secret.
+func (s *Server) GetHubInfo(context.Context, *agentpb.HubInfoRequest) (*agentpb.HubInfo, error) {
+	authority, err := s.authority(s.config.Store.Set())
+	if err != nil {
+		return nil, errUnavailable
+	}
+	return &agentpb.HubInfo{UnixTime: s.config.Now().Unix(), Authorities: access.KeyFingerprints(authority.Certificates)}, nil
 }

@@ -15,8 +15,10 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -44,6 +46,7 @@ type Server struct {
 	config      Config
 	enrollments *prometheus.CounterVec
 	refusals    *lru.Cache[string, *rate.Limiter] // by the address of the peer
+	creating    chan struct{}                     // is full while a join request is stored
 }
 
 // A peer may be refused this often at once, and then once in each interval. An agent that is
@@ -54,7 +57,10 @@ const (
 	maxPeers        = 10_000 // whose refusals are remembered
 )
 
-var errTooManyRefusals = status.Error(codes.ResourceExhausted, "requests from this address were refused too often: try again in a minute")
+var (
+	errTooManyRefusals = status.Error(codes.ResourceExhausted, "requests from this address were refused too often: try again in a minute")
+	errUnavailable     = status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
+)
 
 // New returns a Server.
 func New(config Config) *Server {
@@ -63,14 +69,14 @@ func New(config Config) *Server {
 		panic(err) // the size is positive
 	}
 	s := &Server{
-		config: config, refusals: refusals,
+		config: config, refusals: refusals, creating: make(chan struct{}, 1),
 		enrollments: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_agent_enrollments_total",
-			Help: "Requests of agents for certificates, by request (join, renew) and result: issued, refused, limited if the peer was refused too often, failed if it may try again.",
+			Help: "Requests of agents for certificates, by request (join, renew) and result: issued, waiting for approval, refused, limited if the peer was refused too often, failed if it may try again.",
 		}, []string{"request", "result"}),
 	}
 	for _, request := range []string{"join", "renew"} {
-		for _, result := range []string{"issued", "refused", "limited", "failed"} {
+		for _, result := range []string{"issued", "waiting", "refused", "limited", "failed"} {
 			s.enrollments.WithLabelValues(request, result)
 		}
 	}
@@ -78,8 +84,12 @@ func New(config Config) *Server {
 	return s
 }
 
+// admitFunc finds the cluster of an agent, and returns an error unless the agent may have a
+// certificate. Its writes must be conditional on the Set.
+type admitFunc func(*state.Set, *applicant) error
+
 // answer answers one request, and counts and logs the result.
-func (s *Server) answer(ctx context.Context, request string, issue func() (*agentpb.Credentials, error)) (*agentpb.Credentials, error) {
+func (s *Server) answer(ctx context.Context, request string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
 	address := "unknown"
 	if p, ok := peer.FromContext(ctx); ok {
 		address = p.Addr.String()
@@ -89,7 +99,7 @@ func (s *Server) answer(ctx context.Context, request string, issue func() (*agen
 		s.enrollments.WithLabelValues(request, "limited").Inc()
 		return nil, errTooManyRefusals
 	}
-	credentials, err := issue()
+	credentials, err := s.admitAndIssue(ctx, address, certificateRequest, admit)
 	log := s.config.Logger.With("request", request, "peer", address)
 	var refusal refusalError
 	switch {
@@ -97,6 +107,9 @@ func (s *Server) answer(ctx context.Context, request string, issue func() (*agen
 		s.enrollments.WithLabelValues(request, "issued").Inc()
 		log.InfoContext(ctx, "certificate issued to an agent", "cluster", credentials.Cluster)
 		return credentials, nil
+	case errors.As(err, &refusal) && refusal.code == codes.FailedPrecondition: // the agent has to ask again
+		s.enrollments.WithLabelValues(request, "waiting").Inc()
+		return nil, status.Error(refusal.code, refusal.reason)
 	case errors.As(err, &refusal):
 		s.enrollments.WithLabelValues(request, "refused").Inc()
 		refusals.AllowN(s.config.Now(), 1)
@@ -105,7 +118,35 @@ func (s *Server) answer(ctx context.Context, request string, issue func() (*agen
 	}
 	s.enrollments.WithLabelValues(request, "failed").Inc()
 	log.ErrorContext(ctx, "no certificate could be issued to an agent", "error", err)
-	return nil, status.Error(codes.Unavailable, "the hub can't issue certificates now: try again")
+	return nil, errUnavailable
+}
+
+// admitAndIssue issues the certificate as of the Set in which the agent was admitted: a revocation
+// that comes later must count for it.
+func (s *Server) admitAndIssue(ctx context.Context, address string, certificateRequest []byte, admit admitFunc) (*agentpb.Credentials, error) {
+	a, err := parseRequest(certificateRequest)
+	if err != nil {
+		return nil, err
+	}
+	// A node that is behind could accept a credential that is revoked already.
+	if err := s.config.Store.Barrier(ctx); err != nil {
+		return nil, err
+	}
+	var checked *state.Set
+	err = conflict.Retry(s.config.Store, func(set *state.Set) error {
+		checked, a.address, a.now = set, address, s.config.Now().UTC().Truncate(time.Millisecond)
+		return admit(set, a)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.issue(checked, a.cluster, a.key)
+}
+
+// propose writes in the name of an agent.
+func (s *Server) propose(ctx context.Context, a *applicant, ops []intent.Op) error {
+	_, err := s.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: a.now, By: access.AgentName(a.cluster), Ops: ops})
+	return err
 }
 
 // refusalsOf returns the limit of refusals for the host of an address.

@@ -199,7 +199,7 @@ func TestJoin(t *testing.T) {
 	}
 	counted := metricstest.Values(t, h.registry)
 	maps.DeleteFunc(counted, func(_ string, n float64) bool { return n == 0 })
-	if diff := cmp.Diff(map[string]float64{"meshwright_agent_enrollments_total join issued": 3, "meshwright_agent_enrollments_total join refused": 7}, counted); diff != "" {
+	if diff := cmp.Diff(map[string]float64{"meshwright_agent_enrollments_total join issued": 3, "meshwright_agent_enrollments_total join waiting": 3, "meshwright_agent_enrollments_total join refused": 4}, counted); diff != "" {
 		t.Errorf("metrics (-want +got):\n%s", diff)
 	}
 }
@@ -235,7 +235,7 @@ func TestRenew(t *testing.T) {
 	}{
 		"valid":                 {func(*hub) {}, asIs, ""},
 		"valid for another day": {func(h *hub) { h.now = h.now.Add(89 * 24 * time.Hour) }, asIs, ""},
-		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the agent's certificate has expired"},
+		"expired":               {func(h *hub) { h.now = h.now.Add(90*24*time.Hour + time.Second) }, asIs, "the agent's certificate expired at "},
 		"revoked at once":       {func(h *hub) { h.now = h.now.Add(time.Second); h.revoke() }, asIs, "was revoked"},
 		"of a deleted cluster":  {(*hub).deleteCluster, asIs, "was revoked"},
 		"of another authority":  {(*hub).replaceAuthority, asIs, "of no authority that this server trusts"},

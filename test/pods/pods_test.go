@@ -39,6 +39,7 @@ func TestPods(t *testing.T) {
 		{"LostMajority", s.loseMajority},
 		{"OneNode", s.shrink},
 		{"ScaledBeforeTheFirstNode", s.scaleEarly},
+		{"SharedToken", s.joinWithSharedToken},
 	} {
 		if !t.Run(step.name, step.run) {
 			return
@@ -58,7 +59,7 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	s := &site{repository: repository.Path(t, "")}
-	for _, page := range []string{"deployment", "agent", "installer", "import", "gitops"} {
+	for _, page := range []string{"deployment", "cluster", "installer", "import", "gitops"} {
 		s.blocks = append(s.blocks, doctest.Blocks(t, "docs/"+page+".md")...)
 	}
 	s.blocks = append(s.blocks, doctest.Blocks(t, "docs/troubleshooting.md")...)
@@ -159,9 +160,12 @@ func (s *site) installHub(t *testing.T) {
 // istiodConfig prints the configuration that the istiod pod uses.
 const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod request GET /debug/configz"
 
+// installAgent makes the empty cluster a member by the script that `cluster add` prints.
 func (s *site) installAgent(t *testing.T) {
-	s.follow(t, "helm install agent")
-	s.follow(t, "helm install istiod")
+	s.follow(t, "root-ca shop-1-cacerts")
+	s.follow(t, "cluster add edge/shop-1")
+	s.follow(t, "sh join.sh")
+	s.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")
 	s.await(t, istiodConfig, `catalog\.shop\.mesh\.internal`)
 	s.allowPath(t, "/first")
 }
@@ -268,6 +272,10 @@ func (s *site) loseVolume(t *testing.T) {
 	})
 }
 
+// controlPlane selects the agent and istiod. The gateway's pod never starts, because the node has
+// no image of Istio's proxy.
+const controlPlane = "--selector 'app.kubernetes.io/instance in (agent, istiod)'"
+
 // loseMajority recovers from one volume. While no hub runs, the agent and istiod restart together.
 func (s *site) loseMajority(t *testing.T) {
 	s.await(t, "meshwright members", `(?m)^meshwright-0\S+ +voter +\w+ +\d+ +0 `)
@@ -276,8 +284,8 @@ func (s *site) loseMajority(t *testing.T) {
 	s.await(t, "kubectl -n meshwright get pods --no-headers", `^(meshwright-\d +0/1 +Running .*\n){3}$`)
 	s.follow(t, "recovery.pod=meshwright-0")
 
-	s.Run(t, "kubectl -n istio-system delete pods --all")
-	s.Await(t, "kubectl -n istio-system wait pods --all --for=condition=Ready && test $(kubectl -n istio-system get pods -o name | wc -l) = 2")
+	s.Run(t, "kubectl -n istio-system delete pods "+controlPlane)
+	s.Await(t, "kubectl -n istio-system wait pods "+controlPlane+" --for=condition=Ready && test $(kubectl -n istio-system get pods "+controlPlane+" -o name | wc -l) = 2")
 	s.await(t, istiodConfig, `"/first"`)
 
 	s.follow(t, "recovery.confirm=true")
@@ -315,4 +323,17 @@ EOF`)
 		s.follow(t, "--set replicas=3")
 		s.awaitMembers(t, 3)
 	})
+}
+
+// joinWithSharedToken removes the agent, and joins as another site that an admin approves.
+func (s *site) joinWithSharedToken(t *testing.T) {
+	s.shell.Exec(t, "helm uninstall agent --namespace istio-system --wait && kubectl -n istio-system delete persistentvolumeclaim --all")
+	s.follow(t, "shared-tokens create")
+	s.shell.Start(t, s.block(t, "sh shops.sh").Commands[0])
+	commands := s.block(t, "cluster approve").Commands
+	s.shell.Retry(t, commands[0])
+	s.shell.Run(t, commands[1])
+	s.shell.Exec(t, "wait $!")
+	s.await(t, "meshwright status edge/shop-17", `edge/shop-17 +Connected`)
+	s.await(t, "kubectl -n istio-system get configmap istio -o jsonpath='{.data.mesh}'", `trustDomain: shop-17\.shops\.example`)
 }

@@ -13,27 +13,27 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const clusterLong = `Print the values for a cluster's Istio, and manage its agents: which may join, whose certificates stay valid, and
-whether they apply the updates that they hold back.`
+const clusterLong = `Add clusters, print the values for their Istio, and manage their agents: which may join, whose certificates stay valid,
+and whether they apply the updates that they hold back.`
 
-const tokenLong = `Print a join token for an agent. The agent exchanges it for a certificate, which it renews by itself. A token is good for
-one agent. The server can't show it again.
+const tokenLong = `Print a join token for an agent. The agent exchanges it for a certificate, which it renews by itself. A token is good
+for one agent. The server can't show it again.
 
 The token alone goes to standard output, and the rest to standard error.`
 
 const revokeLong = `Revoke the certificates of a cluster's agents, and its join tokens. The agents lose their connection at once, and the
-cluster keeps the configuration that it has. To let an agent in again, start it with a new join token.`
+cluster keeps the configuration that it has. To let an agent in again, start it with a new join token, or approve it.`
 
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "cluster",
-		Short:   "Print a cluster's values for Istio, and manage its agents",
+		Short:   "Add clusters, and manage their agents",
 		Long:    clusterLong,
-		Example: "  meshwright cluster values edge/shop-1\n  meshwright cluster token edge/shop-1",
+		Example: "  meshwright cluster add edge/shop-1 > join.sh\n  meshwright cluster requests",
 		Args:    cobra.NoArgs,
 		RunE:    cli.ShowHelp,
 	}
-	cmd.AddCommand(newValues(conn), newJoinToken(conn),
+	cmd.AddCommand(newAdd(conn), newSharedTokens(conn), newRequests(conn), newApprove(conn), newDeny(conn), newValues(conn), newJoinToken(conn),
 		newAgentChange(conn, "revoke", (*client.Client).RevokeAgents, "Revoke the certificates of a cluster's agents", revokeLong, func(agent intent.AgentSpec) string {
 			return "revoked the certificates that were issued before " + cli.FormatTime(agent.CertificatesValidFrom)
 		}),

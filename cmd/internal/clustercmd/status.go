@@ -173,6 +173,10 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	if s.Agent != nil {
 		writeHold(w, s.Agent.Hold)
 	}
+	if len(s.JoinRequests) > 0 {
+		fmt.Fprintln(w)
+		writeJoinRequests(w, s.JoinRequests)
+	}
 	writeDNSNames(w, s.DNSNames)
 	if len(s.Findings) > 0 {
 		fmt.Fprintln(w)

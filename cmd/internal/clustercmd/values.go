@@ -4,20 +4,16 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"maps"
 	"net"
 	"os"
-	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/deploy/istiod"
+	"github.com/meshwright/meshwright/intentapi/charts"
 )
 
 const valuesLong = `Print the values for Istio's istiod chart that a cluster needs: its configuration sources, its name, the network,
@@ -51,9 +47,9 @@ func newValues(conn *cli.Connection) *cobra.Command {
 				return err
 			}
 			record := object.Spec.(*intent.ClusterSpec)
-			var values chartValues
+			var values charts.Values
 			if gateway != "" {
-				values, err = gatewayValues(record, gateway)
+				values, err = charts.GatewayValues(record, gateway)
 			} else {
 				values, err = istiodValues(object.Metadata.Name, record, source)
 			}
@@ -73,99 +69,37 @@ func newValues(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// chartValues are the values for a Helm chart.
-type chartValues map[string]any
-
-// set stores a value under a key in Helm's notation, such as global.network. It leaves out the
-// empty string, so that the default applies.
-func (v chartValues) set(key string, value any) {
-	if value == "" {
-		return
-	}
-	parent := map[string]any(v)
-	names := strings.Split(key, ".")
-	for _, name := range names[:len(names)-1] {
-		child, exists := parent[name].(map[string]any)
-		if !exists {
-			child = map[string]any{}
-			parent[name] = child
-		}
-		parent = child
-	}
-	parent[names[len(names)-1]] = value
-}
-
-// istiodValues returns the values for the istiod chart: the shared settings, and over them the
-// facts of a cluster's record.
-func istiodValues(name string, record *intent.ClusterSpec, source configSource) (chartValues, error) {
-	values := chartValues{}
-	if err := yaml.Unmarshal([]byte(istiod.MeshValues), &values); err != nil {
-		return nil, fmt.Errorf("read the shared settings: %w", err)
-	}
-	if record.Delivery != intent.DeliverBundle {
-		entry, err := source.entry(record.Authorities)
-		if err != nil {
-			return nil, err
-		}
-		// Of two copies of an object, istiod uses that of the first source.
-		values.set("meshConfig.configSources", []any{entry, chartValues{"address": "k8s://"}})
-	} else if source != (configSource{}) {
-		return nil, fmt.Errorf("its delivery is %s, so istiod reads only the API server: leave out --config-source and --config-source-ca", record.Delivery)
-	}
-	values.set("global.multiCluster.clusterName", name)
-	values.set("global.network", record.Network)
-	values.set("global.proxy.clusterDomain", record.ClusterDomain)
-	values.set("meshConfig.trustDomain", record.TrustDomain)
-	if istio := record.Istio; istio != nil {
-		values.set("revision", istio.Revision)
-		values.set("meshConfig.rootNamespace", istio.RootNamespace)
-		values.set("meshConfig.pathNormalization.normalization", istio.PathNormalization)
-	}
-	if isDualStack(record) {
-		// Without it, sidecars capture no call to the IPv6 address of a global name.
-		values.set("env.ISTIO_DUAL_STACK", "true")
-		values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_DUAL_STACK", "true")
-	}
-	hasAmbientGateway := record.Gateway(intent.AmbientEastWest) != nil
-	if hasAmbientGateway || record.DataPlane.HasZtunnel() {
-		values.set("profile", "ambient")
-	}
-	if hasAmbientGateway {
-		values.set("pilot.env.AMBIENT_ENABLE_MULTI_NETWORK", "true")
-	}
-	return values, nil
-}
-
-func isDualStack(record *intent.ClusterSpec) bool { return len(record.IPFamilies) > 1 }
-
-// configSource is the hub or the agent from which istiod pulls its configuration.
+// configSource holds the flags that name istiod's configuration source.
 type configSource struct{ address, caFile string }
 
-// entry returns the source as an entry of meshConfig.configSources.
-func (s configSource) entry(authorities []string) (chartValues, error) {
-	entry, port := chartValues{}, "15010"
-	if s.caFile != "" {
-		certificates, err := readCertificates(s.caFile)
-		if err != nil {
+// istiodValues returns the values for the istiod chart, with the source that the flags name.
+func istiodValues(name string, record *intent.ClusterSpec, flags configSource) (charts.Values, error) {
+	source, port := charts.ConfigSource{Address: flags.address}, "15010"
+	if record.Delivery == intent.DeliverBundle {
+		if flags != (configSource{}) {
+			return nil, fmt.Errorf("its delivery is %s, so istiod reads only the API server: leave out --config-source and --config-source-ca", record.Delivery)
+		}
+		return charts.IstiodValues(name, record, source)
+	}
+	if flags.caFile != "" {
+		var err error
+		if source.CA, err = readCertificates(flags.caFile); err != nil {
 			return nil, fmt.Errorf("--config-source-ca: %w", err)
 		}
-		// With any other mode, istiod silently connects in plaintext.
-		entry.set("tlsSettings", chartValues{"mode": "SIMPLE", "caCertificates": certificates})
 		port = "15012"
 	}
-	if s.address == "" {
-		if len(authorities) == 0 {
+	if source.Address == "" {
+		if len(record.Authorities) == 0 {
 			return nil, fmt.Errorf("its record has no authorities: add the host name that istiod dials, or name an agent with --config-source")
 		}
-		s.address = net.JoinHostPort(authorities[0], port)
+		source.Address = net.JoinHostPort(record.Authorities[0], port)
 	}
-	host, port, err := net.SplitHostPort(s.address)
+	host, port, err := net.SplitHostPort(source.Address)
 	number, _ := strconv.Atoi(port) // CheckPort refuses the 0 of a mistake.
 	if err != nil || field.CheckHostOrIP(host) != "" || field.CheckPort(number) != "" {
-		return nil, fmt.Errorf("--config-source: %q is not HOST:PORT, such as agent.istio-system.svc:15010", s.address)
+		return nil, fmt.Errorf("--config-source: %q is not HOST:PORT, such as agent.istio-system.svc:15010", source.Address)
 	}
-	entry.set("address", "xds://"+s.address)
-	return entry, nil
+	return charts.IstiodValues(name, record, source)
 }
 
 // readCertificates returns the certificates of a PEM file. It leaves out a private key, because
@@ -185,69 +119,4 @@ func readCertificates(file string) (string, error) {
 		return "", fmt.Errorf("%s has no PEM certificate", file)
 	}
 	return string(certificates), nil
-}
-
-// gatewayValues returns the values for the gateway chart.
-func gatewayValues(record *intent.ClusterSpec, name string) (chartValues, error) {
-	var names []string
-	for _, g := range record.Gateways {
-		names = append(names, g.Name)
-	}
-	if !slices.Contains(names, name) {
-		return nil, fmt.Errorf("its record has no gateway %q: its gateways are %q", name, names)
-	}
-	g := record.Gateways[slices.Index(names, name)]
-	labels := maps.Clone(g.Selector)
-	values := chartValues{"name": g.Name, "labels": labels}
-	if record.Istio != nil {
-		values.set("revision", record.Istio.Revision)
-	}
-	if isDualStack(record) {
-		values.set("service.ipFamilyPolicy", "PreferDualStack")
-	}
-	ports := []servicePort{newServicePort("status-port", 15021, 15021)}
-	switch g.Role {
-	case intent.EastWest:
-		tls := newServicePort("tls", g.Ports.TLS, 15443)
-		ports = append(ports, tls)
-		// The chart's networkGateway sets the same label and variable. But it also opens
-		// istiod's ports to other networks, and has no node ports.
-		if record.Network != "" {
-			labels["topology.istio.io/network"] = record.Network
-			labels["networking.istio.io/gatewayPort"] = strconv.Itoa(tls.Port)
-			values.set("env.ISTIO_META_REQUESTED_NETWORK_VIEW", record.Network)
-		}
-	case intent.Ingress:
-		ports = append(ports, newServicePort("http2", g.Ports.HTTP, 80), newServicePort("https", g.Ports.HTTPS, 443))
-		for _, m := range g.TCPPorts {
-			ports = append(ports, servicePort{Name: intent.PortName("TCP", m.Port), Port: m.Port, TargetPort: m.TargetPort})
-		}
-	case intent.Egress:
-		ports = append(ports, servicePort{Name: "https", Port: g.Ports.HTTPS, TargetPort: g.Ports.HTTPS})
-		values.set("service.type", "ClusterIP")
-	default:
-		return nil, fmt.Errorf("gateway %s has the role %s, and no chart installs it: create a Gateway of the class istio-east-west, which istiod deploys", name, g.Role)
-	}
-	if slices.ContainsFunc(ports, func(p servicePort) bool { return p.NodePort != 0 }) {
-		values.set("service.type", "NodePort")
-	}
-	values.set("service.ports", ports)
-	return values, nil
-}
-
-// servicePort is a port of a gateway's Service.
-type servicePort struct {
-	Name       string `json:"name"`
-	Port       int    `json:"port"`
-	TargetPort int    `json:"targetPort"`
-	NodePort   int    `json:"nodePort,omitempty"`
-}
-
-// newServicePort returns the Service port for a port of a gateway's addresses. A node port leads
-// to the usual port, as the generated Gateways assume.
-func newServicePort(name string, port, usual int) servicePort {
-	if slices.Contains(intent.ListenerPorts(port, usual), usual) && port != usual {
-		return servicePort{Name: name, Port: usual, TargetPort: usual, NodePort: port}
-	}
-	return servicePort{Name: name, Port: port, TargetPort: port}
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"google.golang.org/grpc"
@@ -39,4 +40,21 @@ func (n *Node) agentAuthority() *access.Authority {
 		n.log.Error("agents are not served", "error", err)
 	}
 	return authority
+}
+
+// agentHubs returns the addresses at which agents reach the nodes, or nil if they are not known.
+func (n *Node) agentHubs() []string {
+	if advertised := splitList(n.config.XDSAdvertiseAddr); advertised != nil {
+		return advertised
+	}
+	if addr := n.XDSTLSAddr(); isDialable(addr) {
+		return []string{addr}
+	}
+	return nil
+}
+
+// isDialable reports whether an address has a port, and names a host and not all of this machine's.
+func isDialable(addr string) bool {
+	host, err := access.ParseHost(addr)
+	return err == nil && host != "" && !net.ParseIP(host).IsUnspecified()
 }

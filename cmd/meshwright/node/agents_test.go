@@ -123,7 +123,7 @@ func TestAgent(t *testing.T) {
 	subscribe("its cluster is created again", first)
 	want := []string{
 		"joins: OK",
-		"another one with its token: Unauthenticated",
+		"another one with its token: FailedPrecondition",
 		"is served: OK",
 		"is revoked: Unauthenticated",
 		"comes back: Unauthenticated",
@@ -183,8 +183,11 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 	if answers[1] == "OK" {
 		winner = agents[1]
 	}
-	if all := strings.Join(answers, " "); all != "OK Unauthenticated" && all != "Unauthenticated OK" {
+	if all := strings.Join(answers, " "); all != "OK FailedPrecondition" && all != "FailedPrecondition OK" {
 		t.Fatalf("the agents got %s, want one of them to join", all)
+	}
+	for _, n := range nodes {
+		waitForStatus(t, n, clusterURL, "the hub refuses its agent: the join token was used at ")
 	}
 	stream, answer := winner.subscribe(nodes[2])
 	if answer != "OK" {
@@ -212,7 +215,7 @@ func TestAgentReport(t *testing.T) {
 	send := func(e *edge, change func(*agentpb.ReportRequest)) string {
 		t.Helper()
 		report := &agentpb.ReportRequest{
-			Cluster: "edge/a", Revision: 2, AgentVersion: "1.4.0", Resources: 40, Accepted: 15, HeldBack: strings.Repeat("x", 1000),
+			Cluster: "edge/a", Revision: 2, AgentVersion: "1.4.0", Resources: 40, Accepted: 15, ClockSkewSeconds: -90 * 86400, HeldBack: strings.Repeat("x", 1000),
 			Istiods: []*agentpb.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}},
 		}
 		for range 25 {
@@ -235,11 +238,12 @@ func TestAgentReport(t *testing.T) {
 	}
 	mustStop(t, n)
 	n = start(t, c)
+	waitForStatus(t, n, clusterURL, "its agent's clock is 90 days behind the hub's")
 	var status struct{ Agent *intent.AgentReport }
 	mustGet(t, n, clusterURL+"/status", &status)
 	want := &intent.AgentReport{
 		Version: "1.4.0", Istiods: []intent.Istiod{{Name: "10.0.0.7:15014", Version: "1.29.6", Proxies: 9, SyncedProxies: 8}}, Objects: 40, Used: 15,
-		HeldBack: strings.Repeat("x", 300),
+		HeldBack: strings.Repeat("x", 300), ClockSkewSeconds: -90 * 86400,
 	}
 	for range intent.MaxFailures {
 		want.Unused = append(want.Unused, intent.UnusedObject{FailedObject: intent.FailedObject{Kind: "Gateway", Namespace: "shop", Name: "web", Message: "why"}, State: intent.Shadowed})

@@ -28,6 +28,8 @@ type Config struct {
 	// XDSTLSAddr is the host:port for agents and istiods over TLS. It is open if there is an
 	// XDSCert.
 	XDSTLSAddr string
+	// XDSAdvertiseAddr has the host:port at which agents reach XDSTLSAddr of the nodes.
+	XDSAdvertiseAddr string
 	// RaftAddr is the host:port for the other members of the store.
 	RaftAddr string
 

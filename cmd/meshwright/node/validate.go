@@ -60,6 +60,11 @@ func (c Config) Validate() error {
 			v.add(l.flag, "%s", reason)
 		}
 	}
+	for _, addr := range splitList(c.XDSAdvertiseAddr) {
+		if !isDialable(addr) {
+			v.add("xds-advertise-addr", "must be the host:port that agents dial, is %q", addr)
+		}
+	}
 	if c.DefaultCluster != "" && intent.ParseClusterName(c.DefaultCluster) == "" {
 		v.add("default-cluster", "must be PROVIDER/CLUSTER, is %q", c.DefaultCluster)
 	}

@@ -1,11 +1,11 @@
 # The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or of other agents. The agent
 # uses one of them, and fails over to the next.
 hubs: []
-# Secret with ca.crt, the CA that issued the hubs' certificates. The default is the public CAs.
+# Secret with ca.crt, the CA of hubs that are agents. Nodes need none: the join token identifies them.
 hubCA: ""
 
-# Secret whose key `token` holds a join token: `meshwright cluster token PROVIDER/CLUSTER` prints
-# one. Once the agent has joined, it no longer needs the Secret.
+# Secret whose key `token` holds a join token. The script of `meshwright cluster add` creates it.
+# The agent joins again when it has a new token.
 joinToken: ""
 
 # The kinds that the agent may write in this cluster's API server:
@@ -17,7 +17,7 @@ permissions: sidecar
 
 storage:
   # Keep the certificate and the last configuration on a volume. Without it they are lost with
-  # the pod: the next one needs a new join token, and a reachable hub.
+  # the pod: the next one needs an approval or a new join token, and a reachable hub.
   persistent: true
   size: 1Gi
   className: "" # the default is the cluster's

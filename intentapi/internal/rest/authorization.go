@@ -78,7 +78,10 @@ func (r *Request) checkRoleAge() error {
 // roleRequirement returns the roles that allow a request for one object.
 func (r *Request) roleRequirement(method string, p intent.Path) intent.RoleRequirement {
 	template := p.Kind().Template()
-	if method == http.MethodPost {
+	switch {
+	case p.Kind() == intent.KindJoinRequest: // these two can only be listed
+		template = string(intent.JoinRequestsPath)
+	case p.Kind() == intent.KindSharedToken || method == http.MethodPost:
 		template = CollectionTemplate(p.Kind())
 	}
 	return intent.RequireRole(r.server.document.Operation(method, template).Roles, p)

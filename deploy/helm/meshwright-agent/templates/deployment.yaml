@@ -30,12 +30,8 @@ spec:
           args:
             - agent
             {{- include "meshwright.flags" (include "meshwright-agent.settings" . | fromYaml) | indent 12 }}
-          {{- if or .Values.joinToken .Values.env }}
+          {{- if .Values.env }}
           env:
-            {{- with .Values.joinToken }}
-            - name: MESHWRIGHT_JOIN_TOKEN
-              valueFrom: { secretKeyRef: { name: {{ . }}, key: token, optional: true } }
-            {{- end }}
             {{- include "meshwright.env" . | indent 12 }}
           {{- end }}
           ports:
@@ -53,6 +49,9 @@ spec:
             - { name: data, mountPath: /var/lib/meshwright }
             {{- if .Values.istiods }}
             - { name: istiod, mountPath: /etc/meshwright/istiod, readOnly: true }
+            {{- end }}
+            {{- if .Values.joinToken }}
+            - { name: join, mountPath: /etc/meshwright/join, readOnly: true }
             {{- end }}
             {{- if .Values.hubCA }}
             - { name: hub, mountPath: /etc/meshwright/hub, readOnly: true }
@@ -73,6 +72,10 @@ spec:
             defaultMode: 0440
             sources:
               - serviceAccountToken: { path: token, expirationSeconds: 3600, audience: istio-ca }
+        {{- end }}
+        {{- if .Values.joinToken }}
+        - name: join
+          secret: { secretName: {{ .Values.joinToken }}, defaultMode: 0440, optional: true }
         {{- end }}
         {{- if .Values.hubCA }}
         - name: hub

@@ -28,6 +28,9 @@ function findings(status, items) {
     const named = items.filter(({ kind, metadata }) => kind === kindOf(type.type) && type.rejected.message.includes(metadata.name));
     add('refused', `Istiod rejects the current ${kindOf(type.type)} objects`, type.rejected.message, [...new Set(named.flatMap(originsOf))]);
   }
+  for (const { key, reason, denied } of status.joinRequests ?? []) {
+    add('refused', `The hub refuses the agent with the key ${key}`, [`${reason}. `, denied ? 'An admin has denied it.' : h('a', { href: '/ui/join' }, 'Approve or deny it.')]);
+  }
   const { agent, installer } = status;
   if (agent?.heldBack) add('refused', 'The agent keeps an older configuration', agent.heldBack);
   for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the held update`);

@@ -10,6 +10,7 @@ const pages = [
   { path: 'rollouts', load: () => import('./rollout.js') },
   { path: 'services', name: 'Services', load: () => import('./services.js') },
   { path: 'change', name: 'Change', load: () => import('./change.js') },
+  { path: 'join', name: 'Join', load: () => import('./join.js') },
   { path: 'activity', name: 'Activity', load: () => import('./activity.js') },
 ];
 

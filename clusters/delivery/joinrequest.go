@@ -1,0 +1,43 @@
+package delivery
+
+import (
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// JoinRequests returns the join requests of a collection. The denied ones come last.
+func JoinRequests(set *state.Set, collection intent.Path, now time.Time) []response.JoinRequest {
+	var waiting, denied []response.JoinRequest
+	for o, spec := range set.JoinRequests(collection, now) {
+		cluster := o.Path.RequestedCluster()
+		request := response.JoinRequest{
+			Cluster: cluster.ClusterName(), Key: o.Path.Name(), Reason: spec.Reason, Address: spec.Address, Since: o.Metadata.CreatedAt,
+			SharedToken: spec.SharedToken, NameTaken: spec.SharedToken != "" && set.Get(cluster) != nil, Denied: spec.Denied,
+		}
+		if request.Denied {
+			denied = append(denied, request)
+		} else {
+			waiting = append(waiting, request)
+		}
+	}
+	return slices.Concat(waiting, denied)
+}
+
+// explainRefusal says why the hub refuses the agent of a cluster that is not connected, or returns "".
+func (e *evidence) explainRefusal() string {
+	if e.xds.Connectivity == response.Connected {
+		return ""
+	}
+	requests := JoinRequests(e.set, intent.JoinRequestsOf(e.summary.Cluster), e.now)
+	switch {
+	case len(requests) == 0:
+		return ""
+	case requests[0].Denied:
+		return "the hub refuses its agent: " + requests[0].Reason + ", and an admin has denied it"
+	}
+	return "the hub refuses its agent: " + requests[0].Reason + ": see `meshwright cluster requests`"
+}

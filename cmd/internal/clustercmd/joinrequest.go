@@ -1,0 +1,97 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/cmd/internal/cli"
+	"github.com/meshwright/meshwright/intentapi/client"
+)
+
+const requestsLong = `List the agents that wait for approval: new sites with a shared token, and agents whose certificate or join token is
+no longer good. KEY is the fingerprint of an agent's key, which its log shows too. Compare the two before you approve.`
+
+const approveLong = `Approve the agent that has a key. It gets its certificate within half a minute. A new site is registered with the labels
+of its shared token. In a registered cluster, the certificates of all earlier agents are revoked.`
+
+const denyLong = `Deny the agent that has a key. It stays in the list for up to a week, and you can still approve it.`
+
+func newRequests(conn *cli.Connection) *cobra.Command {
+	f := cli.FormatTable
+	cmd := &cobra.Command{
+		Use:     "requests",
+		Short:   "List the agents that wait for approval",
+		Long:    requestsLong,
+		Example: "  meshwright cluster requests",
+		Args:    cobra.NoArgs,
+		RunE: conn.Run(func(cmd *cobra.Command, c *client.Client, _ []string) error {
+			list, err := c.JoinRequests(cmd.Context())
+			if err != nil {
+				return err
+			}
+			return cli.PrintValue(cmd.OutOrStdout(), f, list, func(w io.Writer) {
+				writeJoinRequests(w, list.Requests)
+				if more := list.Total - len(list.Requests); more > 0 {
+					fmt.Fprintf(w, "and %d more\n", more)
+				}
+			})
+		}),
+	}
+	cli.AddOutputFlag(cmd, &f, "The output format.")
+	return conn.AddTo(cmd)
+}
+
+func writeJoinRequests(w io.Writer, requests []response.JoinRequest) {
+	cli.WriteRow(w, "REFUSED AGENT", "KEY", "STATE", "SINCE", "ADDRESS", "REASON")
+	for _, r := range requests {
+		state := "Waiting"
+		if r.Denied {
+			state = "Denied"
+		}
+		if r.NameTaken {
+			r.Reason += ", and the cluster is registered already"
+		}
+		cli.WriteRow(w, r.Cluster, r.Key, state, cli.FormatTime(r.Since), r.Address, r.Reason)
+	}
+}
+
+func newApprove(conn *cli.Connection) *cobra.Command {
+	var replace, confirm bool
+	cmd := newDecision(conn, "approve", "approved", "Approve an agent that waits", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
+		return c.ApproveAgent(ctx, cluster, key, replace, confirm)
+	})
+	cmd.Flags().BoolVar(&replace, "replace", false, "Let a site with a shared token take the name of a registered cluster, which keeps its record.")
+	cli.AddConfirmFlag(cmd.Flags(), &confirm)
+	return cmd
+}
+
+func newDeny(conn *cli.Connection) *cobra.Command {
+	return newDecision(conn, "deny", "denied", "Deny an agent that waits", denyLong, (*client.Client).DenyAgent)
+}
+
+// newDecision makes a command that decides on a join request.
+func newDecision(conn *cli.Connection, name, outcome, short, long string, decide func(*client.Client, context.Context, intent.Path, string) error) *cobra.Command {
+	return conn.AddTo(&cobra.Command{
+		Use:     name + " PROVIDER/CLUSTER KEY",
+		Short:   short,
+		Long:    long,
+		Example: "  meshwright cluster " + name + " edge/shop-17 9b74c9897bac770ffc029102a200c5de",
+		Args:    cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, cluster, err := openCluster(conn, args[0])
+			if err != nil {
+				return err
+			}
+			if err := decide(c, cmd.Context(), cluster, args[1]); err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s the agent with the key %s\n", args[0], outcome, args[1])
+			return err
+		},
+	})
+}

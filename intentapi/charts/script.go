@@ -1,0 +1,114 @@
+package charts
+
+import (
+	_ "embed"
+	"fmt"
+	"strings"
+	"text/template"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+)
+
+//go:embed script.sh.tmpl
+var scriptText string
+
+var scriptTemplate = template.Must(template.New("script").Parse(scriptText))
+
+// siteName is the shell variable with the name of a site that has a shared token.
+const siteName = "${CLUSTER}"
+
+// agentService is where istiod reaches the agent that the script installs.
+const agentService = "agent.istio-system.svc:15010"
+
+// Invitation is a join token, with the addresses at which an agent can use it.
+type Invitation struct {
+	Token     string
+	ExpiresAt time.Time
+	Hubs      []string
+}
+
+// script has the fields of the template. Those that it does not quote are validated names.
+type script struct {
+	Name, Network, Token, ExpiresAt string
+	IsShared                        bool
+	Locality                        map[string]string
+	AgentValues, IstiodValues       string   // YAML
+	SiteValues                      []string // of istiod, which depend on the name of the site
+	Gateways                        []gateway
+}
+
+type gateway struct{ Name, Namespace, Values string }
+
+// Script returns the shell script that makes an empty Kubernetes cluster the one of a valid record.
+// The warnings name the parts that it does not install.
+func Script(cluster *intent.Object, in Invitation) (text string, warnings []string, err error) {
+	record := cluster.Spec.(*intent.ClusterSpec)
+	s := script{
+		Name: cluster.Path.ClusterName(), Network: record.Network, Token: in.Token,
+		Locality: map[string]string{"region": record.Region, "zone": record.Zone},
+	}
+	if record.DataPlane.HasZtunnel() || record.Gateway(intent.AmbientEastWest) != nil {
+		warnings = append(warnings, "the script installs neither Istio's CNI plugin nor ztunnel, nor a gateway for ambient mode: see docs/ambient.md")
+	}
+	for _, g := range record.Gateways {
+		if g.Role == intent.AmbientEastWest {
+			continue
+		}
+		values, err := GatewayValues(record, g.Name)
+		if err != nil {
+			return "", nil, err
+		}
+		s.Gateways = append(s.Gateways, gateway{g.Name, g.Namespace, values.yaml()})
+	}
+	text, err = s.render(cluster.Metadata.Name, record, in)
+	return text, warnings, err
+}
+
+// SharedScript returns the script for all sites of a shared token. Each gives it its name.
+func SharedScript(token *intent.SharedTokenSpec, in Invitation) (string, error) {
+	site := token.Cluster(siteName).Spec.(*intent.ClusterSpec)
+	s := script{
+		Name: token.Provider + "/" + siteName, Network: site.Network, Token: strings.Replace(in.Token, access.AnyCluster, siteName, 1), IsShared: true,
+		SiteValues: []string{"global.multiCluster.clusterName=" + siteName, "global.network=" + site.Network, "meshConfig.trustDomain=" + site.TrustDomain},
+	}
+	site.Network, site.TrustDomain = "", ""
+	return s.render("", site, in)
+}
+
+func (s script) render(name string, record *intent.ClusterSpec, in Invitation) (string, error) {
+	istiod, err := IstiodValues(name, record, ConfigSource{Address: agentService})
+	if err != nil {
+		return "", err
+	}
+	s.IstiodValues, s.AgentValues, s.ExpiresAt = istiod.yaml(), agentValues(record, in.Hubs).yaml(), in.ExpiresAt.UTC().Format(time.RFC3339)
+	var text strings.Builder
+	if err := scriptTemplate.Execute(&text, s); err != nil {
+		return "", fmt.Errorf("write the script: %w", err)
+	}
+	return text.String(), nil
+}
+
+// agentValues returns the values for the agent's chart, with the least permissions that the
+// record needs.
+func agentValues(record *intent.ClusterSpec, hubs []string) Values {
+	values := Values{"hubs": hubs, "joinToken": "join-token"}
+	switch {
+	case record.Delivery == intent.DeliverBundle:
+		values.set("permissions", "all")
+	case record.DataPlane.HasZtunnel():
+		values.set("permissions", "ambient")
+	}
+	if record.Istio != nil && record.Istio.Revision != "" {
+		values.set("istiods", []string{"http://istiod-" + record.Istio.Revision + ".istio-system:15014"})
+	}
+	return values
+}
+
+func (v Values) yaml() string {
+	text, _ := yaml.Marshal(v) // it has only strings, numbers, lists and maps
+	return string(text)
+}

@@ -1,0 +1,154 @@
+package charts
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/deploy/istiod"
+)
+
+// Values are the values for a Helm chart.
+type Values map[string]any
+
+// set stores a value under a key in Helm's notation, such as global.network. It leaves out the
+// empty string, so that the default applies.
+func (v Values) set(key string, value any) {
+	if value == "" {
+		return
+	}
+	parent := map[string]any(v)
+	names := strings.Split(key, ".")
+	for _, name := range names[:len(names)-1] {
+		child, exists := parent[name].(map[string]any)
+		if !exists {
+			child = map[string]any{}
+			parent[name] = child
+		}
+		parent = child
+	}
+	parent[names[len(names)-1]] = value
+}
+
+// IstiodValues returns the values for the istiod chart: the shared settings, and over them the
+// facts of a cluster's record.
+func IstiodValues(name string, record *intent.ClusterSpec, source ConfigSource) (Values, error) {
+	values := Values{}
+	if err := yaml.Unmarshal([]byte(istiod.MeshValues), &values); err != nil {
+		return nil, fmt.Errorf("read the shared settings: %w", err)
+	}
+	if record.Delivery != intent.DeliverBundle {
+		// Of two copies of an object, istiod uses that of the first source.
+		values.set("meshConfig.configSources", []any{source.entry(), Values{"address": "k8s://"}})
+	}
+	values.set("global.multiCluster.clusterName", name)
+	values.set("global.network", record.Network)
+	values.set("global.proxy.clusterDomain", record.ClusterDomain)
+	values.set("meshConfig.trustDomain", record.TrustDomain)
+	if istio := record.Istio; istio != nil {
+		values.set("revision", istio.Revision)
+		values.set("meshConfig.rootNamespace", istio.RootNamespace)
+		values.set("meshConfig.pathNormalization.normalization", istio.PathNormalization)
+	}
+	if isDualStack(record) {
+		// Without it, sidecars capture no call to the IPv6 address of a global name.
+		values.set("env.ISTIO_DUAL_STACK", "true")
+		values.set("meshConfig.defaultConfig.proxyMetadata.ISTIO_DUAL_STACK", "true")
+	}
+	hasAmbientGateway := record.Gateway(intent.AmbientEastWest) != nil
+	if hasAmbientGateway || record.DataPlane.HasZtunnel() {
+		values.set("profile", "ambient")
+	}
+	if hasAmbientGateway {
+		values.set("pilot.env.AMBIENT_ENABLE_MULTI_NETWORK", "true")
+	}
+	return values, nil
+}
+
+func isDualStack(record *intent.ClusterSpec) bool { return len(record.IPFamilies) > 1 }
+
+// ConfigSource is the hub or the agent from which istiod pulls its configuration.
+type ConfigSource struct {
+	Address string // host:port
+	CA      string // PEM; with it istiod uses TLS
+}
+
+// entry returns the source as an entry of meshConfig.configSources.
+func (s ConfigSource) entry() Values {
+	entry := Values{"address": "xds://" + s.Address}
+	if s.CA != "" {
+		// With any other mode, istiod silently connects in plaintext.
+		entry.set("tlsSettings", Values{"mode": "SIMPLE", "caCertificates": s.CA})
+	}
+	return entry
+}
+
+// GatewayValues returns the values for the gateway chart.
+func GatewayValues(record *intent.ClusterSpec, name string) (Values, error) {
+	var names []string
+	for _, g := range record.Gateways {
+		names = append(names, g.Name)
+	}
+	if !slices.Contains(names, name) {
+		return nil, fmt.Errorf("its record has no gateway %q: its gateways are %q", name, names)
+	}
+	g := record.Gateways[slices.Index(names, name)]
+	labels := maps.Clone(g.Selector)
+	values := Values{"name": g.Name, "labels": labels}
+	if record.Istio != nil {
+		values.set("revision", record.Istio.Revision)
+	}
+	if isDualStack(record) {
+		values.set("service.ipFamilyPolicy", "PreferDualStack")
+	}
+	ports := []servicePort{newServicePort("status-port", 15021, 15021)}
+	switch g.Role {
+	case intent.EastWest:
+		tls := newServicePort("tls", g.Ports.TLS, 15443)
+		ports = append(ports, tls)
+		// The chart's networkGateway sets the same label and variable. But it also opens
+		// istiod's ports to other networks, and has no node ports.
+		if record.Network != "" {
+			labels["topology.istio.io/network"] = record.Network
+			labels["networking.istio.io/gatewayPort"] = strconv.Itoa(tls.Port)
+			values.set("env.ISTIO_META_REQUESTED_NETWORK_VIEW", record.Network)
+		}
+	case intent.Ingress:
+		ports = append(ports, newServicePort("http2", g.Ports.HTTP, 80), newServicePort("https", g.Ports.HTTPS, 443))
+		for _, m := range g.TCPPorts {
+			ports = append(ports, servicePort{Name: intent.PortName("TCP", m.Port), Port: m.Port, TargetPort: m.TargetPort})
+		}
+	case intent.Egress:
+		ports = append(ports, servicePort{Name: "https", Port: g.Ports.HTTPS, TargetPort: g.Ports.HTTPS})
+		values.set("service.type", "ClusterIP")
+	default:
+		return nil, fmt.Errorf("gateway %s has the role %s, and no chart installs it: create a Gateway of the class istio-east-west, which istiod deploys", name, g.Role)
+	}
+	if slices.ContainsFunc(ports, func(p servicePort) bool { return p.NodePort != 0 }) {
+		values.set("service.type", "NodePort")
+	}
+	values.set("service.ports", ports)
+	return values, nil
+}
+
+// servicePort is a port of a gateway's Service.
+type servicePort struct {
+	Name       string `json:"name"`
+	Port       int    `json:"port"`
+	TargetPort int    `json:"targetPort"`
+	NodePort   int    `json:"nodePort,omitempty"`
+}
+
+// newServicePort returns the Service port for a port of a gateway's addresses. A node port leads
+// to the usual port, as the generated Gateways assume.
+func newServicePort(name string, port, usual int) servicePort {
+	if slices.Contains(intent.ListenerPorts(port, usual), usual) && port != usual {
+		return servicePort{Name: name, Port: usual, TargetPort: usual, NodePort: port}
+	}
+	return servicePort{Name: name, Port: port, TargetPort: port}
+}

@@ -1,0 +1,74 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// AddCluster returns the script for a cluster's site, with a new join token. It registers the
+// cluster with a record. Without one it keeps the cluster's record, or registers the default one.
+func (c *Client) AddCluster(ctx context.Context, cluster intent.Path, record *intent.Object, validFor time.Duration, confirm bool) (response.JoinToken, error) {
+	body := map[string]any{"spec": map[string]any{"validFor": validFor.String()}}
+	if record != nil {
+		body["cluster"] = record
+	}
+	return c.postForToken(ctx, string(cluster)+"/add", url.Values{"confirm": {strconv.FormatBool(confirm)}}, body)
+}
+
+// CreateSharedToken returns a token for many sites, and their script.
+func (c *Client) CreateSharedToken(ctx context.Context, provider string, labels map[string]string, trustDomainSuffix string, validFor time.Duration) (response.JoinToken, error) {
+	spec := map[string]any{"provider": provider, "trustDomainSuffix": trustDomainSuffix, "validFor": validFor.String()}
+	if len(labels) > 0 {
+		spec["labels"] = labels
+	}
+	return c.postForToken(ctx, string(intent.SharedTokensPath), nil, map[string]any{"spec": spec})
+}
+
+func (c *Client) postForToken(ctx context.Context, path string, query url.Values, body any) (token response.JoinToken, err error) {
+	text, err := json.Marshal(body)
+	if err != nil {
+		return token, fmt.Errorf("encode the request: %w", err)
+	}
+	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: path, Query: query, Body: text}, &token)
+	return token, err
+}
+
+// SharedTokens describes all shared tokens.
+func (c *Client) SharedTokens(ctx context.Context) (tokens []response.SharedToken, err error) {
+	err = c.Get(ctx, string(intent.SharedTokensPath), nil, &tokens)
+	return tokens, err
+}
+
+// RevokeSharedToken revokes a shared token, and with it the join requests of its sites.
+func (c *Client) RevokeSharedToken(ctx context.Context, id string) error {
+	_, err := c.Do(ctx, Request{Method: http.MethodDelete, Path: string(intent.SharedTokenPath(id))})
+	return err
+}
+
+// JoinRequests returns the agents that wait for approval, and those that were denied.
+func (c *Client) JoinRequests(ctx context.Context) (requests response.JoinRequests, err error) {
+	err = c.Get(ctx, string(intent.JoinRequestsPath), nil, &requests)
+	return requests, err
+}
+
+// ApproveAgent approves the agent whose key has a fingerprint. With replace, a site that has a
+// shared token may take a registered cluster's name.
+func (c *Client) ApproveAgent(ctx context.Context, cluster intent.Path, key string, replace, confirm bool) error {
+	query := url.Values{"replace": {strconv.FormatBool(replace)}, "confirm": {strconv.FormatBool(confirm)}}
+	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/approve", Query: query})
+	return err
+}
+
+// DenyAgent denies the agent whose key has a fingerprint.
+func (c *Client) DenyAgent(ctx context.Context, cluster intent.Path, key string) error {
+	_, err := c.Do(ctx, Request{Method: http.MethodPost, Path: string(intent.JoinRequestPath(cluster, key)) + "/deny"})
+	return err
+}

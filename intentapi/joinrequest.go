@@ -1,0 +1,84 @@
+package intentapi
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// listJoinRequests returns the agents that wait for approval, and those that were denied.
+func listJoinRequests(r *request) (*rest.Response, error) {
+	all := delivery.JoinRequests(r.Set, intent.JoinRequestsPath, r.Now())
+	page := append([]response.JoinRequest{}, all[:min(len(all), r.MaxPage)]...)
+	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Requests: page, Total: len(all)}}, nil
+}
+
+// approveAgent lets the key of a join request have a certificate. It registers the cluster of a
+// new site. In a registered cluster, the agent takes the place of the earlier ones.
+func approveAgent(r *request) (*rest.Response, error) {
+	canReplace, err := r.BoolParameter("replace")
+	if err != nil {
+		return nil, err
+	}
+	return r.decide(func(p intent.Path, request intent.JoinRequestSpec) ([]intent.Op, error) {
+		cluster, ops := p.RequestedCluster(), []intent.Op{state.DeleteOp(r.Set.Get(p))}
+		agent := r.Set.Agent(cluster)
+		switch isRegistered := r.Set.Get(cluster) != nil; {
+		case !isRegistered && request.SharedToken == "":
+			return nil, objectNotFound(cluster)
+		case !isRegistered:
+			ops = append(ops, registerCluster(r.Set.SharedToken(request.SharedToken).Cluster(cluster.Name())))
+		case request.SharedToken != "" && !canReplace:
+			return nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already, and this site would get its configuration and Secrets in the place of its agent: if that is right, approve it with --replace, or replace=true", cluster.ClusterName())
+		default:
+			r.revokeCertificates(cluster, &agent)
+		}
+		agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
+		return append(ops, r.Set.PutAgent(cluster, agent)), nil
+	})
+}
+
+// withApproval returns the tokens of a cluster, with which no key but the approved one can get
+// a certificate again.
+func (r *request) withApproval(tokens []intent.JoinToken, key string) []intent.JoinToken {
+	now := r.CommandTime()
+	tokens = slices.DeleteFunc(r.withoutOldTokens(tokens), func(t intent.JoinToken) bool { return t.Hash == "" })
+	for i, t := range tokens {
+		if isUsed(t) {
+			tokens[i].UsedBy = ""
+		}
+	}
+	return append(tokens, intent.JoinToken{ExpiresAt: now.Add(maxTokenLifetime), UsedAt: now, UsedBy: key})
+}
+
+// denyAgent marks a join request as denied. It stays, so that the agent learns of it.
+func denyAgent(r *request) (*rest.Response, error) {
+	return r.decide(func(p intent.Path, request intent.JoinRequestSpec) ([]intent.Op, error) {
+		request.Denied = true
+		return []intent.Op{r.Set.Replace(p, &request)}, nil
+	})
+}
+
+// decide commits the decision on the join request in the request's URL.
+func (r *request) decide(decision func(intent.Path, intent.JoinRequestSpec) ([]intent.Op, error)) (*rest.Response, error) {
+	p, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	done, err := r.commitLatest(func() ([]intent.Op, error) {
+		request := r.Set.JoinRequest(p, r.Now())
+		if request == nil {
+			return nil, intent.Errorf(intent.NotFound, "no agent of cluster %s waits with the key %s: see `meshwright cluster requests`", p.RequestedCluster().ClusterName(), p.Name())
+		}
+		return decision(p, *request)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &rest.Response{Status: http.StatusNoContent, Warnings: done.warnings, Revision: done.Revision}, nil
+}

@@ -1,0 +1,213 @@
+package intentapi
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/charts"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/conflict"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// The lifetime of join tokens.
+const (
+	defaultTokenLifetime = time.Hour
+	maxTokenLifetime     = 7 * 24 * time.Hour
+)
+
+// A cluster has at most maxJoinTokens, and the store as many shared ones. Those that expired longer
+// than tokenMemory ago do not count: until then, an agent that comes too late hears why it is refused.
+const (
+	maxJoinTokens = 100
+	tokenMemory   = 24 * time.Hour
+)
+
+// createJoinToken makes a token with which one agent of a registered cluster can join.
+func createJoinToken(r *request) (*rest.Response, error) {
+	body, err := r.ReadForm("JoinTokenRequest")
+	if err != nil {
+		return nil, err
+	}
+	expiresAt, err := r.readExpiry(body, defaultTokenLifetime, maxTokenLifetime)
+	if err != nil {
+		return nil, err
+	}
+	cluster, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	return r.respondWithToken(func(authority *access.Authority) (*response.JoinToken, []intent.Op, error) {
+		if r.Set.Get(cluster) == nil {
+			return nil, nil, objectNotFound(cluster)
+		}
+		return r.newJoinToken(authority, cluster, expiresAt)
+	})
+}
+
+// addCluster registers a cluster unless it exists, and returns the script for its site with a new
+// join token.
+func addCluster(r *request) (*rest.Response, error) {
+	body, err := r.ReadForm("AddClusterRequest")
+	if err != nil {
+		return nil, err
+	}
+	expiresAt, err := r.readExpiry(body, defaultTokenLifetime, maxTokenLifetime)
+	if err != nil {
+		return nil, err
+	}
+	record, err := r.readNewCluster(body["cluster"])
+	if err != nil {
+		return nil, err
+	}
+	if len(r.AgentHubs) == 0 {
+		return nil, errNoAgentHubs
+	}
+	return r.respondWithToken(func(authority *access.Authority) (*response.JoinToken, []intent.Op, error) {
+		stored := r.Set.Get(record.Path)
+		if stored != nil && body["cluster"] != nil {
+			return nil, nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already: choose another name, or give no labels and fields, to get the script for its record", record.Path.ClusterName())
+		}
+		answer, ops, err := r.newJoinToken(authority, record.Path, expiresAt)
+		if err != nil {
+			return nil, nil, err
+		}
+		if answer.Registered = stored == nil; answer.Registered {
+			ops = slices.Insert(ops, 0, registerCluster(record))
+		}
+		answer.Script, answer.Warnings, err = charts.Script(cmp.Or(stored, record), r.invitation(answer))
+		if slices.ContainsFunc(r.Set.Agent(record.Path).JoinTokens, isUsed) {
+			answer.Warnings = append(answer.Warnings, "an agent of the cluster has joined before: if it is to be replaced, first run `meshwright cluster revoke "+answer.Cluster+"`, and then add the cluster again")
+		}
+		return answer, ops, err
+	})
+}
+
+// errNoAgentHubs refuses a script that could not work.
+var errNoAgentHubs = intent.Errorf(intent.Conflict, "this node does not know at which address agents reach the hub: start the nodes with --xds-cert and --xds-advertise-addr")
+
+// readNewCluster returns the record of the cluster in the request's URL. body may be nil.
+func (r *request) readNewCluster(body any) (*intent.Object, error) {
+	p, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	if body == nil {
+		body = map[string]any{"metadata": map[string]any{"name": p.Name()}}
+	}
+	o, err := r.decoder.DecodeObject(intent.KindCluster, p, false, body)
+	if err != nil {
+		return nil, err
+	}
+	spec := o.Spec.(*intent.ClusterSpec)
+	spec.Network = cmp.Or(spec.Network, p.Name())
+	return o, nil
+}
+
+func registerCluster(record *intent.Object) intent.Op {
+	return intent.Op{Method: intent.Put, Path: record.Path, Object: record, IfNoneMatch: true}
+}
+
+func (r *request) invitation(token *response.JoinToken) charts.Invitation {
+	return charts.Invitation{Token: token.Token, ExpiresAt: token.ExpiresAt, Hubs: r.AgentHubs}
+}
+
+// readExpiry returns when a token expires, by the request's validFor.
+func (r *request) readExpiry(body map[string]any, lifetime, most time.Duration) (time.Time, error) {
+	spec, _ := body["spec"].(map[string]any)
+	if text, ok := spec["validFor"].(string); ok {
+		var err error
+		if lifetime, err = time.ParseDuration(text); err != nil || lifetime < time.Second || lifetime > most {
+			return time.Time{}, &intent.Error{Kind: intent.Invalid, Detail: "the request for a join token is invalid", Violations: []field.Violation{
+				{Field: "/spec/validFor", Message: fmt.Sprintf("must be a duration from 1s to %.0fh, such as 30m", most.Hours())},
+			}}
+		}
+	}
+	return r.CommandTime().Add(lifetime), nil
+}
+
+func isUsed(t intent.JoinToken) bool { return !t.UsedAt.IsZero() }
+
+// newJoinToken returns a token for one agent of a cluster, and the operation that stores it.
+func (r *request) newJoinToken(authority *access.Authority, cluster intent.Path, expiresAt time.Time) (*response.JoinToken, []intent.Op, error) {
+	agent := r.Set.Agent(cluster)
+	agent.JoinTokens = r.withoutOldTokens(agent.JoinTokens)
+	if len(agent.JoinTokens) >= maxJoinTokens {
+		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has %d join tokens, which is the limit: wait until some have expired, or revoke all of them together with the certificates of its agents", maxJoinTokens)
+	}
+	token, hash := access.NewJoinToken(cluster)
+	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})
+	answer := &response.JoinToken{Cluster: cluster.ClusterName(), Token: authority.Pin(token), ExpiresAt: expiresAt}
+	return answer, []intent.Op{r.Set.PutAgent(cluster, agent)}, nil
+}
+
+// withoutOldTokens returns a copy of the tokens that are worth remembering. The last one that was
+// used is among them, because an agent that loses its volume comes back with that.
+func (r *request) withoutOldTokens(tokens []intent.JoinToken) []intent.JoinToken {
+	var last intent.JoinToken
+	for _, t := range tokens {
+		if t.Hash != "" && t.UsedAt.After(last.UsedAt) {
+			last = t
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(tokens), func(t intent.JoinToken) bool { return t != last && r.Now().Sub(t.ExpiresAt) > tokenMemory })
+}
+
+// respondWithToken commits the operations that create returns, together with a new agent authority
+// if the store has none.
+func (r *request) respondWithToken(create func(*access.Authority) (*response.JoinToken, []intent.Op, error)) (*rest.Response, error) {
+	var answer *response.JoinToken
+	done, err := r.commitLatest(func() ([]intent.Op, error) {
+		authority, authorityOps, err := r.agentAuthority()
+		if err != nil {
+			return nil, err
+		}
+		var ops []intent.Op
+		answer, ops, err = create(authority)
+		return append(ops, authorityOps...), err
+	})
+	if err != nil {
+		return nil, err
+	}
+	answer.Warnings = append(answer.Warnings, done.warnings...)
+	r.Gin.Header("Cache-Control", "no-store")
+	return &rest.Response{Status: http.StatusCreated, Body: answer, Revision: done.Revision}, nil
+}
+
+// commitLatest commits the operations that build derives from the latest r.Set. It starts again
+// when one of their conditions fails because of a concurrent write.
+func (r *request) commitLatest(build func() ([]intent.Op, error)) (done commitResult, err error) {
+	if err := r.Barrier(); err != nil {
+		return done, err
+	}
+	err = conflict.Retry(r.Store, func(set *state.Set) error {
+		r.Set = set
+		ops, err := build()
+		if err == nil {
+			done, err = r.commit(state.Command{Ops: ops})
+		}
+		return err
+	})
+	return done, err
+}
+
+// agentAuthority returns the store's agent authority, or a new one with the operation that stores it.
+func (r *request) agentAuthority() (*access.Authority, []intent.Op, error) {
+	if stored := r.Set.Get(intent.AgentAuthorityPath); stored != nil {
+		authority, err := access.ParseAuthority(stored.Spec.(*intent.AgentAuthoritySpec))
+		return authority, nil, err
+	}
+	authority, err := access.NewAuthority(r.Now())
+	if err != nil {
+		return nil, nil, err
+	}
+	spec, err := authority.Spec()
+	return authority, []intent.Op{r.Set.Replace(intent.AgentAuthorityPath, spec)}, err
+}

@@ -1,0 +1,82 @@
+package intentapi
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/charts"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// A shared token may last longer than another one, because it admits nobody without an approval.
+const (
+	defaultSharedTokenLifetime = 7 * 24 * time.Hour
+	maxSharedTokenLifetime     = 90 * 24 * time.Hour
+)
+
+// createSharedToken makes a token with which many sites can ask to join, and their script.
+func createSharedToken(r *request) (*rest.Response, error) {
+	body, err := r.ReadForm("SharedTokenRequest")
+	if err != nil {
+		return nil, err
+	}
+	fields := body["spec"].(map[string]any)
+	spec := &intent.SharedTokenSpec{Provider: fields["provider"].(string)}
+	spec.TrustDomainSuffix, _ = fields["trustDomainSuffix"].(string)
+	if labels, _ := fields["labels"].(map[string]any); len(labels) > 0 {
+		spec.Labels = map[string]string{}
+		for key, value := range labels {
+			spec.Labels[key], _ = value.(string)
+		}
+	}
+	if spec.ExpiresAt, err = r.readExpiry(body, defaultSharedTokenLifetime, maxSharedTokenLifetime); err != nil {
+		return nil, err
+	}
+	token, id, hash := access.NewSharedToken(spec.Provider)
+	spec.Hash = hash
+	put := r.Set.Replace(intent.SharedTokenPath(id), spec)
+	if err := put.Object.Validate(); err != nil {
+		return nil, err
+	}
+	if len(r.AgentHubs) == 0 {
+		return nil, errNoAgentHubs
+	}
+	return r.respondWithToken(func(authority *access.Authority) (*response.JoinToken, []intent.Op, error) {
+		ops := append(r.deleteOldSharedTokens(), put)
+		if r.Set.Len(intent.KindSharedToken)-len(ops)+1 >= maxJoinTokens {
+			return nil, nil, intent.Errorf(intent.Conflict, "the store has %d shared tokens, which is the limit: revoke one", maxJoinTokens)
+		}
+		answer := &response.JoinToken{Cluster: spec.Provider + "/" + access.AnyCluster, ID: id, Token: authority.Pin(token), ExpiresAt: spec.ExpiresAt}
+		answer.Script, err = charts.SharedScript(spec, r.invitation(answer))
+		return answer, ops, err
+	})
+}
+
+// deleteOldSharedTokens returns the operations that delete the expired tokens with which no site
+// waits.
+func (r *request) deleteOldSharedTokens() (ops []intent.Op) {
+	isNeeded := map[string]bool{}
+	for _, request := range r.Set.JoinRequests(intent.JoinRequestsPath, r.Now()) {
+		isNeeded[request.SharedToken] = true
+	}
+	for o := range r.Set.List(intent.KindSharedToken, "") {
+		if !isNeeded[o.Path.Name()] && r.Now().Sub(o.Spec.(*intent.SharedTokenSpec).ExpiresAt) > tokenMemory {
+			ops = append(ops, state.DeleteOp(o))
+		}
+	}
+	return ops
+}
+
+// listSharedTokens describes all shared tokens.
+func listSharedTokens(r *request) (*rest.Response, error) {
+	tokens := []response.SharedToken{}
+	for o := range r.Set.List(intent.KindSharedToken, "") {
+		t := o.Spec.(*intent.SharedTokenSpec)
+		tokens = append(tokens, response.SharedToken{ID: o.Path.Name(), Provider: t.Provider, Labels: t.Labels, TrustDomainSuffix: t.TrustDomainSuffix, ExpiresAt: t.ExpiresAt})
+	}
+	return &rest.Response{Status: http.StatusOK, Body: tokens}, nil
+}

@@ -1,0 +1,30 @@
+package access
+
+import (
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/hex"
+)
+
+// fingerprintBytes is enough against a second preimage, and few enough for people to compare.
+const fingerprintBytes = 16
+
+// KeyFingerprint returns the fingerprint of a public key in DER (SubjectPublicKeyInfo).
+func KeyFingerprint(der []byte) string {
+	sum := sha256.Sum256(der)
+	return hex.EncodeToString(sum[:fingerprintBytes])
+}
+
+// KeyFingerprints returns the fingerprints of the keys of some certificates.
+func KeyFingerprints(certificates []*x509.Certificate) []string {
+	var out []string
+	for _, c := range certificates {
+		out = append(out, KeyFingerprint(c.RawSubjectPublicKeyInfo))
+	}
+	return out
+}
+
+func isFingerprint(text string) bool {
+	decoded, err := hex.DecodeString(text)
+	return err == nil && len(decoded) == fingerprintBytes
+}

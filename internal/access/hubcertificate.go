@@ -1,0 +1,30 @@
+package access
+
+import (
+	"crypto/tls"
+	"slices"
+)
+
+// AuthorityProtocol returns the ALPN protocol with which an agent asks a hub to identify itself
+// by the agent authority whose key has a fingerprint. The protocol is never selected.
+func AuthorityProtocol(fingerprint string) string { return "mw/" + fingerprint }
+
+// HubCertificate returns the certificate and key of the first authority that a client asks for in
+// its ALPN protocols, or nil. Use it only with TLS 1.3: in earlier versions the client chooses the
+// beginning of the signed text, which could then pass for a message with a [Purpose].
+func (a *Authority) HubCertificate(protocols []string) *tls.Certificate {
+	if a == nil {
+		return nil
+	}
+	for _, c := range a.Certificates {
+		if !slices.Contains(protocols, AuthorityProtocol(KeyFingerprint(c.RawSubjectPublicKeyInfo))) {
+			continue
+		}
+		for _, key := range a.keys {
+			if key.PublicKey.Equal(c.PublicKey) {
+				return &tls.Certificate{Certificate: [][]byte{c.Raw}, PrivateKey: key, Leaf: c}
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,75 @@
+package state
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// SharedToken returns the shared token with an ID, or nil.
+func (s *Set) SharedToken(id string) *intent.SharedTokenSpec {
+	if o := s.Get(intent.SharedTokenPath(id)); o != nil {
+		return o.Spec.(*intent.SharedTokenSpec)
+	}
+	return nil
+}
+
+// JoinRequest returns the join request at a path, or nil if there is none or it has lapsed.
+func (s *Set) JoinRequest(p intent.Path, now time.Time) *intent.JoinRequestSpec {
+	if o := s.Get(p); o != nil && !s.HasLapsed(o, now) {
+		return o.Spec.(*intent.JoinRequestSpec)
+	}
+	return nil
+}
+
+// JoinRequests yields the join requests of a collection that have not lapsed.
+func (s *Set) JoinRequests(collection intent.Path, now time.Time) iter.Seq2[*intent.Object, *intent.JoinRequestSpec] {
+	return func(yield func(*intent.Object, *intent.JoinRequestSpec) bool) {
+		for o := range s.List(intent.KindJoinRequest, collection) {
+			if !s.HasLapsed(o, now) && !yield(o, o.Spec.(*intent.JoinRequestSpec)) {
+				return
+			}
+		}
+	}
+}
+
+// HasLapsed reports whether a join request has expired, or its shared token was revoked. Later
+// requests delete it.
+func (s *Set) HasLapsed(request *intent.Object, now time.Time) bool {
+	spec := request.Spec.(*intent.JoinRequestSpec)
+	return !now.Before(spec.ExpiresAt) || spec.SharedToken != "" && s.SharedToken(spec.SharedToken) == nil
+}
+
+// Replace returns the operation that creates or replaces an object which Meshwright writes. It
+// fails with [intent.Precondition] if the object has changed since s.
+func (s *Set) Replace(p intent.Path, spec intent.Spec) intent.Op {
+	op := intent.Op{Method: intent.Put, Path: p, Object: &intent.Object{Path: p, Metadata: intent.Metadata{Name: p.Name()}, Spec: spec}, IfNoneMatch: true}
+	if old := s.Get(p); old != nil {
+		op.IfNoneMatch, op.IfMatch = false, []string{old.Metadata.ResourceVersion}
+	}
+	return op
+}
+
+// DeleteOp returns the operation that deletes an object. It fails with [intent.Precondition] if
+// the object has changed meanwhile.
+func DeleteOp(o *intent.Object) intent.Op {
+	return intent.Op{Method: intent.Delete, Path: o.Path, IfMatch: []string{o.Metadata.ResourceVersion}}
+}
+
+// keepJoinRequests keeps the store's own shared tokens and join requests in a restore. Those of
+// the backup may have been revoked or denied since.
+func (tx *txn) keepJoinRequests() {
+	for _, k := range []intent.Kind{intent.KindSharedToken, intent.KindJoinRequest} {
+		tx.next.objects[slices.Index(intent.AllKinds, k)] = tx.base.tree(k)
+	}
+}
+
+// keepAuthorityKeys lets a new agent authority inherit the keys of the earlier certificates that
+// it still lists.
+func keepAuthorityKeys(o, old *intent.Object) {
+	if spec, ok := o.Spec.(*intent.AgentAuthoritySpec); ok && old != nil {
+		o.Spec = spec.WithKeysOf(old.Spec.(*intent.AgentAuthoritySpec))
+	}
+}

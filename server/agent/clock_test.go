@@ -1,0 +1,90 @@
+package agent
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+)
+
+const day = 24 * time.Hour
+
+// backdate gives an agent a certificate of an age.
+func (f *fleet) backdate(c Config, age time.Duration) {
+	f.t.Helper()
+	file := &identityFile{path: c.identityPath()}
+	err := file.load()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	id := file.current.Load()
+	if id.certificate, err = f.authority.IssueEdgeCertificate(id.cluster.ClusterName(), &id.key.PublicKey, time.Now().Add(-age)); err != nil {
+		f.t.Fatal(err)
+	}
+	if err := file.store(id); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// TestClockSkew runs agents whose clocks are 200 days off, each as the hub of another agent. The
+// links work, the hub learns the skew, and certificates are renewed by their real age.
+func TestClockSkew(t *testing.T) {
+	for name, test := range map[string]struct {
+		skew, age time.Duration
+		isRenewed bool
+	}{
+		"ahead, and due":      {200 * day, 40 * day, true},
+		"behind, and due":     {-200 * day, 40 * day, true},
+		"ahead, and not due":  {200 * day, 20 * day, false},
+		"behind, and not due": {-200 * day, 20 * day, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFleet(t, fleettest.Fleet(t, 2))
+			f.store.MustApply(t, regionRole(t, 1))
+			h := f.startHub("")
+			c := f.region([]int{1}, h)
+			c.now = func() time.Time { return time.Now().Add(test.skew) }
+			f.backdate(c, test.age)
+			region := f.startInSync(c, h)
+			f.startInSync(f.config(fleettest.ClusterPath(1), &hub{addr: region.XDSTLSAddr().String()}), h)
+			wait.True(t, "the hub knows the skew", func() bool {
+				for _, a := range h.tracker.TakeAcknowledgments() {
+					if a.Agent != nil && a.Agent.ClockSkewSeconds == int64(test.skew.Seconds()) {
+						return true
+					}
+				}
+				return false
+			})
+			wait.True(t, "only a certificate that is due is renewed", func() bool {
+				return time.Since(region.identity.current.Load().certificate.NotBefore) < day == test.isRenewed
+			})
+		})
+	}
+}
+
+// TestExpiredCertificate lets an agent return after its certificate has expired. It waits until
+// its new key is approved.
+func TestExpiredCertificate(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
+	f.authority = accesstest.NewAgentAuthority(t, time.Now().Add(-200*day))
+	f.store.MustApply(t, putAuthority(t, f.authority))
+	c := f.config(cluster, h)
+	f.backdate(c, 100*day)
+	r := startAgent(t, c)
+	var key string
+	wait.True(t, "the agent has a join request", func() bool {
+		for o, request := range f.store.Set().JoinRequests(intent.JoinRequestsOf(cluster), time.Now()) {
+			key = o.Path.Name()
+			return strings.HasPrefix(request.Reason, "the agent's certificate expired at ")
+		}
+		return false
+	})
+	f.store.MustApply(t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{UsedBy: key, ExpiresAt: time.Now().Add(time.Hour)}}}))
+	f.waitInSync(r, h)
+}

@@ -1,0 +1,110 @@
+package enrollment_test
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// sharedToken returns a shared token that is good for an hour, as a function of a site's name.
+func (h *hub) sharedToken() (forSite func(name string) string, id string) {
+	token, id, hash := access.NewSharedToken("acme")
+	h.apply(h.store.Set().Replace(intent.SharedTokenPath(id), &intent.SharedTokenSpec{Hash: hash, Provider: "acme", TrustDomainSuffix: "example", ExpiresAt: h.now.Add(time.Hour)}))
+	return func(name string) string { return strings.Replace(token, access.AnyCluster, name, 1) }, id
+}
+
+// TestRequestLimits counts the writes that agents without a good credential cause. Each comes from
+// an address of its own, so that the limit of refusals does not hide the others.
+func TestRequestLimits(t *testing.T) {
+	h := newHub(t)
+	var got []string
+	var host byte
+	try := func(what, token string, agents ...*agent) {
+		before, line := h.store.Set().Revision(), what+":"
+		for _, a := range agents {
+			host++
+			ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.IPv4(192, 0, 2, host)}})
+			_, err := h.Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: a.request(t)})
+			line += " " + status.Code(err).String()
+		}
+		got = append(got, fmt.Sprintf("%s; %d writes, %d requests", line, h.store.Set().Revision()-before, h.store.Set().Len(intent.KindJoinRequest)))
+	}
+	used := h.token()
+	shared, id := h.sharedToken()
+	waiting := newAgent(t)
+	five := func() []*agent { return []*agent{newAgent(t), newAgent(t), newAgent(t), newAgent(t), newAgent(t)} }
+	try("a stranger", "acme/shop-1/GUESS", newAgent(t))
+	try("another provider", strings.Replace(shared("x"), "acme", "other", 1), newAgent(t))
+	try("no name", shared("*"), newAgent(t))
+	try("a name that gives no trust domain", shared("a_b"), newAgent(t))
+	try("one site again and again", shared("shop-2"), waiting, waiting, waiting)
+	try("a registered name", shared("shop-1"), five()...)
+	try("the cluster's own agent", used, newAgent(t))
+	try("its used token", used, five()...)
+
+	var ops []intent.Op
+	for i := range 995 {
+		p := intent.JoinRequestPath(intent.ClusterPath("acme", fmt.Sprint("site-", i)), "key")
+		ops = append(ops, h.store.Set().Replace(p, &intent.JoinRequestSpec{SharedToken: id, ExpiresAt: h.now.Add(time.Hour)}))
+	}
+	h.apply(ops...)
+	try("a thousand sites wait", shared("shop-3"), newAgent(t))
+	h.now = h.now.Add(time.Hour)
+	try("the token has expired", shared("shop-2"), newAgent(t), waiting)
+	h.apply(state.DeleteOp(h.store.Set().Get(intent.SharedTokenPath(id))))
+	try("it is revoked", shared("shop-2"), waiting)
+	h.now = h.now.Add(7 * 24 * time.Hour)
+	try("a request deletes lapsed ones", used, newAgent(t))
+
+	four := strings.Repeat(" FailedPrecondition", 4)
+	want := []string{
+		"a stranger: Unauthenticated; 0 writes, 0 requests",
+		"another provider: Unauthenticated; 0 writes, 0 requests",
+		"no name: InvalidArgument; 0 writes, 0 requests",
+		"a name that gives no trust domain: InvalidArgument; 0 writes, 0 requests",
+		"one site again and again: FailedPrecondition FailedPrecondition FailedPrecondition; 1 writes, 1 requests",
+		"a registered name:" + four + " ResourceExhausted; 4 writes, 5 requests",
+		"the cluster's own agent: OK; 1 writes, 5 requests",
+		"its used token:" + four + " ResourceExhausted; 4 writes, 9 requests",
+		"a thousand sites wait: ResourceExhausted; 0 writes, 1004 requests",
+		"the token has expired: Unauthenticated FailedPrecondition; 0 writes, 1004 requests",
+		"it is revoked: Unauthenticated; 0 writes, 1004 requests",
+		"a request deletes lapsed ones: FailedPrecondition; 1 writes, 905 requests",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("answers (-want +got):\n%s", diff)
+	}
+	h.deleteCluster()
+	if left := slices.Collect(h.store.Set().List(intent.KindJoinRequest, intent.JoinRequestsOf(shop))); len(left) > 0 {
+		t.Errorf("the deleted cluster has %d join requests", len(left))
+	}
+}
+
+// TestForgedExpiredCertificate checks that an expired certificate of another authority gets no
+// join request. X.509 checks the time before the signature.
+func TestForgedExpiredCertificate(t *testing.T) {
+	h, stranger := newHub(t), newAgent(t)
+	long := h.now.Add(-200 * 24 * time.Hour)
+	certificate, err := accesstest.NewAgentAuthority(t, long).IssueEdgeCertificate(shop.ClusterName(), &stranger.key.PublicKey, long)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stranger.credentials = &agentpb.Credentials{Certificate: certificate.Raw}
+	const want = "the client certificate is of no authority that this server trusts"
+	if got := stranger.renew(h, func(*agentpb.RenewRequest) {}); got != want || h.store.Set().Len(intent.KindJoinRequest) > 0 {
+		t.Errorf("%q and %d join requests, want %q and none", got, h.store.Set().Len(intent.KindJoinRequest), want)
+	}
+}
