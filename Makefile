@@ -308,5 +308,5 @@ bench-capacity: build ## Simulate fleets of up to a million clusters, with up to
 	$(TEST_BENCH) -run '^TestCapacity$(PART)' -name capacity
 
 .PHONY: bench-agent
-bench-agent: build ## Measure the memory and the traffic of an idle agent.
+bench-agent: build build-istiod install-kubernetes ## Measure the memory and the traffic of an idle agent, with an API server and an istiod.
 	$(TEST_SYSTEM) -run '^$$' -bench . -benchtime $(BENCHTIME) .

@@ -72,6 +72,8 @@ func (t *Tracker) TakeAcknowledgments() []intent.Acknowledgment {
 		case set.Get(a.Cluster) == nil:
 		case a.Agent != nil && !isReportDue(set, a, t.now()), a.Type == intent.FactsType && a.Version == set.Facts(a.Cluster).Version:
 			notDue = append(notDue, a)
+		case a.IsFromAgent && !IsInstallerReportDue(set, a, t.now()):
+			notDue = append(notDue, a)
 		default:
 			out = append(out, a)
 		}

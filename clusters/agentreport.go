@@ -56,6 +56,9 @@ func (t *Tracker) RecordReport(cluster intent.Path, hash string, revision intent
 	next := intent.Acknowledgment{Cluster: cluster, Type: intent.AgentType, Version: hash, Revision: revision, At: t.now(), Agent: report}
 	next.Truncate()
 	t.pending[acknowledgmentKey{cluster, next.Type}] = next
+	if report.OnlyRelays {
+		delete(t.pending, acknowledgmentKey{cluster, intent.BundleType})
+	}
 }
 
 // FindReport returns the last report of a cluster's agent if that has a digest.

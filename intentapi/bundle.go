@@ -143,6 +143,11 @@ func postBundle(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	done, err := r.updateObject(p, []any{"bundle", p, o}, func(old *intent.Object) (*intent.Object, error) {
+		if old == nil && r.Set.IsDeletedCluster(p) {
+			// It would come back without its labels, and its installer would delete all objects.
+			return nil, problem.New(http.StatusConflict, fmt.Sprintf(
+				"cluster %s was deleted, and may not register itself again: stop its installer, or have an admin create the cluster again, with its labels", p.ClusterName()))
+		}
 		next := *o
 		if keepsMetadata && old != nil {
 			next.Metadata = old.Metadata

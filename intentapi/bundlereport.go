@@ -2,9 +2,9 @@ package intentapi
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,13 +12,10 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 )
-
-// reportInterval is the time after which a report that says nothing new is stored again,
-// so that its time shows that the installer is alive.
-const reportInterval = time.Hour
 
 // postReport stores an installer's report about a bundle. The store keeps only the
 // objects that failed, and only changes: a report costs it little.
@@ -39,7 +36,7 @@ func postReport(r *request) (*rest.Response, error) {
 		return nil, objectNotFound(p)
 	}
 	done := &rest.Response{Status: http.StatusNoContent}
-	if last := set.Acknowledged(p)[intent.BundleType]; next.At.Sub(last.At) < reportInterval && next.Version == last.Version && next.Failed == last.Failed && slices.Equal(next.Failures, last.Failures) {
+	if !clusters.IsInstallerReportDue(set, next, next.At) {
 		return done, nil
 	}
 	_, err = r.Propose(state.Command{Kind: state.Acknowledge, At: next.At, Acknowledgments: []intent.Acknowledgment{next}})
@@ -58,10 +55,12 @@ func (r *request) readReport(cluster intent.Path) (intent.Acknowledgment, error)
 		return next, err
 	}
 	var report response.BundleReport
-	if json.Unmarshal(text, &report) != nil {
+	if err := json.Unmarshal(text, &report); errors.As(err, new(*time.ParseError)) {
+		return next, problem.Malformed(field.Violation{Field: "/repairs", Message: "must have times in the format of RFC 3339"})
+	} else if err != nil {
 		return next, problem.Malformed(field.Violation{Field: "/revision", Message: "must be a whole number from 0, and not so large"})
 	}
-	next.Revision = report.Revision
+	next.Revision, next.Repairs = report.Revision, report.Repairs
 	next.Version, _, _ = strings.Cut(strings.Trim(report.Hash, `"`), ".") // the same for all formats
 	for i, o := range report.Objects {
 		switch o.State {

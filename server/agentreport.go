@@ -41,7 +41,7 @@ func (s *Server) Report(ctx context.Context, in *agentpb.ReportRequest) (*agentp
 	if in.Accepted > in.Resources {
 		return nil, status.Errorf(codes.InvalidArgument, "the istiods can't use %d of %d resources", in.Accepted, in.Resources)
 	}
-	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest)); length > maxHashLength {
+	if length := max(len(in.Version), len(in.Digest), len(in.FactsDigest), len(in.InstallationDigest), len(in.Installation.GetVersion())); length > maxHashLength {
 		return nil, status.Errorf(codes.InvalidArgument, "the version or a digest has %d bytes, and a hash has at most %d", length, maxHashLength)
 	}
 	if s.config.ForwardReport != nil {
@@ -76,6 +76,9 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 	if in.Timeline != "" && !s.config.Store.Set().Timeline().Includes(timeline.Point{Timeline: in.Timeline, Revision: revision}) {
 		revision = 0 // the number means something else in this store
 	}
+	if !s.recordInstallation(cluster, in, revision) {
+		return &agentpb.ReportResponse{NeedsFullReport: true}, nil
+	}
 	tracker.RecordReport(cluster, hash, revision, report)
 	tracker.RecordFacts(cluster, in.FactsDigest, facts)
 	out = &agentpb.ReportResponse{}
@@ -95,7 +98,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
 		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: newHold(in.Hold),
-		AckError: in.AckError, ReadError: in.ReadError, ClockSkewSeconds: in.ClockSkewSeconds,
+		AckError: in.AckError, ReadError: in.ReadError, ClockSkewSeconds: in.ClockSkewSeconds, OnlyRelays: in.OnlyRelays,
 	}
 	for _, i := range in.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version, Proxies: int(i.Proxies), SyncedProxies: int(i.SyncedProxies)})

@@ -9,46 +9,105 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/test/istiod"
+	"github.com/meshwright/meshwright/test/kubernetes"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
 // BenchmarkAgent measures the cost of an agent with 1,000 resources while nothing changes: its
-// memory, and the bytes on the link to its hub in a minute, TLS included.
+// memory, and the bytes on the link to its hub in a minute, TLS included. The cluster has a real API
+// server with 500 pods, and a real istiod. The resources go either to that, or to the API server.
 func BenchmarkAgent(b *testing.B) {
+	for _, delivery := range []string{"xds", "bundle"} {
+		b.Run(delivery, func(b *testing.B) { measureAgent(b, delivery) })
+	}
+}
+
+// startPods starts a cluster with 500 pods of 50 Services. No pod runs.
+func startPods(b *testing.B) *kubernetes.Cluster {
+	b.Helper()
+	c := kubernetes.Start(b)
+	apply := func(path, format string, args ...any) {
+		if err := c.Apply(b, "/api/v1/namespaces/"+path, fmt.Sprintf(format, args...)); err != nil {
+			b.Fatal(err)
+		}
+	}
+	for _, name := range []string{"istio-system", "shop"} {
+		apply(name, "apiVersion: v1\nkind: Namespace\nmetadata: {name: %s}", name)
+	}
+	apply("shop/serviceaccounts/default", "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: default}")
+	var env strings.Builder // makes a pod about as large as one with a sidecar
+	for i := range 60 {
+		fmt.Fprintf(&env, "{name: VARIABLE_%d, value: %s},", i, strings.Repeat("x", 60))
+	}
+	for i := range 500 {
+		app := fmt.Sprint("app-", i%50)
+		if i%50 == 0 {
+			app = "catalog" // of the example
+		}
+		if i < 50 {
+			apply("shop/services/"+app, "apiVersion: v1\nkind: Service\nmetadata: {name: %s}\nspec: {selector: {app: %[1]s}, ports: [{name: http, port: 80}]}", app)
+		}
+		apply(fmt.Sprint("shop/pods/pod-", i), "apiVersion: v1\nkind: Pod\nmetadata: {name: pod-%d, labels: {app: %s}}\n"+
+			"spec: {containers: [{name: app, image: app}, {name: istio-proxy, image: proxy, env: [%s]}]}", i, app, env.String())
+	}
+	return c
+}
+
+func measureAgent(b *testing.B, delivery string) {
 	hub, agent := hubFlags(b)
-	h := meshwright.Start(b, hub...)
-	h.Run(b, "", "apply", "-f", exampleFile)
+	h, cluster := meshwright.Start(b, hub...), startPods(b)
+	h.Run(b, strings.Replace(testfile.Read(b, exampleFile), "network: shop-1", "network: shop-1\n  delivery: "+delivery, 1), "apply", "-f", "-")
 	var documents strings.Builder
 	for i := range 1000 {
-		name, body := meshwright.Raw(b, "edge/shop-1", fmt.Sprintf(`
+		_, body := meshwright.Raw(b, "edge/shop-1", fmt.Sprintf(`
 apiVersion: networking.istio.io/v1
 kind: VirtualService
 metadata: {name: route-%[1]d, namespace: shop}
 spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.example}, weight: 90}, {destination: {host: two.example}, weight: 10}]}]}`, i))
-		_ = name
 		fmt.Fprintf(&documents, "---\n{anchor: %s/istio-resources, %s\n", webIntents, strings.TrimPrefix(body, "{"))
 	}
 	h.Run(b, documents.String(), "apply", "-f", "-")
 	link := newCountingProxy(b, h.TLSAddr())
-	r := meshwright.NewAgent(b, append(agent, "--hub", link.addr, "--join-token", h.JoinToken(b, "edge/shop-1"))...)
+	debugAddr := process.FreeAddr(b)
+	r := meshwright.NewAgent(b, append(agent, "--hub", link.addr, "--join-token", h.JoinToken(b, "edge/shop-1"),
+		"--kubeconfig", cluster.Kubeconfig, "--istiod", "http://"+debugAddr)...)
 	r.Launch(b)
 	r.WaitReady(b)
-	time.Sleep(10 * time.Second) // the first synchronization is over, and its memory is returned
-	for b.Loop() {
-		before := link.bytes.Load()
-		time.Sleep(time.Minute)
-		b.ReportMetric(float64(link.bytes.Load()-before), "B/min")
-	}
-	status := testfile.Read(b, fmt.Sprintf("/proc/%d/status", r.PID()))
-	for _, field := range []string{"VmRSS", "RssAnon"} {
-		_, rest, _ := strings.Cut(status, field+":")
-		var kB float64
-		if _, err := fmt.Sscan(rest, &kB); err != nil {
+	istiod.Start(b, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})
+	wait.Within(b, 5*time.Minute, "the agent to apply the objects", func() error {
+		var status response.ClusterStatus
+		if h.Get(b, "/v2/cluster-providers/edge/clusters/shop-1/status", &status); status.Installer == nil || status.Installer.State != response.StateInSync {
+			return fmt.Errorf("the status is %+v", status.Installer)
+		}
+		return nil
+	})
+	memory := func(field string) (megabytes float64) {
+		_, rest, _ := strings.Cut(testfile.Read(b, fmt.Sprintf("/proc/%d/status", r.PID())), field+":")
+		var kiB float64
+		if _, err := fmt.Sscan(rest, &kiB); err != nil {
 			b.Fatal(err)
 		}
-		b.ReportMetric(kB/1e3, field+"-MB")
+		return kiB * 1024 / 1e6
 	}
+	time.Sleep(10 * time.Second) // the first synchronization is over
+	var highest float64
+	for b.Loop() {
+		before := link.bytes.Load()
+		for range 60 {
+			time.Sleep(time.Second)
+			highest = max(highest, memory("RssAnon"))
+		}
+		b.ReportMetric(float64(link.bytes.Load()-before), "B/min")
+	}
+	b.ReportMetric(highest, "highest-RssAnon-MB")
+	b.ReportMetric(memory("RssAnon"), "RssAnon-MB")
+	b.ReportMetric(memory("VmRSS"), "VmRSS-MB")
+	b.ReportMetric(r.Metric(b, "go_memstats_next_gc_bytes")/1e6, "heap-goal-MB")
 	b.ReportMetric(r.Metric(b, `meshwright_agent_resources{cluster="edge/shop-1"}`), "resources")
 }
 

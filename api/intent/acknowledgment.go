@@ -19,6 +19,12 @@ type Acknowledgment struct {
 
 	Failed   int            `json:"failed,omitempty"`   // the number of objects that an installer could not apply
 	Failures []FailedObject `json:"failures,omitempty"` // the first of them, at most MaxFailures
+	Repairs  []Repair       `json:"repairs,omitempty"`  // the latest ones, at most MaxRepairs
+
+	// An agent reports on a bundle as an installer does.
+	IsFromAgent bool   `json:"fromAgent,omitempty"`
+	Error       string `json:"error,omitempty"`  // why it can't apply any object now
+	Digest      string `json:"digest,omitempty"` // by which it repeats the report
 
 	Agent *AgentReport `json:"agent,omitempty"`
 
@@ -36,6 +42,16 @@ type FailedObject struct {
 	Message   string `json:"message,omitempty"`
 }
 
+// Repair is an object of a bundle that somebody had changed or deleted in the cluster, and that was
+// restored. The message says how it was changed.
+type Repair struct {
+	FailedObject
+	At time.Time `json:"at"` // by the cluster's clock
+}
+
+// MaxRepairs limits the repairs that the store keeps of one report.
+const MaxRepairs = 10
+
 // AgentType is the type of the acknowledgment with the report of an agent.
 const AgentType = "agent"
 
@@ -49,15 +65,21 @@ const maxFailureText = 300
 func (a *Acknowledgment) Truncate() {
 	a.Failures = slices.Clone(a.Failures[:min(len(a.Failures), MaxFailures)])
 	for i := range a.Failures {
-		a.Failures[i].truncate()
+		a.Failures[i].Truncate()
 	}
+	a.Repairs = slices.Clone(a.Repairs[:min(len(a.Repairs), MaxRepairs)])
+	for i := range a.Repairs {
+		a.Repairs[i].Truncate()
+		a.Repairs[i].At = a.Repairs[i].At.UTC().Truncate(time.Second)
+	}
+	truncateTexts(&a.Error)
 	if a.Agent == nil {
 		return
 	}
 	r := *a.Agent
 	r.Unused = slices.Clone(r.Unused[:min(len(r.Unused), MaxFailures)])
 	for i := range r.Unused {
-		r.Unused[i].truncate()
+		r.Unused[i].Truncate()
 	}
 	r.Istiods = slices.Clone(r.Istiods[:min(len(r.Istiods), MaxFailures)])
 	for i := range r.Istiods {
@@ -68,7 +90,8 @@ func (a *Acknowledgment) Truncate() {
 	a.Agent = &r
 }
 
-func (f *FailedObject) truncate() { truncateTexts(&f.Kind, &f.Namespace, &f.Name, &f.Message) }
+// Truncate shortens the texts to the limit of the store.
+func (f *FailedObject) Truncate() { truncateTexts(&f.Kind, &f.Namespace, &f.Name, &f.Message) }
 
 func truncateTexts(texts ...*string) {
 	for _, text := range texts {

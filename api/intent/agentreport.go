@@ -20,6 +20,7 @@ type AgentReport struct {
 	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
 
 	ClockSkewSeconds int64 `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's, in whole minutes
+	OnlyRelays       bool  `json:"onlyRelays,omitempty"`       // the agent has no permissions in the cluster's API server
 
 	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
 }

@@ -7,6 +7,7 @@ type BundleReport struct {
 	Revision intent.Revision  `json:"revision"`
 	Hash     string           `json:"hash"`
 	Objects  []ReportedObject `json:"objects"`
+	Repairs  []intent.Repair  `json:"repairs,omitempty"`
 }
 
 // ReportedObject is the outcome of the installation of one object.

@@ -31,13 +31,15 @@ type Lag struct {
 	OldestRevision intent.Revision `json:"oldestRevision,omitempty"` // of a version that is not acknowledged
 }
 
-// InstallerStatus is the last report of a cluster's installer.
+// InstallerStatus is the last report of a cluster's installer, or of the agent that does its work.
 type InstallerStatus struct {
 	State    State                 `json:"state"` // InSync, Rejected, or Pending if the bundle has changed since
 	Revision intent.Revision       `json:"revision"`
 	At       time.Time             `json:"at"`
-	Failed   int                   `json:"failed"`  // number of objects
-	Objects  []intent.FailedObject `json:"objects"` // the first ones that failed
+	Failed   int                   `json:"failed"`            // number of objects
+	Objects  []intent.FailedObject `json:"objects"`           // the first ones that failed
+	Repairs  []intent.Repair       `json:"repairs,omitempty"` // of the last day, the newest first
+	Error    string                `json:"error,omitempty"`   // why the agent can't apply any object now
 }
 
 // AgentStatus is the last report of a cluster's agent.

@@ -42,6 +42,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	isHidden := func(f intent.FailedObject) bool { return !canRead(originsOf(snap, f)...) }
 	if i := out.Installer; i != nil {
 		i.Objects = slices.DeleteFunc(append([]intent.FailedObject{}, i.Objects...), isHidden)
+		i.Repairs = slices.DeleteFunc(slices.Clone(i.Repairs), func(r intent.Repair) bool { return isHidden(r.FailedObject) })
 	}
 	if r := out.Agent; r != nil && r.Hold != nil && !canRead("") { // the store does not know the intents of these objects
 		counts := *r.Hold

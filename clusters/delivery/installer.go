@@ -26,7 +26,11 @@ func newInstallerReport(set *state.Set, summary *snapshot.Summary) *installerRep
 	}
 	out := &installerReport{InstallerStatus: response.InstallerStatus{
 		State: response.StatePending, Revision: stored.Revision, At: stored.At, Failed: stored.Failed, Objects: stored.Failures,
+		Repairs: stored.Repairs, Error: stored.Error,
 	}}
+	if out.Error != "" { // nothing is known of the objects
+		return out
+	}
 	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
 		if stored.Version == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) }) {
 			out.State, out.hasAll = response.StateInSync, channel == ""
@@ -42,11 +46,14 @@ func newInstallerReport(set *state.Set, summary *snapshot.Summary) *installerRep
 // objectState returns the state of one object according to the report, which may be nil, and the
 // reason for it.
 func (i *installerReport) objectState(o *resource.Resource, needsBundle bool) (response.State, string) {
+	if i != nil && i.Error != "" && needsBundle {
+		return response.StatePending, i.explainError()
+	}
 	if i == nil || i.State == response.StatePending || !needsBundle && !i.hasAll {
 		return response.StatePending, ""
 	}
 	for _, f := range i.Objects {
-		if f.Kind == o.Type.Kind && f.Namespace == o.Namespace && f.Name == o.Name {
+		if f.Kind == o.Type.Kind && (f.Name == "*" || f.Namespace == o.Namespace && f.Name == o.Name) {
 			return response.StateRejected, "the installer could not apply " + f.Kind + " " + o.FullName() + ": " + f.Message
 		}
 	}
@@ -54,4 +61,14 @@ func (i *installerReport) objectState(o *resource.Resource, needsBundle bool) (r
 		return response.StatePending, fmt.Sprintf("the installer could not apply %d objects, of which the store knows only the first %d", i.Failed, len(i.Objects))
 	}
 	return response.StateInSync, ""
+}
+
+func (i *installerReport) explainError() string { return "the agent can't apply objects: " + i.Error }
+
+// explainMissingInstaller says why nothing is known of the objects that only the bundle delivers.
+func (e *evidence) explainMissingInstaller() string {
+	if e.agent != nil && e.agent.OnlyRelays {
+		return "some objects must be applied to the API server, and the agent only relays: give it permissions, or run an installer"
+	}
+	return "some objects are delivered in the bundle, and no installer has reported"
 }

@@ -43,7 +43,10 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 			add(response.StatePending, reason)
 		}
 		if e.installer == nil && e.summary.NeedsInstaller() {
-			add(response.StateUnverified, "some objects are delivered in the bundle, and no installer has reported")
+			add(response.StateUnverified, e.explainMissingInstaller())
+		}
+		if e.installer != nil && e.installer.Error != "" {
+			add(response.StatePending, e.installer.explainError())
 		}
 		if lag.Types > 0 {
 			add(response.StatePending, "")

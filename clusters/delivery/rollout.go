@@ -142,6 +142,10 @@ func (c *confirmation) checkTypes() (latest intent.Revision) {
 }
 
 func (c *confirmation) checkInstaller(report intent.Acknowledgment) {
+	if report.Error != "" {
+		c.miss("its agent can't apply objects: " + report.Error)
+		return
+	}
 	if !c.IsBundleCurrent && report.Revision < c.since {
 		c.miss("its installer has not applied the bundle")
 		return

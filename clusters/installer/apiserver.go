@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
@@ -34,6 +35,7 @@ type APIServer struct {
 	rest     rest.Interface // for discovery: client-go's discovery client links the types of every API
 	objects  dynamic.Interface
 	metadata metadata.Interface
+	watches  metadata.Interface // has no timeout
 
 	mu        sync.Mutex // guards resources
 	resources map[schema.GroupVersionKind]apiResource
@@ -53,8 +55,13 @@ func NewAPIServer(config *rest.Config) (*APIServer, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.Timeout = 0
+	watches, err := metadata.NewForConfigAndClient(c, &http.Client{Transport: client.Client.Transport})
+	if err != nil {
+		return nil, err
+	}
 	return &APIServer{
-		host: client.Get().URL().Host, rest: client, objects: dynamic.New(client), metadata: metadataClient,
+		host: client.Get().URL().Host, rest: client, objects: dynamic.New(client), metadata: metadataClient, watches: watches,
 		resources: map[schema.GroupVersionKind]apiResource{},
 	}, nil
 }
@@ -126,25 +133,39 @@ func (a *APIServer) get(ctx context.Context, o *unstructured.Unstructured) (*uns
 	return live, err
 }
 
-// list returns the metadata of the objects of a kind that have a label.
-func (a *APIServer) list(ctx context.Context, kind schema.GroupVersionKind, selector string) ([]*unstructured.Unstructured, error) {
+// pageSize bounds the objects of one response, and so the memory for a list.
+const pageSize = 100
+
+// list visits the metadata of the objects of a kind that have a label. A kind without a version
+// gets the one that the API server prefers.
+func (a *APIServer) list(ctx context.Context, kind schema.GroupVersionKind, selector string, visit func(schema.GroupVersionKind, metav1.Object)) (listing, error) {
+	r, err := a.resource(ctx, kind)
+	if err != nil {
+		return listing{}, err
+	}
+	kind.Version = r.Version
+	options := metav1.ListOptions{LabelSelector: selector, Limit: pageSize}
+	for {
+		page, err := a.metadata.Resource(r.GroupVersionResource).List(ctx, options)
+		if err != nil {
+			return listing{}, a.classify(ctx, err)
+		}
+		for i := range page.Items {
+			visit(kind, &page.Items[i])
+		}
+		if options.Continue = page.Continue; page.Continue == "" {
+			return listing{kind, page.ResourceVersion}, nil
+		}
+	}
+}
+
+// watch continues a list.
+func (a *APIServer) watch(ctx context.Context, kind schema.GroupVersionKind, selector, resourceVersion string) (watch.Interface, error) {
 	r, err := a.resource(ctx, kind)
 	if err != nil {
 		return nil, err
 	}
-	list, err := a.metadata.Resource(r.GroupVersionResource).List(ctx, metav1.ListOptions{LabelSelector: selector})
-	if err != nil {
-		return nil, a.classify(ctx, err)
-	}
-	var out []*unstructured.Unstructured
-	for _, item := range list.Items {
-		o := newObject(r.GroupVersion().WithKind(kind.Kind), item.Namespace, item.Name)
-		o.SetUID(item.UID)
-		o.SetResourceVersion(item.ResourceVersion)
-		o.SetLabels(item.Labels)
-		out = append(out, o)
-	}
-	return out, nil
+	return a.watches.Resource(r.GroupVersionResource).Watch(ctx, metav1.ListOptions{LabelSelector: selector, ResourceVersion: resourceVersion})
 }
 
 // ListAll returns all objects of a kind, or none if the cluster does not have the kind. An

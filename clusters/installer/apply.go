@@ -1,15 +1,20 @@
 package installer
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -41,17 +46,19 @@ type application struct {
 	record *record
 	dryRun bool
 
-	applied    map[objectKey]*unstructured.Unstructured // the metadata of the objects of earlier rounds
-	unreadable map[schema.GroupKind]error               // why the objects of a kind can't be listed
+	listed     map[objectKey]fingerprint  // the live objects of earlier rounds that the bundle still has
+	unreadable map[schema.GroupKind]error // why the objects of a kind can't be listed
 
-	mu      sync.Mutex // guards results
+	mu      sync.Mutex // guards results and Installer.applied
 	total   int
 	results []Result
 }
 
 // apply makes the cluster like a bundle, or previews the changes. The error
-// says why it stopped before the end.
+// says why it stopped before the end. Its writes depend on the changes, and not on the size of
+// the bundle.
 func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result, error) {
+	i.listings = nil
 	last, err := loadRecord(ctx, i.api, i.Namespace)
 	if err != nil {
 		return nil, err
@@ -64,7 +71,11 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 		last.kinds[o.GroupVersionKind().GroupKind()] = true
 		last.namespaces[o.GetNamespace()] = true
 	}
-	mayDelete := i.AcceptNewSource || last.isPredecessorOf(b)
+	surplus, err := a.listApplied(ctx)
+	if err != nil {
+		return nil, err
+	}
+	mayDelete := i.Agent != nil || i.AcceptNewSource || last.isPredecessorOf(b)
 	last.cluster = i.Cluster
 	if last.store == "" {
 		last.store, last.revision = b.Store, b.Revision
@@ -74,11 +85,8 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 			return nil, err
 		}
 	}
-	if err := a.listApplied(ctx); err != nil {
-		return nil, err
-	}
-	surplus := a.surplus()
 	a.total = len(b.Objects) + len(surplus)
+	defer func() { i.recordRepairs(a.results) }()
 	a.reportUnreadable()
 	if err := a.applyObjects(ctx); err != nil {
 		return nil, err
@@ -100,7 +108,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 // older.
 func (i *Installer) checkSource(last *record, b *Bundle) error {
 	switch {
-	case i.AcceptNewSource:
+	case i.Agent != nil || i.AcceptNewSource:
 	case last.cluster != "" && last.cluster != i.Cluster:
 		return &staleBundleError{fmt.Sprintf("the bundle of %s is installed here, and this one is of %s: to replace it, run the installer once with --accept-new-source", last.cluster, i.Cluster)}
 	case last.store == b.Store && b.Revision < last.revision:
@@ -109,39 +117,54 @@ func (i *Installer) checkSource(last *record, b *Bundle) error {
 	return nil
 }
 
-// listApplied lists the objects of earlier rounds.
-func (a *application) listApplied(ctx context.Context) error {
-	a.applied, a.unreadable = map[objectKey]*unstructured.Unstructured{}, map[schema.GroupKind]error{}
-	versions := map[schema.GroupKind]string{}
+// listApplied lists the objects of earlier rounds, and returns those that the bundle lacks.
+func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.Unstructured, err error) {
+	a.listed, a.unreadable = map[objectKey]fingerprint{}, map[schema.GroupKind]error{}
+	versions, wanted := map[schema.GroupKind]string{}, map[objectKey]bool{}
 	for _, o := range a.bundle.Objects {
 		kind := o.GroupVersionKind()
-		versions[kind.GroupKind()] = kind.Version
+		versions[kind.GroupKind()], wanted[keyOf(o)] = kind.Version, true
 	}
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(maxRequests)
+	maps.DeleteFunc(a.applied, func(key objectKey, _ appliedObject) bool { return !wanted[key] })
+	var refusal error
+	visit := func(kind schema.GroupVersionKind, live metav1.Object) {
+		refusal = cmp.Or(refusal, a.checkAgent(live))
+		switch key := (objectKey{kind.GroupKind(), live.GetNamespace(), live.GetName()}); {
+		case wanted[key]:
+			a.listed[key] = fingerprintOf(live)
+		case a.bundle.Incomplete[key.GroupKind] != nil:
+		case live.GetLabels()[appliedByLabel] == a.record.id() || a.isOfAgent(live):
+			o := newObject(kind, key.namespace, key.name)
+			o.SetUID(live.GetUID())
+			o.SetResourceVersion(live.GetResourceVersion())
+			o.SetLabels(live.GetLabels())
+			surplus = append(surplus, o)
+		}
+	}
+	var listings []listing
 	for kind := range a.record.kinds {
-		group.Go(func() error {
-			list, err := a.api.list(ctx, kind.WithVersion(versions[kind]), appliedByLabel+"="+a.record.id())
-			a.mu.Lock()
-			defer a.mu.Unlock()
-			if isFatal(err) {
-				return err
-			}
-			if err != nil {
-				a.unreadable[kind] = err
-			}
-			for _, o := range list {
-				a.applied[keyOf(o)] = o
-			}
-			return nil
-		})
+		l, err := a.api.list(ctx, kind.WithVersion(versions[kind]), appliedByLabel, visit)
+		switch {
+		case isFatal(err):
+			return nil, err
+		case refusal != nil:
+			return nil, refusal
+		case err != nil:
+			a.unreadable[kind] = err
+		default:
+			listings = append(listings, l)
+		}
 	}
-	return group.Wait()
+	a.listings = listings
+	return surplus, nil
 }
 
 // reportUnreadable adds a result for each kind that the bundle lacks and of which objects may
 // be left over.
 func (a *application) reportUnreadable() {
+	for kind, err := range a.bundle.Incomplete {
+		a.results = append(a.results, Result{Kind: kind.Kind, Name: "*", Effect: Failed, Message: err.Error()})
+	}
 	for kind, err := range a.unreadable {
 		isNeeded := slices.ContainsFunc(a.bundle.Objects, func(o *unstructured.Unstructured) bool { return o.GroupVersionKind().GroupKind() == kind })
 		if !isNeeded && !errors.Is(err, errNoKind) { // without the kind, there are no objects
@@ -156,11 +179,11 @@ func isFatal(err error) bool {
 }
 
 // add adds the result for an object. It returns err if that concerns all objects.
-func (a *application) add(o *unstructured.Unstructured, effect Effect, patch []byte, err error) error {
+func (a *application) add(o *unstructured.Unstructured, r Result, err error) error {
 	if isFatal(err) {
 		return err
 	}
-	r := Result{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName(), Effect: effect, Patch: patch}
+	r.Kind, r.Namespace, r.Name = o.GetKind(), o.GetNamespace(), o.GetName()
 	if err != nil {
 		r.Effect, r.Message = Failed, describeFailure(o, err)
 	}
@@ -208,83 +231,137 @@ func (a *application) forEach(ctx context.Context, objects []*unstructured.Unstr
 
 // applyObjects applies the bundle, one kind after the other.
 func (a *application) applyObjects(ctx context.Context) error {
-	for _, group := range byOrder(a.bundle.Objects) {
+	for id, group := range byOrder(a.bundle.Objects) {
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
-			effect, patch, err := a.applyObject(ctx, o)
-			return a.add(o, effect, patch, err)
+			r, err := a.reconcileObject(ctx, o)
+			return a.add(o, r, err)
 		})
 		if err != nil {
 			return err
+		}
+		if resource.TypeID(id) == resource.Secret && a.Agent != nil {
+			a.Agent.SecretsApplied(a.bundle)
 		}
 	}
 	return nil
 }
 
-// applyObject applies one object of the bundle.
-func (a *application) applyObject(ctx context.Context, o *unstructured.Unstructured) (Effect, []byte, error) {
-	if err := a.unreadable[o.GroupVersionKind().GroupKind()]; err != nil {
-		return "", nil, err
+// reconcileObject applies one object of the bundle, unless neither its manifest nor the live
+// object has changed since the last round.
+func (a *application) reconcileObject(ctx context.Context, o *unstructured.Unstructured) (Result, error) {
+	key := keyOf(o)
+	if err := a.unreadable[key.GroupKind]; err != nil {
+		return Result{}, err
 	}
-	live, isKnown := a.applied[keyOf(o)]
-	if !isKnown || a.dryRun {
-		var err error
-		if live, err = a.api.get(ctx, o); err != nil {
-			return "", nil, err
-		}
-	}
-	isOurs := live == nil || live.GetLabels()[partOfLabel] == a.record.id()
-	if live != nil && !isOurs && live.GetLabels()[partOfLabel] != "" {
-		return "", nil, errors.New("belongs to another ApplySet: remove it there first, or install with the --namespace of the installer that has created it")
-	}
-	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), applyOptions{force: a.ForceConflicts, dryRun: a.dryRun})
-	if a.dryRun && live == nil && apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace()) {
-		return Created, nil, nil // the API server can't check it yet
-	}
-	if apierrors.IsInvalid(err) && live != nil && isOurs {
-		return a.replaceObject(ctx, o, live, err)
-	}
+	text, err := json.Marshal(o.Object)
 	if err != nil {
-		return "", nil, err
+		return Result{}, err
 	}
-	if live == nil && !isNew { // somebody else has created it since
-		_, _, err = a.api.apply(ctx, a.withLabels(o, after, false), applyOptions{force: a.ForceConflicts})
-		return Updated, nil, err
+	manifest := fingerprint(sha256.Sum256(text))
+	a.mu.Lock()
+	last := a.applied[key]
+	a.mu.Unlock()
+	if last == (appliedObject{manifest, a.listed[key]}) {
+		return Result{Effect: Unchanged}, nil
 	}
-	switch {
-	case live == nil:
-		return Created, nil, nil
-	case a.dryRun:
-		patch, err := diff(live, after)
-		if err != nil || patch == nil {
-			return Unchanged, nil, err
+	live, err := a.api.get(ctx, o)
+	if err != nil {
+		return Result{}, err
+	}
+	isOurs := live == nil
+	if live != nil {
+		if isOurs, err = a.checkOwner(live); err != nil {
+			return Result{}, err
 		}
-		return Updated, patch, nil
-	case live.GetResourceVersion() == after.GetResourceVersion():
-		return Unchanged, nil, nil
 	}
-	return Updated, nil, nil
+	after, effect, err := a.applyObject(ctx, o, live, isOurs)
+	if err != nil {
+		return Result{}, err
+	}
+	if a.dryRun {
+		return previewResult(live, after, effect)
+	}
+	a.mu.Lock()
+	a.applied[key] = appliedObject{manifest, fingerprintOf(after)}
+	a.mu.Unlock()
+	wasApplied := last.manifest == manifest
+	switch {
+	case live == nil && wasApplied:
+		return Result{Effect: Repaired, Message: "it was deleted"}, nil
+	case live == nil:
+		return Result{Effect: effect}, nil
+	case isUnchanged(live, after):
+		return Result{Effect: Unchanged}, nil
+	}
+	if managers := overruledManagers(live, after); wasApplied || isOurs && len(managers) > 0 {
+		return Result{Effect: Repaired, Message: "it was changed by " + joinManagers(managers)}, nil
+	}
+	return Result{Effect: effect}, nil
+}
+
+// isUnchanged compares two states of an object, without their status.
+func isUnchanged(before, after *unstructured.Unstructured) bool {
+	return before.GetUID() == after.GetUID() && isSameJSON(contentOf(before), contentOf(after)) &&
+		maps.Equal(before.GetLabels(), after.GetLabels()) && maps.Equal(before.GetAnnotations(), after.GetAnnotations())
+}
+
+// previewResult returns the result of a dry run.
+func previewResult(live, after *unstructured.Unstructured, effect Effect) (Result, error) {
+	if effect != Updated {
+		return Result{Effect: effect}, nil
+	}
+	patch, err := diff(live, after)
+	if patch == nil {
+		effect = Unchanged
+	}
+	return Result{Effect: effect, Patch: patch}, err
+}
+
+// applyObject applies a manifest over the live object, which may be nil. It returns the object that the
+// cluster has afterward, and Created, Updated or Replaced. In an object that the installer has created,
+// it overrules all other tools.
+func (a *application) applyObject(ctx context.Context, o, live *unstructured.Unstructured, isOurs bool) (*unstructured.Unstructured, Effect, error) {
+	options := applyOptions{force: a.ForceConflicts || isOurs && live != nil, dryRun: a.dryRun}
+	after, isNew, err := a.api.apply(ctx, a.withLabels(o, live, isOurs), options)
+	switch {
+	case live != nil:
+	case a.dryRun && (err == nil || apierrors.IsNotFound(err) && a.createsNamespace(o.GetNamespace())): // the API server can't check it without its namespace
+		return nil, Created, nil
+	case err != nil || isNew:
+		return after, Created, err
+	default: // somebody else has created it since
+		return a.applyObject(ctx, o, after, false)
+	}
+	if err == nil {
+		after, err = a.handleAddedFields(ctx, o, after, isOurs)
+	}
+	if apierrors.IsInvalid(err) && isOurs {
+		after, err = a.replaceObject(ctx, o, live, err)
+		return after, Replaced, err
+	}
+	return after, Updated, err
 }
 
 // replaceObject deletes an object that the installer has created, and creates it again. That
 // is for fields that can't change, such as the clusterIP of a Service. It does so only if the
 // API server would take the new object.
-func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, refusal error) (Effect, []byte, error) {
+func (a *application) replaceObject(ctx context.Context, o, live *unstructured.Unstructured, refusal error) (*unstructured.Unstructured, error) {
 	sample := o.DeepCopy()
 	sample.SetName(sampleName)
 	if _, _, err := a.api.apply(ctx, sample, applyOptions{dryRun: true}); err != nil {
-		return "", nil, refusal
+		return nil, refusal
 	}
 	if a.dryRun {
-		return Replaced, nil, nil
+		return nil, nil
 	}
-	if err := a.api.Delete(ctx, live); err != nil {
-		return "", nil, err
+	if err := a.deleteOwn(ctx, live); err != nil {
+		return nil, err
 	}
-	_, isNew, err := a.api.apply(ctx, a.withLabels(o, nil, true), applyOptions{force: a.ForceConflicts})
+	after, isNew, err := a.api.apply(ctx, a.withLabels(o, nil, true), applyOptions{force: a.ForceConflicts})
 	if err == nil && !isNew {
 		err = errors.New("has to be created again, and is still being deleted")
 	}
-	return Replaced, nil, err
+	return after, err
 }
 
 // sampleName is the name of an object that is never created, but only checked.
@@ -305,6 +382,11 @@ func (a *application) withLabels(o, live *unstructured.Unstructured, isOurs bool
 		labels[partOfLabel] = a.record.id()
 	}
 	o.SetLabels(labels)
+	if a.Agent != nil {
+		annotations := map[string]string{agentAnnotation: a.Cluster}
+		maps.Copy(annotations, o.GetAnnotations())
+		o.SetAnnotations(annotations)
+	}
 	if live != nil {
 		o.SetUID(live.GetUID()) // so that it is not created again with the wrong labels if it is deleted meanwhile
 	}

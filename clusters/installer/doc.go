@@ -2,9 +2,9 @@
 // it installed, and reports the result for each object.
 //
 // An [Installer] repeats a round (apply.go): it compares the bundle with the objects of
-// earlier rounds, applies every object with server-side apply, and deletes those that are no
-// longer in the bundle. All that it remembers is in the cluster itself, so a round can be
-// cut off anywhere, and the next one goes on.
+// earlier rounds, applies those that differ with server-side apply, and deletes those that are no
+// longer in the bundle. All that it must remember is in the cluster itself, so a round can be
+// cut off anywhere, and the next one goes on. It runs in `meshwright install`, and in the agent.
 //
 // # Ownership
 //
@@ -13,6 +13,16 @@
 // applyset.kubernetes.io/part-of. Only these are ever deleted. An object that was there
 // before, and every Namespace, gets the label meshwright.io/applied-by alone: when it is no
 // longer in the bundle, the installer gives up its fields and leaves the object.
+//
+// An agent has precedence (agent.go). It takes over the objects of other installers, and these
+// change nothing once they find one of its objects.
+//
+// # Repairs
+//
+// Between two rounds the installer watches the metadata of its objects (watch.go), and a change
+// starts the next round. In an object that it has created, it restores its own fields, and removes
+// those that others have added to the content (repair.go). In any other object it overrules
+// nobody, and reports the conflict.
 //
 // # Protection against mass deletion
 //

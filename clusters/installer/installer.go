@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -22,38 +25,54 @@ type Bundle struct {
 	Store    string          // the id of the store that it comes from
 	Revision intent.Revision // of that store
 	Objects  []*unstructured.Unstructured
+
+	// Incomplete says why Objects lacks those of some kinds. No object of these kinds is deleted.
+	Incomplete map[schema.GroupKind]error
 }
 
-// Source provides the bundles of the cluster, and takes reports.
+// Source provides the bundles of the cluster, and takes reports. Its two methods are called concurrently.
 type Source interface {
 	// Fetch returns the current bundle, once it has verified where that is from. With the
 	// ETag of a known one, it waits until there is another one, and returns nil if there is
 	// none for a while.
 	Fetch(ctx context.Context, etag string) (*Bundle, error)
-	// Report sends the results of applying a bundle.
-	Report(ctx context.Context, b *Bundle, results []Result) error
+	// Report sends the results of applying a bundle, and the recent repairs, the newest first.
+	Report(ctx context.Context, b *Bundle, results []Result, repairs []intent.Repair) error
 }
 
-// Config names the source and the target of an installation. All fields are required, except the last four.
+// Config names the source and the target of an installation.
 type Config struct {
 	Cluster    string // provider/cluster
 	Source     Source
 	Kubernetes *rest.Config
 	Namespace  string        // of the installer's ConfigMap
-	Interval   time.Duration // after which everything is applied again, which repairs changes by others
-	Logger     *slog.Logger
+	Interval   time.Duration // after which all objects are compared again, even if no watch has shown a change
 
-	ForceConflicts  bool // take fields that other managers own
+	// The rest is optional.
+	ForceConflicts  bool // overrule other tools also in objects that the installer has not created
 	AcceptNewSource bool // delete objects that are missing in a bundle of another cluster or store than the last one
+	TakeOver        bool // take the objects of the cluster's agent, or of an installer with another Namespace
 
+	Agent      Agent
+	Logger     *slog.Logger
+	Metrics    *Metrics
 	OnProgress func(done, total int) // is called after each object, one call at a time
 }
+
+// DefaultInterval is the usual Config.Interval.
+const DefaultInterval = 10 * time.Minute
 
 // Installer keeps the bundle of one cluster installed.
 type Installer struct {
 	Config
 	api        *APIServer
 	hasApplied atomic.Bool // Run has applied a bundle to its end
+	isHolding  atomic.Bool // Run has refused the last bundle
+
+	// Each round updates these.
+	applied  map[objectKey]appliedObject
+	listings []listing
+	repairs  []intent.Repair // the newest first
 }
 
 // New returns an Installer. It sends nothing yet.
@@ -61,11 +80,17 @@ func New(c Config) (*Installer, error) {
 	if c.OnProgress == nil {
 		c.OnProgress = func(int, int) {}
 	}
+	if c.Logger == nil {
+		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	if c.Metrics == nil {
+		c.Metrics = NewMetrics(nil, "installer")
+	}
 	api, err := NewAPIServer(c.Kubernetes)
 	if err != nil {
 		return nil, fmt.Errorf("read how to reach the Kubernetes API server: %w", err)
 	}
-	return &Installer{Config: c, api: api}, nil
+	return &Installer{Config: c, api: api, applied: map[objectKey]appliedObject{}}, nil
 }
 
 // Install installs the current bundle once, and reports the results. The error says why it
@@ -77,7 +102,7 @@ func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	}
 	results, err := i.apply(ctx, b, false)
 	if err == nil {
-		err = i.Source.Report(ctx, b, results)
+		err = i.Source.Report(ctx, b, results, i.repairs)
 	}
 	return results, err
 }
@@ -94,100 +119,141 @@ func (i *Installer) Preview(ctx context.Context) ([]Result, error) {
 // maxRetry is the longest time between two attempts to reach a server.
 const maxRetry = 30 * time.Second
 
-// Run installs each new bundle until ctx ends. It waits out failures of Meshwright and of
-// the API server: while one of them is away, it goes on with the other.
+// Run installs each new bundle until ctx ends, and repairs the changes of others. It waits out
+// failures of Meshwright and of the API server: while one of them is away, it goes on with the other.
 func (i *Installer) Run(ctx context.Context) {
+	var loops sync.WaitGroup
+	defer loops.Wait()
+	bundles, tried, reports := make(chan *Bundle), make(chan struct{}, 1), make(chan *round, 1)
+	loops.Go(func() { i.fetchBundles(ctx, bundles, tried) })
+	loops.Go(func() { i.sendReports(ctx, reports) })
 	unavailable, failed := backoff.New(time.Second, maxRetry), backoff.New(time.Second, i.Interval)
-	var last *round
+	var bundle, accepted *Bundle
+	var due <-chan time.Time
 	for {
-		bundle := i.next(ctx, last)
-		if ctx.Err() != nil {
-			return
-		}
-		if last == nil || bundle != last.bundle {
+		changed, stopWatches := i.watchObjects(ctx)
+		isNew := false
+		select {
+		case bundle = <-bundles:
+			isNew = true
 			failed.Reset()
+		case <-changed:
+		case <-due:
+		case <-ctx.Done():
 		}
-		results, err := i.apply(ctx, bundle, false)
+		stopWatches()
 		if ctx.Err() != nil {
 			return
 		}
-		if err == nil {
-			i.hasApplied.Store(true)
+		r := &round{bundle: bundle}
+		r.results, r.err = i.apply(ctx, bundle, false)
+		i.isHolding.Store(errors.As(r.err, new(*staleBundleError)))
+		if !i.isHolding.Load() {
+			accepted = bundle
+		} else if accepted != nil {
+			_, _ = i.apply(ctx, accepted, false) // only for its repairs: the next round is due soon, and tries again
+		}
+		if ctx.Err() != nil {
+			return
+		}
+		if isNew {
+			tried <- struct{}{}
 		}
 		pause := i.Interval
 		switch {
-		case err != nil:
+		case r.err != nil:
 			pause = min(pause, unavailable.Next())
-		case hasFailed(results): // something has to be done about it, so there is no hurry
+		case hasFailed(r.results): // something has to be done about it, so there is no hurry
 			pause = min(pause, failed.Next())
 			unavailable.Reset()
 		default:
 			unavailable.Reset()
 			failed.Reset()
 		}
-		last = &round{bundle: bundle, results: results, err: err, due: time.Now().Add(pause)}
-		i.logRound(last)
+		due, r.repairs = time.After(pause), slices.Clone(i.repairs)
+		i.recordRound(r, pause)
+		select {
+		case <-reports: // it is out of date
+		default:
+		}
+		reports <- r
 	}
 }
 
 // round is the result of applying a bundle.
 type round struct {
-	bundle     *Bundle
-	results    []Result
-	err        error // why the bundle was not applied to its end
-	due        time.Time
-	isReported bool
+	bundle  *Bundle
+	results []Result
+	repairs []intent.Repair
+	err     error // why the bundle was not applied to its end
 }
 
-// next returns the next bundle. That is the last one again when it is due.
-func (i *Installer) next(ctx context.Context, last *round) *Bundle {
-	retry := backoff.New(time.Second, maxRetry)
+// fetchBundles sends each new bundle, and waits until a round has tried it.
+func (i *Installer) fetchBundles(ctx context.Context, bundles chan<- *Bundle, tried <-chan struct{}) {
+	retry, etag := backoff.New(time.Second, maxRetry), ""
 	for ctx.Err() == nil {
-		if last != nil && errors.As(last.err, new(*staleBundleError)) {
-			backoff.Sleep(ctx, time.Until(last.due))
-			last = nil
+		bundle, err := i.Source.Fetch(ctx, etag)
+		if err != nil {
+			backoff.Sleep(ctx, i.nextRetry(ctx, retry, err))
+			continue
 		}
-		bundle, err := i.fetch(ctx, last)
-		switch {
-		case bundle != nil:
-			return bundle
-		case last != nil && !time.Now().Before(last.due):
-			return last.bundle
-		case err == nil:
-			retry.Reset()
-		case ctx.Err() == nil:
-			pause := retry.Next()
-			i.Logger.Warn("Meshwright can't be reached or refuses the request, the installer will try again", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
-			if last != nil {
-				pause = min(pause, time.Until(last.due))
+		if bundle != nil {
+			etag = bundle.ETag
+			select {
+			case bundles <- bundle:
+			case <-ctx.Done():
 			}
-			backoff.Sleep(ctx, pause)
+			select {
+			case <-tried:
+			case <-ctx.Done():
+			}
+		}
+		if i.isHolding.Load() { // the same objects may come again with a revision that is acceptable
+			etag = ""
+			retry.Wait(ctx)
+		} else {
+			retry.Reset()
 		}
 	}
-	return nil
 }
 
-// fetch sends the report of the last round, and then waits for another bundle until the
-// last one is due again.
-func (i *Installer) fetch(ctx context.Context, last *round) (*Bundle, error) {
-	if last == nil {
-		return i.Source.Fetch(ctx, "")
-	}
-	ctx, cancel := context.WithDeadline(ctx, last.due)
-	defer cancel()
-	if !last.isReported && last.err == nil {
-		if err := i.Source.Report(ctx, last.bundle, last.results); err != nil {
-			return nil, fmt.Errorf("report: %w", err)
+// sendReports reports each round, until that succeeds or there is a later one.
+func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
+	retry := backoff.New(time.Second, maxRetry)
+	var r *round
+	var due <-chan time.Time
+	for {
+		select {
+		case r = <-rounds:
+		case <-due:
+		case <-ctx.Done():
+			return
 		}
-		last.isReported = true
+		if due = nil; r.err != nil {
+			if i.Agent != nil {
+				i.Agent.RoundFailed(r.err)
+			}
+		} else if err := i.Source.Report(ctx, r.bundle, r.results, r.repairs); err != nil {
+			due = time.After(i.nextRetry(ctx, retry, fmt.Errorf("report: %w", err)))
+		} else {
+			retry.Reset()
+		}
 	}
-	return i.Source.Fetch(ctx, last.bundle.ETag)
 }
 
-// logRound logs the changes and failures of a round.
-func (i *Installer) logRound(r *round) {
+// nextRetry logs a failure of the source, and returns the pause before the next attempt.
+func (i *Installer) nextRetry(ctx context.Context, retry *backoff.Backoff, err error) time.Duration {
+	pause := retry.Next()
+	if ctx.Err() == nil {
+		i.Logger.Warn("Meshwright can't be reached or refuses the request, the installer will try again", "error", err.Error(), "retry_in", pause.Round(time.Millisecond).String())
+	}
+	return pause
+}
+
+// recordRound logs the changes and failures of a round, and updates the probes and the metrics.
+func (i *Installer) recordRound(r *round, pause time.Duration) {
 	if r.err != nil {
-		i.Logger.Warn("the bundle could not be applied, the installer will try again", "error", r.err.Error(), "retry_in", time.Until(r.due).Round(time.Millisecond).String())
+		i.Logger.Warn("the bundle could not be applied, the installer will try again", "error", r.err.Error(), "retry_in", pause.Round(time.Millisecond).String())
 		return
 	}
 	counts := map[Effect]int{}
@@ -197,14 +263,18 @@ func (i *Installer) logRound(r *round) {
 			i.Logger.Warn("object failed", "object", result.String(), "error", result.Message)
 		}
 	}
+	i.Metrics.failed.Set(float64(counts[Failed]))
+	if i.hasApplied.Swap(true) && counts[Unchanged] == len(r.results) {
+		return
+	}
 	i.Logger.Info("bundle applied", "revision", r.bundle.Revision, "created", counts[Created], "updated", counts[Updated], "replaced", counts[Replaced],
-		"unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released], "failed", counts[Failed])
+		"repaired", counts[Repaired], "unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released], "failed", counts[Failed])
 }
 
 // Probes returns the handler of /healthz and /readyz. The installer is ready once Run has
 // applied a bundle, and stays so while Meshwright can't be reached. The answers name no
 // reason, because anybody may ask: the log has it.
-func (i *Installer) Probes() http.Handler {
+func (i *Installer) Probes() *http.ServeMux {
 	answer := func(w http.ResponseWriter, status int, body string) {
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)

@@ -10,21 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// surplus returns the objects of earlier rounds that are not in the bundle any more.
-func (a *application) surplus() []*unstructured.Unstructured {
-	wanted := map[objectKey]bool{}
-	for _, o := range a.bundle.Objects {
-		wanted[keyOf(o)] = true
-	}
-	var out []*unstructured.Unstructured
-	for key, o := range a.applied {
-		if !wanted[key] {
-			out = append(out, o)
-		}
-	}
-	return out
-}
-
 // deleteObjects deletes or releases objects, in the reverse order of a bundle.
 func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured.Unstructured, mayDelete bool) error {
 	type place struct{ kind, namespace string }
@@ -35,6 +20,9 @@ func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured
 		}
 	}
 	for _, group := range slices.Backward(byOrder(surplus)) {
+		if a.Agent != nil && slices.ContainsFunc(group, isSecret) {
+			a.Agent.AwaitIstiods(ctx)
+		}
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
 			var effect Effect
 			var err error
@@ -46,7 +34,7 @@ func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured
 			default:
 				effect, err = a.deleteObject(ctx, o)
 			}
-			return a.add(o, effect, nil, err)
+			return a.add(o, Result{Effect: effect}, err)
 		})
 		if err != nil {
 			return err
@@ -58,7 +46,7 @@ func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured
 // deleteObject deletes an object that the installer has created. Another one gets rid of
 // the installer's fields.
 func (a *application) deleteObject(ctx context.Context, o *unstructured.Unstructured) (Effect, error) {
-	isOurs := o.GetLabels()[partOfLabel] == a.record.id()
+	isOurs := o.GetLabels()[partOfLabel] == o.GetLabels()[appliedByLabel]
 	switch {
 	case isOurs && a.dryRun:
 		return Deleted, nil
@@ -89,7 +77,7 @@ func (a *application) deleteOwn(ctx context.Context, o *unstructured.Unstructure
 		if live == nil || err != nil {
 			return err
 		}
-		if live.GetUID() != o.GetUID() || live.GetLabels()[partOfLabel] != a.record.id() {
+		if live.GetUID() != o.GetUID() || live.GetLabels()[partOfLabel] != o.GetLabels()[partOfLabel] {
 			return refusal
 		}
 		o = live
@@ -111,6 +99,9 @@ func (a *application) forgetKinds(surplus []*unstructured.Unstructured) {
 		kinds[o.GroupVersionKind().GroupKind()], namespaces[o.GetNamespace()] = true, true
 	}
 	for kind := range a.unreadable {
+		kinds[kind] = true
+	}
+	for kind := range a.bundle.Incomplete {
 		kinds[kind] = true
 	}
 	a.record.kinds, a.record.namespaces = kinds, namespaces

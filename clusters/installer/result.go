@@ -9,6 +9,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/meshwright/meshwright/api/intent"
 )
 
 // Effect is the outcome for an object.
@@ -20,6 +22,7 @@ const (
 	Updated   Effect = "updated"
 	Unchanged Effect = "unchanged"
 	Replaced  Effect = "replaced" // deleted and created again, because a field that can't change has changed
+	Repaired  Effect = "repaired" // somebody else had changed or deleted it
 	Deleted   Effect = "deleted"
 	Released  Effect = "released" // the object stays, without the installer's fields
 	Failed    Effect = "failed"
@@ -31,7 +34,7 @@ type Result struct {
 	Namespace string
 	Name      string
 	Effect    Effect
-	Message   string // why it failed
+	Message   string // why it failed, or why it needed a repair
 	Patch     []byte // of a dry run: the JSON merge patch from the live object
 }
 
@@ -41,6 +44,13 @@ func (r Result) String() string {
 		return r.Kind + " " + r.Name
 	}
 	return r.Kind + " " + r.Namespace + "/" + r.Name
+}
+
+// Object returns the result as a report lists it.
+func (r Result) Object() intent.FailedObject {
+	o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message}
+	o.Truncate()
+	return o
 }
 
 func hasFailed(results []Result) bool {
@@ -62,10 +72,9 @@ func describeFailure(o *unstructured.Unstructured, err error) string {
 			managers = append(managers, manager)
 		}
 	}
-	slices.Sort(managers)
 	switch {
 	case len(managers) > 0:
-		return fmt.Sprintf("%s has other values in %s: remove them there, or install with --force-conflicts", strings.Join(slices.Compact(managers), " and "), strings.Join(fields, ", "))
+		return fmt.Sprintf("%s has other values in %s: remove them there, or use --force-conflicts", joinManagers(managers), strings.Join(fields, ", "))
 	case isSecret(o) && (apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)):
 		return strings.TrimSpace(fmt.Sprintf("%s %s", refused.ErrStatus.Reason, strings.Join(fields, ", ")))
 	}

@@ -67,6 +67,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
 	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")
 	text(&o.kubeconfig, "kubeconfig", "The `file` that says how to reach the cluster's API server. The default is the pod's service account. Without either, the agent only relays.")
+	flags.BoolVar(&c.ForceConflicts, "force-conflicts", false, "Overrule other tools also in objects that were in the API server before the agent applied them.")
 
 	list(&c.XDSAddrs, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
 	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for istiods and for other agents over TLS. It needs --xds-cert.")

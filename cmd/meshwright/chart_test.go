@@ -27,9 +27,8 @@ import (
 
 // These are the folders of Helm charts.
 const (
-	chart          = "../../deploy/helm/meshwright"
-	agentChart     = "../../deploy/helm/meshwright-agent"
-	installerChart = "../../deploy/helm/meshwright-installer"
+	chart      = "../../deploy/helm/meshwright"
+	agentChart = "../../deploy/helm/meshwright-agent"
 )
 
 // runHelm runs Helm with values for the chart, and returns its output.
@@ -213,7 +212,7 @@ podSecurityContext: { runAsUser: null, fsGroup: 1000 }
 securityContext: { readOnlyRootFilesystem: false }
 serviceAccount: { create: false, name: own }
 `
-	for folder, required := range map[string]string{chart: "", agentChart: "hubs: ['hub.example:15012']", installerChart: "cluster: edge/shop-1\nserver: https://hub.example"} {
+	for folder, required := range map[string]string{chart: "", agentChart: "hubs: ['hub.example:15012']"} {
 		r := renderChart(t, folder, common+required)
 		pod := r.deployment.Spec.Template
 		if folder == chart {
@@ -239,10 +238,8 @@ serviceAccount: { create: false, name: own }
 
 // TestChartCopies checks that all charts have the same templates for their common values.
 func TestChartCopies(t *testing.T) {
-	for _, name := range []string{"meshwright-agent", "meshwright-installer"} {
-		if diff := cmp.Diff(deployFile(t, "helm/meshwright/templates/_pod.tpl"), deployFile(t, "helm/"+name+"/templates/_pod.tpl")); diff != "" {
-			t.Errorf("_pod.tpl of %s differs from that of the server's chart:\n%s", name, diff)
-		}
+	if diff := cmp.Diff(deployFile(t, "helm/meshwright/templates/_pod.tpl"), deployFile(t, "helm/meshwright-agent/templates/_pod.tpl")); diff != "" {
+		t.Errorf("_pod.tpl of the agent's chart differs from that of the server's:\n%s", diff)
 	}
 }
 
@@ -252,7 +249,7 @@ var settingsSchema = regexp.MustCompile(`(?ms)^    "settings": \{$.*?^    \}`)
 // TestChartSettings checks that each chart's schema has the flags of its command, so that Helm
 // refuses a wrong setting before it replaces a pod. With -update it writes the schemas.
 func TestChartSettings(t *testing.T) {
-	for folder, name := range map[string]string{chart: "server", agentChart: "agent", installerChart: "install"} {
+	for folder, name := range map[string]string{chart: "server", agentChart: "agent"} {
 		command, _, err := newRoot(nil, func() {}).Find([]string{name})
 		if err != nil {
 			t.Fatal(err)
@@ -260,7 +257,7 @@ func TestChartSettings(t *testing.T) {
 		var properties []string
 		command.Flags().VisitAll(func(f *pflag.Flag) {
 			// With these, the command would read another file of settings, or would end at once.
-			if !slices.Contains([]string{"config", "help", "once", "dry-run"}, f.Name) {
+			if !slices.Contains([]string{"config", "help"}, f.Name) {
 				properties = append(properties, fmt.Sprintf("        %q: %s", f.Name, flagSchema(t, f)))
 			}
 		})

@@ -61,3 +61,26 @@ func TestInstallerCredentialsAreReadAgain(t *testing.T) {
 	p.waitForLog("bundle applied")
 	p.stop()
 }
+
+// TestDeletedClusterStaysDeleted deletes a cluster that its installer has registered. Neither that
+// installer nor the next one may register it again: without its labels it would lose all objects.
+func TestDeletedClusterStaysDeleted(t *testing.T) {
+	t.Parallel()
+	s := startReadyServer(t)
+	const cluster, refusal = "/v2/cluster-providers/edge/clusters/a", "cluster edge/a was deleted, and may not register itself again"
+	install := []string{"install", "edge/a", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu}")}
+	p := startProcess(t, t.TempDir(), cli.Environment{"MESHWRIGHT_SERVER": s.url}, install...)
+	p.waitForLog("bundle applied")
+	if got := s.run("", "delete", cluster); got.Code != 0 {
+		t.Fatalf("delete the cluster: %+v", got)
+	}
+	p.waitForLog(refusal)
+	p.stop()
+	checkFailure(t, s.run("", append(install, "--once")...), cli.ExitRefused, "409 Conflict", refusal)
+	checkFailure(t, s.run("", "get", cluster), cli.ExitRefused, "404 Not Found")
+
+	s.apply("anchor: " + cluster + "\nspec: {}\n")
+	if got := s.run("", append(install, "--once")...); got.Code != 0 {
+		t.Errorf("install after an admin has created the cluster again: %+v", got)
+	}
+}

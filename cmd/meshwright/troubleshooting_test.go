@@ -38,6 +38,7 @@ var symptoms = []symptom{
 	{section: "A cluster is `Unverified`", row: "the istiod has not acknowledged, or has rejected, its objects", provokedBy: "test TestAgentWithoutReadBack"},
 	{section: "A cluster is `Unverified`", row: "the agent can't read istiod's configuration", provokedBy: "test TestAgentWithFailingReadBack"},
 	{section: "A cluster is `Unverified`", row: "the cluster's agent has never reported, or not since a time", provokedBy: "intentapi TestClusterStates"},
+	{section: "A cluster is `Unverified`", row: "the agent only relays", provokedBy: "test/kubernetes TestAgent"},
 	{section: "A cluster is `Unverified`", row: "no installer has reported", provokedBy: "intentapi TestClusterStates"},
 
 	{section: "A cluster is `Misconfigured`", provokedBy: "test/pods TestPods"},
@@ -76,6 +77,7 @@ var symptoms = []symptom{
 
 	{section: "An installer fails", row: "the cluster does not have this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not have this kind")},
 	{section: "An installer fails", row: "a tool has other values in a field", provokedBy: "test/kubernetes TestInstaller"},
+	{section: "An installer fails", row: "the object has fields that change its effect", provokedBy: "test/kubernetes TestAgent"},
 	{section: "An installer fails", row: "`forbidden`", provoke: provokeInstallerFailure("Namespace", "forbidden")},
 	{section: "An installer fails", row: "the object stays, although the bundle lacks it", provokedBy: "test/kubernetes TestInstallOnce"},
 

@@ -2522,13 +2522,29 @@ components:
               name: { type: string }
               state: { type: string, enum: [Applied, Failed, Deleted] }
               message: { type: string, description: 'Why it failed.' }
+        repairs: { $ref: '#/components/schemas/Repairs' }
+    Repairs:
+      type: array
+      description: 'The objects that somebody changed or deleted in the cluster during the last day, and that were restored. The store keeps the first ten, which are the newest.'
+      items:
+        type: object
+        required: [kind, name, at]
+        additionalProperties: false
+        properties:
+          kind: { type: string }
+          namespace: { type: string }
+          name: { type: string }
+          message: { type: string, description: 'How it was changed, and by which tool.' }
+          at: { type: string, format: date-time, description: 'The time of the repair, by the clock of the cluster.' }
     InstallerReport:
       type: object
       required: [state, revision, at, failed, objects]
       additionalProperties: false
-      description: 'The last report of the installer of the bundle. It is missing if there is none.'
+      description: 'The last report of the agent or installer that applies the bundle. It is missing if there is none.'
       properties:
-        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since.' }
+        state: { type: string, enum: [Rejected, Pending, InSync], description: 'Pending means that the bundle has changed since, or that there is an error.' }
+        error: { type: string, description: 'Why the agent can''t apply any object now.' }
+        repairs: { $ref: '#/components/schemas/Repairs' }
         revision: { type: integer, description: 'The store revision of the bundle.' }
         at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour.' }
         failed: { type: integer, description: 'The number of objects that could not be applied or deleted.' }
@@ -2554,6 +2570,7 @@ components:
       properties:
         version: { type: string, description: 'The version of the agent.' }
         clockSkewSeconds: { type: integer, description: "The agent's clock minus the hub's, in whole minutes." }
+        onlyRelays: { type: boolean, description: 'The agent has no permissions in the API server of the cluster, and applies no objects there.' }
         revision: { type: integer, description: 'The store revision of the configuration that the report is about.' }
         at: { type: string, format: date-time, description: 'When this was reported. A report without news renews the time once an hour, and new numbers of proxies once a minute.' }
         istiods:

@@ -92,7 +92,7 @@ func (x HeldResource_Effect) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HeldResource_Effect.Descriptor instead.
 func (HeldResource_Effect) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{14, 0}
 }
 
 type UnusedResource_State int32
@@ -143,7 +143,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17, 0}
 }
 
 type JoinRequest struct {
@@ -813,6 +813,12 @@ type ReportRequest struct {
 	AckError string `protobuf:"bytes,10,opt,name=ack_error,json=ackError,proto3" json:"ack_error,omitempty"`
 	// Why an istiod could not be asked, "" if all could or the agent is not told to ask any.
 	ReadError string `protobuf:"bytes,11,opt,name=read_error,json=readError,proto3" json:"read_error,omitempty"`
+	// The result for the objects in the cluster's API server. It is missing until there is one.
+	Installation *Installation `protobuf:"bytes,20,opt,name=installation,proto3" json:"installation,omitempty"`
+	// The agent has no permissions in the cluster's API server.
+	OnlyRelays bool `protobuf:"varint,21,opt,name=only_relays,json=onlyRelays,proto3" json:"only_relays,omitempty"`
+	// The digest of the installation, which an abridged report has too.
+	InstallationDigest string `protobuf:"bytes,22,opt,name=installation_digest,json=installationDigest,proto3" json:"installation_digest,omitempty"`
 	// The timeline of the revision.
 	Timeline string `protobuf:"bytes,50,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// The update that waits for an admin's acceptance, if any.
@@ -965,6 +971,27 @@ func (x *ReportRequest) GetReadError() string {
 	return ""
 }
 
+func (x *ReportRequest) GetInstallation() *Installation {
+	if x != nil {
+		return x.Installation
+	}
+	return nil
+}
+
+func (x *ReportRequest) GetOnlyRelays() bool {
+	if x != nil {
+		return x.OnlyRelays
+	}
+	return false
+}
+
+func (x *ReportRequest) GetInstallationDigest() string {
+	if x != nil {
+		return x.InstallationDigest
+	}
+	return ""
+}
+
 func (x *ReportRequest) GetTimeline() string {
 	if x != nil {
 		return x.Timeline
@@ -986,6 +1013,173 @@ func (x *ReportRequest) GetClockSkewSeconds() int64 {
 	return 0
 }
 
+// Installation is the last result of applying a bundle to the cluster's API server.
+type Installation struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The hash of the objects, which is the ETag of the bundle with channel=bundle-only.
+	Version string `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"`
+	// The revision of the checkpoint that brought them.
+	Revision uint64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
+	// The number of objects that could not be applied or deleted, and the first twenty of them.
+	Failed   uint32          `protobuf:"varint,3,opt,name=failed,proto3" json:"failed,omitempty"`
+	Failures []*ObjectResult `protobuf:"bytes,4,rep,name=failures,proto3" json:"failures,omitempty"`
+	// The last ten objects that somebody had changed in the cluster, the newest first.
+	Repairs []*ObjectResult `protobuf:"bytes,5,rep,name=repairs,proto3" json:"repairs,omitempty"`
+	// Why no object can be applied now, "" if they can. The other fields are then about an
+	// earlier attempt.
+	Error         string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Installation) Reset() {
+	*x = Installation{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Installation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Installation) ProtoMessage() {}
+
+func (x *Installation) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Installation.ProtoReflect.Descriptor instead.
+func (*Installation) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *Installation) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *Installation) GetRevision() uint64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
+func (x *Installation) GetFailed() uint32 {
+	if x != nil {
+		return x.Failed
+	}
+	return 0
+}
+
+func (x *Installation) GetFailures() []*ObjectResult {
+	if x != nil {
+		return x.Failures
+	}
+	return nil
+}
+
+func (x *Installation) GetRepairs() []*ObjectResult {
+	if x != nil {
+		return x.Repairs
+	}
+	return nil
+}
+
+func (x *Installation) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+type ObjectResult struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Namespace     string                 `protobuf:"bytes,2,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	Message       string                 `protobuf:"bytes,4,opt,name=message,proto3" json:"message,omitempty"`
+	RepairedAt    *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=repaired_at,json=repairedAt,proto3" json:"repaired_at,omitempty"` // of a repair
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ObjectResult) Reset() {
+	*x = ObjectResult{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ObjectResult) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ObjectResult) ProtoMessage() {}
+
+func (x *ObjectResult) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ObjectResult.ProtoReflect.Descriptor instead.
+func (*ObjectResult) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ObjectResult) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *ObjectResult) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ObjectResult) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ObjectResult) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
+func (x *ObjectResult) GetRepairedAt() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RepairedAt
+	}
+	return nil
+}
+
 // Hold says how an update that no write explains would change the cluster.
 type Hold struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -1001,7 +1195,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1207,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[11]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1220,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{11}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Hold) GetTimeline() string {
@@ -1076,7 +1270,7 @@ type HeldResource struct {
 
 func (x *HeldResource) Reset() {
 	*x = HeldResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1088,7 +1282,7 @@ func (x *HeldResource) String() string {
 func (*HeldResource) ProtoMessage() {}
 
 func (x *HeldResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[12]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1101,7 +1295,7 @@ func (x *HeldResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldResource.ProtoReflect.Descriptor instead.
 func (*HeldResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{12}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *HeldResource) GetEffect() HeldResource_Effect {
@@ -1140,7 +1334,7 @@ type FenceResponse struct {
 
 func (x *FenceResponse) Reset() {
 	*x = FenceResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1152,7 +1346,7 @@ func (x *FenceResponse) String() string {
 func (*FenceResponse) ProtoMessage() {}
 
 func (x *FenceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[13]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1165,7 +1359,7 @@ func (x *FenceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FenceResponse.ProtoReflect.Descriptor instead.
 func (*FenceResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{13}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15}
 }
 
 type Istiod struct {
@@ -1182,7 +1376,7 @@ type Istiod struct {
 
 func (x *Istiod) Reset() {
 	*x = Istiod{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1194,7 +1388,7 @@ func (x *Istiod) String() string {
 func (*Istiod) ProtoMessage() {}
 
 func (x *Istiod) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[14]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1207,7 +1401,7 @@ func (x *Istiod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Istiod.ProtoReflect.Descriptor instead.
 func (*Istiod) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{14}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Istiod) GetName() string {
@@ -1265,7 +1459,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1277,7 +1471,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1290,7 +1484,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -1341,7 +1535,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1353,7 +1547,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1366,7 +1560,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{16}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ReportResponse) GetNeedsFullReport() bool {
@@ -1393,7 +1587,7 @@ type Timeline_Ancestor struct {
 
 func (x *Timeline_Ancestor) Reset() {
 	*x = Timeline_Ancestor{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1405,7 +1599,7 @@ func (x *Timeline_Ancestor) String() string {
 func (*Timeline_Ancestor) ProtoMessage() {}
 
 func (x *Timeline_Ancestor) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1490,7 +1684,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\x9c\x05\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\xb5\x06\n" +
 	"\rReportRequest\x12\x16\n" +
 	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
 	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
@@ -1509,10 +1703,28 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\tack_error\x18\n" +
 	" \x01(\tR\backError\x12\x1d\n" +
 	"\n" +
-	"read_error\x18\v \x01(\tR\treadError\x12\x1a\n" +
+	"read_error\x18\v \x01(\tR\treadError\x12E\n" +
+	"\finstallation\x18\x14 \x01(\v2!.meshwright.agent.v1.InstallationR\finstallation\x12\x1f\n" +
+	"\vonly_relays\x18\x15 \x01(\bR\n" +
+	"onlyRelays\x12/\n" +
+	"\x13installation_digest\x18\x16 \x01(\tR\x12installationDigest\x12\x1a\n" +
 	"\btimeline\x182 \x01(\tR\btimeline\x12-\n" +
 	"\x04hold\x183 \x01(\v2\x19.meshwright.agent.v1.HoldR\x04hold\x12,\n" +
-	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\"\xb3\x01\n" +
+	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\"\xee\x01\n" +
+	"\fInstallation\x12\x18\n" +
+	"\aversion\x18\x01 \x01(\tR\aversion\x12\x1a\n" +
+	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x16\n" +
+	"\x06failed\x18\x03 \x01(\rR\x06failed\x12=\n" +
+	"\bfailures\x18\x04 \x03(\v2!.meshwright.agent.v1.ObjectResultR\bfailures\x12;\n" +
+	"\arepairs\x18\x05 \x03(\v2!.meshwright.agent.v1.ObjectResultR\arepairs\x12\x14\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\"\xab\x01\n" +
+	"\fObjectResult\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
+	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12\x18\n" +
+	"\amessage\x18\x04 \x01(\tR\amessage\x12;\n" +
+	"\vrepaired_at\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"repairedAt\"\xb3\x01\n" +
 	"\x04Hold\x12\x1a\n" +
 	"\btimeline\x18\x01 \x01(\tR\btimeline\x12\x18\n" +
 	"\acreated\x18\x02 \x01(\rR\acreated\x12\x1a\n" +
@@ -1573,7 +1785,7 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 }
 
 var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_internal_agentpb_agent_proto_goTypes = []any{
 	(HeldResource_Effect)(0),      // 0: meshwright.agent.v1.HeldResource.Effect
 	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
@@ -1588,43 +1800,49 @@ var file_internal_agentpb_agent_proto_goTypes = []any{
 	(*LastKnownGood)(nil),         // 10: meshwright.agent.v1.LastKnownGood
 	(*StoredType)(nil),            // 11: meshwright.agent.v1.StoredType
 	(*ReportRequest)(nil),         // 12: meshwright.agent.v1.ReportRequest
-	(*Hold)(nil),                  // 13: meshwright.agent.v1.Hold
-	(*HeldResource)(nil),          // 14: meshwright.agent.v1.HeldResource
-	(*FenceResponse)(nil),         // 15: meshwright.agent.v1.FenceResponse
-	(*Istiod)(nil),                // 16: meshwright.agent.v1.Istiod
-	(*UnusedResource)(nil),        // 17: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 18: meshwright.agent.v1.ReportResponse
-	(*Timeline_Ancestor)(nil),     // 19: meshwright.agent.v1.Timeline.Ancestor
-	(*timestamppb.Timestamp)(nil), // 20: google.protobuf.Timestamp
+	(*Installation)(nil),          // 13: meshwright.agent.v1.Installation
+	(*ObjectResult)(nil),          // 14: meshwright.agent.v1.ObjectResult
+	(*Hold)(nil),                  // 15: meshwright.agent.v1.Hold
+	(*HeldResource)(nil),          // 16: meshwright.agent.v1.HeldResource
+	(*FenceResponse)(nil),         // 17: meshwright.agent.v1.FenceResponse
+	(*Istiod)(nil),                // 18: meshwright.agent.v1.Istiod
+	(*UnusedResource)(nil),        // 19: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 20: meshwright.agent.v1.ReportResponse
+	(*Timeline_Ancestor)(nil),     // 21: meshwright.agent.v1.Timeline.Ancestor
+	(*timestamppb.Timestamp)(nil), // 22: google.protobuf.Timestamp
 }
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
-	20, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
-	20, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
+	22, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
+	22, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
 	8,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
-	19, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
+	21, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
 	9,  // 4: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
 	11, // 5: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
-	16, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	17, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
-	13, // 8: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
-	14, // 9: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
-	0,  // 10: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
-	1,  // 11: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
-	2,  // 12: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
-	3,  // 13: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
-	4,  // 14: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
-	12, // 15: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	9,  // 16: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
-	6,  // 17: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	6,  // 18: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	5,  // 19: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
-	18, // 20: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	15, // 21: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
-	17, // [17:22] is the sub-list for method output_type
-	12, // [12:17] is the sub-list for method input_type
-	12, // [12:12] is the sub-list for extension type_name
-	12, // [12:12] is the sub-list for extension extendee
-	0,  // [0:12] is the sub-list for field type_name
+	18, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
+	19, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	13, // 8: meshwright.agent.v1.ReportRequest.installation:type_name -> meshwright.agent.v1.Installation
+	15, // 9: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
+	14, // 10: meshwright.agent.v1.Installation.failures:type_name -> meshwright.agent.v1.ObjectResult
+	14, // 11: meshwright.agent.v1.Installation.repairs:type_name -> meshwright.agent.v1.ObjectResult
+	22, // 12: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
+	16, // 13: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
+	0,  // 14: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
+	1,  // 15: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
+	2,  // 16: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
+	3,  // 17: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
+	4,  // 18: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
+	12, // 19: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
+	9,  // 20: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
+	6,  // 21: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	6,  // 22: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	5,  // 23: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
+	20, // 24: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	17, // 25: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
+	21, // [21:26] is the sub-list for method output_type
+	16, // [16:21] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_internal_agentpb_agent_proto_init() }
@@ -1638,7 +1856,7 @@ func file_internal_agentpb_agent_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_agentpb_agent_proto_rawDesc), len(file_internal_agentpb_agent_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   18,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -21,7 +21,9 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 		if !strings.HasPrefix(key, prefix) {
 			return false
 		}
-		out[c.Type] = c
+		if c.Type != deletionType {
+			out[c.Type] = c
+		}
 		return true
 	})
 	return out
@@ -40,6 +42,14 @@ func (s *Set) AgentReport(cluster intent.Path) intent.Acknowledgment {
 //go:noinline
 func (s *Set) Facts(cluster intent.Path) intent.Acknowledgment {
 	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.FactsType))
+	return a
+}
+
+// InstallerReport returns the acknowledgment of type [intent.BundleType], which is zero if there is none.
+//
+//go:noinline
+func (s *Set) InstallerReport(cluster intent.Path) intent.Acknowledgment {
+	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.BundleType))
 	return a
 }
 
@@ -63,6 +73,9 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 		}
 		tx.acknowledged().Set(key, n)
 		changed = true
+		if n.Agent != nil && n.Agent.OnlyRelays {
+			tx.forgetInstallation(n.Cluster)
+		}
 	}
 	if !changed {
 		return s, Result{Revision: s.revision}, nil
@@ -75,15 +88,36 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 // which is newer; the nodes' clocks decide only within one revision, and for agents, whose
 // revisions can't be trusted.
 func supersedes(a intent.Acknowledgment, known intent.Acknowledgment) bool {
-	if a.Revision != known.Revision && a.Agent == nil {
+	if a.Revision != known.Revision && a.Agent == nil && !a.IsFromAgent && !known.IsFromAgent {
 		return a.Revision > known.Revision
 	}
 	return a.At.After(known.At)
 }
 
-// forgetAcknowledgments removes the acknowledgments of a deleted cluster.
+// forgetInstallation removes an agent's report about a bundle, which says nothing once the agent
+// has lost its permissions.
+func (tx *txn) forgetInstallation(cluster intent.Path) {
+	key := acknowledgmentKey(cluster, intent.BundleType)
+	if report, _ := open(tx.next.acknowledged).Get(key); report.IsFromAgent {
+		tx.acknowledged().Delete(key)
+	}
+}
+
+// deletionType is the type of the tombstone that takes the place of a deleted cluster's acknowledgments.
+const deletionType = "deleted"
+
+// IsDeletedCluster reports whether a cluster was deleted, and has not been created again.
+//
+//go:noinline
+func (s *Set) IsDeletedCluster(cluster intent.Path) bool {
+	_, hasTombstone := open(s.acknowledged).Get(acknowledgmentKey(cluster, deletionType))
+	return hasTombstone && s.Get(cluster) == nil
+}
+
+// forgetAcknowledgments replaces the acknowledgments of a deleted cluster with a tombstone.
 func (tx *txn) forgetAcknowledgments(cluster intent.Path) {
 	for typ := range tx.next.Acknowledged(cluster) {
 		tx.acknowledged().Delete(acknowledgmentKey(cluster, typ))
 	}
+	tx.acknowledged().Set(acknowledgmentKey(cluster, deletionType), intent.Acknowledgment{Cluster: cluster, Type: deletionType})
 }

@@ -242,7 +242,7 @@ func (tx *txn) mergeAcknowledgments(backup *Set) {
 	tx.next.acknowledged = backup.acknowledged
 	tx.forgetVersions()
 	open(tx.base.acknowledged).Scan(func(key string, c intent.Acknowledgment) bool {
-		if tx.next.Get(c.Cluster) != nil {
+		if tx.next.Get(c.Cluster) != nil || c.Type == deletionType {
 			tx.acknowledged().Set(key, c)
 		}
 		return true

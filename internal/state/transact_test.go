@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -34,8 +35,9 @@ func TestDeleteEverything(t *testing.T) {
 			rt.Errorf("the index still has %q for %s", key, p)
 			return true
 		})
-		if open(s.vips).Len() > 0 || open(s.acknowledged).Len() > 0 {
-			rt.Errorf("%d addresses and %d acknowledgments are left", open(s.vips).Len(), open(s.acknowledged).Len())
+		left := slices.DeleteFunc(open(s.acknowledged).Values(), func(a intent.Acknowledgment) bool { return a.Type == deletionType })
+		if open(s.vips).Len() > 0 || len(left) > 0 {
+			rt.Errorf("%d addresses and %d acknowledgments are left", open(s.vips).Len(), len(left))
 		}
 	})
 }

@@ -35,7 +35,8 @@ type Agent struct {
 	mirror   *snapshot.Mirror
 	http     net.Listener
 
-	downstream *downstream // nil before the agent has joined
+	downstream   *downstream   // nil before the agent has joined
+	installation *installation // nil if the agent only relays
 
 	observer *observer // of the cluster's facts; nil before the agent has joined
 
@@ -111,6 +112,9 @@ func (a *Agent) startComponents(ctx context.Context) error {
 		return err
 	}
 	a.running.Go(func() error { return a.downstream.server.Run(ctx) })
+	if err := a.startInstallation(ctx, a.startedLinks()[0].configuration); err != nil {
+		return err
+	}
 	a.running.Go(func() error { return a.joiner.run(ctx) })
 	a.running.Go(func() error { return a.renewer.run(ctx) })
 	if err := a.startObserver(ctx); err != nil {

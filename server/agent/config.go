@@ -59,6 +59,8 @@ type Config struct {
 	Kubernetes *rest.Config
 	// Namespace is the agent's own namespace in that cluster.
 	Namespace string
+	// ForceConflicts overrules other tools also in objects that the agent has not created.
+	ForceConflicts bool
 
 	// Logger takes the log. It is no flag.
 	Logger *slog.Logger

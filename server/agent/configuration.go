@@ -31,6 +31,8 @@ type configuration struct {
 	metrics      *metrics
 	log          *slog.Logger
 
+	beforeServing func(*version) // gets each new version before the istiods do; may be nil
+
 	mu       sync.Mutex        // guards the rest
 	current  *version          // nil before the first update
 	previous *version          // a stream may still be about to send it
@@ -192,6 +194,9 @@ func (c *configuration) publish(next *version) {
 	c.mu.Unlock()
 	if err := c.served.setTerms(c.cluster, checkpoint.TermsOf(next.checkpoint)); err != nil {
 		c.log.Error("the terms of the hub can't be passed on", "error", err.Error()) // can't happen: they are valid
+	}
+	if c.beforeServing != nil {
+		c.beforeServing(next)
 	}
 	c.mirror.Publish(next.snap)
 	c.metrics.heldBack.WithLabelValues(c.cluster.ClusterName()).Set(0)

@@ -17,6 +17,7 @@
 //	lastknowngood.go   the file that survives a restart without a hub
 //	downstream.go      the xDS server for istiods, and for agents that have this one as their hub
 //	servedclusters.go  the clusters that this server knows
+//	installation.go    gives the installer the objects for the API server
 //	report.go          tells the hub which objects the istiods use
 //	status.go          health and the agent's own status
 //

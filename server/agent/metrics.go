@@ -5,6 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/stats"
+
+	"github.com/meshwright/meshwright/clusters/installer"
 )
 
 type metrics struct {
@@ -15,10 +17,12 @@ type metrics struct {
 	resources    *prometheus.GaugeVec
 	connected    *prometheus.GaugeVec
 	traffic      *prometheus.CounterVec
+	installer    *installer.Metrics
 }
 
 func newMetrics(reg prometheus.Registerer, identity *identityFile) *metrics {
 	m := &metrics{
+		installer: installer.NewMetrics(reg, "agent"),
 		updates: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "meshwright_agent_updates_total", Help: "Updates from hubs, by result: applied, held back, or out of step.",
 		}, []string{"result"}),

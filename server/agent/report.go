@@ -37,6 +37,7 @@ func (a *Agent) report(ctx context.Context) error {
 		next.Timeline, next.Hold = current.position.Timeline.ID, own.hold()
 		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
 		next.ClockSkewSeconds = a.clock.skewSeconds()
+		a.installation.addTo(next)
 		if err := sender.send(ctx, next, a.clusterStatus(a.startedLinks()[0]).Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))
 		}

@@ -36,6 +36,7 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	abridged := &agentpb.ReportRequest{
 		Cluster: report.Cluster, Revision: report.Revision, Timeline: report.Timeline,
 		Digest: agentpb.Digest(encoded), FactsDigest: factsDigest, WorkloadsDigest: workloadsDigest,
+		InstallationDigest: report.InstallationDigest,
 	}
 	proto.Merge(full, abridged)
 	abridged.Abridged = true

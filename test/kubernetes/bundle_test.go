@@ -125,7 +125,7 @@ func configurationOf(t *testing.T, i *istiod.Istiod) map[string]istiod.Object {
 }
 
 // deployFile returns the path of a file in the folder deploy.
-func deployFile(t *testing.T, name string) string {
+func deployFile(t testing.TB, name string) string {
 	t.Helper()
 	return repository.Path(t, "deploy/"+name)
 }

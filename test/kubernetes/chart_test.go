@@ -53,12 +53,6 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 			"ConfigMap/meshwright Service/meshwright Service/meshwright-members Service/meshwright-xds ServiceAccount/meshwright StatefulSet/meshwright",
 		},
 	},
-	"meshwright-installer": {
-		{"{ cluster: edge/shop-1, server: 'https://meshwright.example:9018', serverCA: ca, credentials: { token: installer } }", `ClusterRole/meshwright-installer-meshwright-installer ClusterRoleBinding/meshwright-installer-meshwright-installer
-			Deployment/meshwright-installer Role/meshwright-installer RoleBinding/meshwright-installer ServiceAccount/meshwright-installer`},
-		{"{ cluster: edge/shop-1, server: 'https://meshwright.example:9018', serverCA: ca, verifyKey: signing, credentials: { serviceAccountAudience: meshwright }, channel: all, clusterConfiguration: { region: eu } }", `ClusterRole/meshwright-installer-meshwright-installer ClusterRoleBinding/meshwright-installer-meshwright-installer
-			ConfigMap/meshwright-installer-cluster Deployment/meshwright-installer Role/meshwright-installer RoleBinding/meshwright-installer ServiceAccount/meshwright-installer`},
-	},
 	"meshwright-agent": {
 		{"{ hubs: ['hub.example:15012'], joinToken: token }", `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
 			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PersistentVolumeClaim/meshwright-agent Role/meshwright-agent RoleBinding/meshwright-agent

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -153,6 +154,17 @@ func TestInstaller(t *testing.T) {
 	}
 }
 
+// TestInstallerPage runs the first commands of docs/installer.md.
+func TestInstallerPage(t *testing.T) {
+	t.Parallel()
+	node, c := meshwright.Start(t), Start(t)
+	node.Run(t, "", "apply", "-f", deployFile(t, "example/fleet.yaml"))
+	shell := node.NewSession(t, doctest.Config{Env: c.environment()})
+	for _, b := range doctest.Blocks(t, "docs/installer.md") {
+		shell.Run(t, b.Commands...)
+	}
+}
+
 // TestInstallOnce checks the command's output, and its exit codes.
 func TestInstallOnce(t *testing.T) {
 	_, signingKey, verifyKey := accesstest.NewSigningKey(t)
@@ -276,39 +288,19 @@ func TestInstallLargeBundle(t *testing.T) {
 	}
 }
 
-// TestInstallerChart installs the chart, and then a bundle of each golden case with the rights
-// that the installer gets from it.
-func TestInstallerChart(t *testing.T) {
+// TestAgentPermissions installs a bundle of each golden case with the permissions that the agent gets
+// from its chart.
+func TestAgentPermissions(t *testing.T) {
 	node, c := meshwright.Start(t), Start(t)
-	chart := deployFile(t, "helm/meshwright-installer")
-	c.Kubectl(t, "", "create", "namespace", "istio-system")
-	c.Helm(t, "install", "installer", chart, "--namespace=mesh", "--create-namespace", "--set=cluster=edge/shop,channel=all,clusterConfiguration.region=eu", "--set=server="+node.URL())
-
-	// There is no node that could run the pod, so the test runs its command.
-	var args []string
-	text := c.Kubectl(t, "", "get", "deployment", "installer", "--namespace=mesh", "--output=jsonpath={.spec.template.spec.containers[0].args}")
-	if err := json.Unmarshal([]byte(text), &args); err != nil {
-		t.Fatal(err)
-	}
-	record := c.file("cluster.yaml")
-	testfile.Write(t, record, c.Kubectl(t, "", "get", "configmap", "installer-cluster", "--namespace=mesh", `--output=jsonpath={.data.cluster\.yaml}`))
-	for i, arg := range args {
-		args[i] = strings.Replace(arg, "/etc/meshwright/cluster/cluster.yaml", record, 1)
-	}
-	kubeconfig := testfile.Read(t, c.Kubeconfig)
-	serviceAccount := strings.TrimSpace(c.Kubectl(t, "", "create", "token", "installer", "--namespace=mesh"))
-	testfile.Write(t, c.file("installer.kubeconfig"), strings.Replace(kubeconfig, "token: "+token, "token: "+serviceAccount, 1))
-	install := func(args ...string) {
+	kubeconfig := c.installAgentChart(t, "all")
+	install := func(args ...string) string {
 		t.Helper()
-		cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--once", "--kubeconfig", c.file("installer.kubeconfig"), "--namespace=mesh")...)
-		if out, err := cmd.CombinedOutput(); err != nil {
+		cmd := exec.CommandContext(t.Context(), meshwright.Binary(t), append(args, "--once", "--kubeconfig", kubeconfig)...)
+		out, err := cmd.CombinedOutput()
+		if err != nil {
 			t.Errorf("%v: %v\n%s", cmd.Args, err, out)
 		}
-	}
-	install(args...)
-	var registered struct{ Spec struct{ Region string } }
-	if node.Get(t, shop, &registered); registered.Spec.Region != "eu" {
-		t.Errorf("the record of the cluster has the region %q, want eu", registered.Spec.Region)
+		return string(out)
 	}
 	installed := &checker{cluster: c, selector: "meshwright.io/applied-by"}
 	for _, golden := range goldenCases(t) {
@@ -319,6 +311,10 @@ func TestInstallerChart(t *testing.T) {
 		name := strings.Replace(strings.TrimPrefix(cluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 		install("install", name, "--server", node.URL(), "--channel=all", "--accept-new-source")
 		installed.check(t, golden.name, objects)
+		// The defaults and addresses that the API server has added need no repair.
+		if out := install("install", name, "--server", node.URL(), "--channel=all"); out != fmt.Sprintf("%d objects are unchanged.\n", len(objects)) {
+			t.Errorf("%s: the second installation prints:\n%s", golden.name, out)
+		}
 		golden.remove(t, node)
 	}
 }

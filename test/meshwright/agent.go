@@ -24,6 +24,9 @@ func NewAgent(t testing.TB, flags ...string) *Agent {
 	return r
 }
 
+// AddFlags adds flags for the next launch.
+func (a *Agent) AddFlags(flags ...string) { a.flags = append(a.flags, flags...) }
+
 // Launch starts the agent's process, with the same addresses and data as before. It does not
 // wait until the agent is ready.
 func (a *Agent) Launch(t testing.TB) {

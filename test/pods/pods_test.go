@@ -29,7 +29,7 @@ func TestPods(t *testing.T) {
 		{"Image", s.importImage},
 		{"Hub", s.installHub},
 		{"Agent", s.installAgent},
-		{"Installer", s.installInstaller},
+		{"Installation", s.checkInstallation},
 		{"HandOver", s.handOver},
 		{"Doctor", s.breakPrerequisites},
 		{"LeaderDeleted", s.deleteLeader},
@@ -177,19 +177,13 @@ func (s *site) allowPath(t *testing.T, path string) {
 	s.await(t, istiodConfig, `"`+path+`"`)
 }
 
-func (s *site) installInstaller(t *testing.T) {
-	s.follow(t, "install edge/shop-1 --dry-run")
-	s.follow(t, "helm install installer")
-	s.follow(t, "applyset")
+// checkInstallation checks the objects that the agent has applied to the API server.
+func (s *site) checkInstallation(t *testing.T) {
 	s.await(t, "meshwright status edge/shop-1", `REPORTED +FAILED\s+InSync`)
-
-	// An installer that gets no bundle is alive, and not ready.
-	s.shell.Exec(t, `helm install refused deploy/helm/meshwright-installer --namespace meshwright-installer --set cluster=edge/shop-2 \
-		--set server=https://meshwright.example:9018,serverCA=meshwright-ca,credentials.certificate=credentials \
-		--set image.repository=registry.example/meshwright,image.tag=1`)
-	s.await(t, "kubectl -n meshwright-installer events --types=Warning", `Readiness probe failed.*503.*`)
-	s.await(t, "kubectl -n meshwright-installer get pods -l app.kubernetes.io/instance=refused", `0/1 +Running +0 `)
-	s.shell.Exec(t, "helm uninstall refused --namespace meshwright-installer")
+	s.follow(t, "applyset")
+	s.await(t, "! meshwright install edge/shop-1 --once", "the agent of edge/shop-1 applies the objects")
+	s.shell.Exec(t, "kubectl label namespace shop meshwright.io/applied-by-")
+	s.await(t, "meshwright status edge/shop-1", `REPAIRED.*\nNamespace +\S* +shop `)
 }
 
 func (s *site) handOver(t *testing.T) {

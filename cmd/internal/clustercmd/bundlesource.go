@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -35,8 +36,8 @@ type bundleSource struct {
 	verifyKey     string // the file with the public key that bundles must be signed with, "" for none
 	confirm       bool   // send the record even if it takes protection from pods
 
-	client *client.Client // nil before the first request and after a failure
-	sent   string         // the record that the server has
+	client atomic.Pointer[client.Client] // nil before the first request and after a failure
+	sent   string                        // the record that the server has
 }
 
 // holdTime is a little longer than a server holds a request for a change.
@@ -74,20 +75,23 @@ func newBundleSource(conn *cli.Connection, cluster string, o installOptions) (*b
 // the certificates again: they may have been renewed. If the server refuses a credential
 // that it took before, that happens at once.
 func (s *bundleSource) send(ctx context.Context, r client.Request) (*http.Response, error) {
-	for isNew := s.client == nil; ; isNew = true {
-		if s.client == nil {
-			c, err := client.New(s.config)
-			if err != nil {
+	for c := s.client.Load(); ; c = nil {
+		isNew := c == nil
+		if isNew {
+			var err error
+			if c, err = client.New(s.config); err != nil {
 				return nil, err
 			}
-			s.client = c
+			if replaced := s.client.Swap(c); replaced != nil {
+				replaced.Close()
+			}
 		}
-		resp, err := s.client.Send(ctx, r)
+		resp, err := c.Send(ctx, r)
 		if err == nil || client.HasStatus(err, http.StatusNotModified) {
 			return resp, err
 		}
-		s.client.Close()
-		s.client = nil
+		c.Close()
+		s.client.CompareAndSwap(c, nil)
 		if isNew || !client.HasStatus(err, http.StatusUnauthorized) {
 			return nil, err
 		}
@@ -122,7 +126,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	case client.HasStatus(err, http.StatusNotModified):
 		return nil, nil
 	case client.IsNotFound(err):
-		s.sent = "" // the server has forgotten the cluster, so register it again
+		s.sent = "" // the store may be a new one: register again, which the server refuses if the cluster was deleted
 	}
 	if err != nil {
 		return nil, err
@@ -192,18 +196,14 @@ func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bund
 const maxReported = 2000
 
 // Report implements [installer.Source].
-func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results []installer.Result) error {
+func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results []installer.Result, repairs []intent.Repair) error {
 	states := map[installer.Effect]string{installer.Failed: "Failed", installer.Deleted: "Deleted", installer.Released: "Deleted"}
 	objects := []response.ReportedObject{}
 	for _, r := range results {
-		o := intent.FailedObject{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Message: r.Message}
-		if len(o.Message) > 300 {
-			o.Message = strings.ToValidUTF8(o.Message[:300], "")
-		}
-		objects = append(objects, response.ReportedObject{FailedObject: o, State: cmp.Or(states[r.Effect], "Applied")})
+		objects = append(objects, response.ReportedObject{FailedObject: r.Object(), State: cmp.Or(states[r.Effect], "Applied")})
 	}
 	slices.SortStableFunc(objects, func(a, b response.ReportedObject) int { return strings.Compare(b.State, a.State) })
-	body, err := json.Marshal(response.BundleReport{Revision: b.Revision, Hash: b.ETag, Objects: objects[:min(len(objects), maxReported)]})
+	body, err := json.Marshal(response.BundleReport{Revision: b.Revision, Hash: b.ETag, Objects: objects[:min(len(objects), maxReported)], Repairs: repairs})
 	if err != nil {
 		return err
 	}

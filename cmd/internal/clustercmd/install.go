@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
@@ -27,7 +29,8 @@ import (
 const installLong = `Apply a cluster's bundle to its API server, and keep it reconciled. The command waits for changes, and
 reports the state of each object to the server. ` + "`meshwright status PROVIDER/CLUSTER`" + ` shows that.
 
-It deletes only objects that it has created. An object that was there before loses the fields that the command has set.`
+It repairs and deletes only objects that it has created. An object that was there before loses the fields that the command has set.
+It changes nothing in a cluster whose agent applies the objects.`
 
 // installOptions are the flags of install.
 type installOptions struct {
@@ -45,6 +48,7 @@ type installOptions struct {
 
 	forceConflicts  bool
 	acceptNewSource bool
+	takeOver        bool
 	confirm         bool
 }
 
@@ -77,11 +81,7 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 				return o.installOnce(cmd, config)
 			}
 			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)
-			i, err := installer.New(config)
-			if err != nil {
-				return cli.Usagef("%w", err)
-			}
-			return o.run(cmd.Context(), i)
+			return o.run(cmd.Context(), config)
 		},
 	}
 	cmd.Flags().SortFlags = false
@@ -99,13 +99,14 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the Kubernetes API server. The default is that of kubectl, or in a pod its service account.")
 	flags.StringVar(&o.context, "context", "", "The `context` of the kubeconfig.")
 	flags.StringVar(&o.namespace, "namespace", "", "The `namespace` of the ConfigMap "+installer.RecordName+", which lists the installed objects. The default is that of the context or the pod.")
-	flags.DurationVar(&o.interval, "interval", 10*time.Minute, "How often to apply everything again, which repairs changes by others.")
-	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` of /healthz and /readyz, for the probes of a pod. By default there is none, and never with --once or --dry-run.")
+	flags.DurationVar(&o.interval, "interval", installer.DefaultInterval, "How often to compare all objects, even if no watch has shown a change.")
+	flags.StringVar(&o.httpAddr, "http-addr", "", "The `address` of /healthz, /readyz and /metrics. By default there is none, and never with --once or --dry-run.")
 	flags.BoolVar(&o.once, "once", false, "Install the objects once, and print the changes. The exit code is 0 only if all of them are installed.")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server checks each object.")
 	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
-	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Take over fields that others have set to something else.")
+	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overrule other tools also in objects that were there before.")
 	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Replace the bundle of another cluster, or of a store that was lost. Without it, nothing is deleted then.")
+	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take the objects of an agent that no longer applies them, or of an installer with another --namespace.")
 	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster's record even if it takes protection from pods or empties the cluster.")
 	cli.AddVariables(flags)
 	return flags
@@ -123,6 +124,9 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 	if o.interval <= 0 {
 		return installer.Config{}, fmt.Errorf("--interval must be more than 0, is %s", o.interval)
 	}
+	if o.takeOver && !o.once && !o.dryRun {
+		return installer.Config{}, errors.New("--take-over needs --once: an installer that keeps running would fight with the agent")
+	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = o.kubeconfig
 	kubernetes := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &clientcmd.ConfigOverrides{CurrentContext: o.context})
@@ -138,12 +142,18 @@ func (o *installOptions) installerConfig(cluster string) (installer.Config, erro
 	}
 	return installer.Config{
 		Cluster: path.ClusterName(), Kubernetes: config, Namespace: namespace, Interval: o.interval,
-		ForceConflicts: o.forceConflicts, AcceptNewSource: o.acceptNewSource,
+		ForceConflicts: o.forceConflicts, AcceptNewSource: o.acceptNewSource, TakeOver: o.takeOver,
 	}, nil
 }
 
 // run keeps the bundle installed, and answers probes, until ctx ends.
-func (o *installOptions) run(ctx context.Context, i *installer.Installer) error {
+func (o *installOptions) run(ctx context.Context, config installer.Config) error {
+	registry := prometheus.NewRegistry()
+	config.Metrics = installer.NewMetrics(registry, "installer")
+	i, err := installer.New(config)
+	if err != nil {
+		return cli.Usagef("%w", err)
+	}
 	if o.httpAddr == "" {
 		i.Run(ctx)
 		return nil
@@ -152,7 +162,9 @@ func (o *installOptions) run(ctx context.Context, i *installer.Installer) error 
 	if err != nil {
 		return fmt.Errorf("--http-addr: %w", err)
 	}
-	server := &http.Server{Handler: i.Probes(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second}
+	mux := i.Probes()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+	server := &http.Server{Handler: mux, ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		i.Run(ctx)
@@ -214,6 +226,10 @@ func printResults(w io.Writer, results []installer.Result, dryRun bool) error {
 			continue
 		case installer.Failed:
 			failed++
+			fmt.Fprintf(w, "%-9s %s: %s\n", r.Effect, r, r.Message)
+			continue
+		}
+		if r.Effect == installer.Repaired {
 			fmt.Fprintf(w, "%-9s %s: %s\n", r.Effect, r, r.Message)
 			continue
 		}

@@ -105,6 +105,13 @@ func writeInstaller(w io.Writer, r *response.InstallerStatus) {
 	fmt.Fprintln(w)
 	cli.WriteRow(w, "INSTALLER", "REVISION", "REPORTED", "FAILED")
 	cli.WriteRow(w, r.State, r.Revision, cli.FormatTime(r.At), r.Failed)
+	if len(r.Repairs) > 0 {
+		fmt.Fprintln(w)
+		cli.WriteRow(w, "REPAIRED", "NAMESPACE", "NAME", "AT", "REASON")
+	}
+	for _, o := range r.Repairs {
+		cli.WriteRow(w, o.Kind, o.Namespace, o.Name, cli.FormatTime(o.At), o.Message)
+	}
 	if len(r.Objects) == 0 {
 		return
 	}

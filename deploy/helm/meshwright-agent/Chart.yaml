@@ -1,6 +1,6 @@
 apiVersion: v2
 name: meshwright-agent
-description: Serves Meshwright's configuration to this cluster's istiods, even while Meshwright is unreachable
+description: Delivers Meshwright's configuration to this cluster's istiods and API server, even while Meshwright is unreachable
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -118,7 +118,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "In {{ $value }} clusters, the installer can't apply all objects."
+          summary: "In {{ $value }} clusters, the agent or installer can't apply all objects."
           description: "The other objects are up to date. `meshwright status` of the cluster lists those that fail."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-installer-fails
       - alert: MeshwrightObjectsNotUsed

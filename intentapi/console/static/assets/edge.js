@@ -38,6 +38,8 @@ function findings(status, items) {
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
   }
+  if (installer?.error) add('warned', 'The agent can’t apply objects', installer.error);
+  for (const repair of installer?.repairs ?? []) add('warned', `${objectName(repair)} was repaired`, `${repair.message}, and restored at ${repair.at}`, originsOfNamed(items, repair));
   for (const { level, check, message, fix, intent } of status.findings ?? []) {
     found.push(h(`li.notice.${level === 'Error' ? 'refused' : 'warned'}`, icon({ Error: 'cross', Unknown: 'question' }[level] ?? 'warning'),
       h('div', h('strong', `${level}: ${check}`), h('p', message), fix && h('p', fix), intent !== clusterPath(status.cluster) && h('p.intents', 'Needed by the ', intentLink(intent)))));

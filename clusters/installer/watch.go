@@ -1,0 +1,92 @@
+package installer
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"sync"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/meshwright/meshwright/internal/backoff"
+)
+
+// fingerprint is the hash of a manifest, or of the state of a live object.
+type fingerprint [sha256.Size]byte
+
+// fingerprintOf returns a hash that changes when the content, the labels or the annotations of a
+// live object do. It needs only the metadata. A new status changes it only in kinds without a
+// generation.
+func fingerprintOf(o metav1.Object) fingerprint {
+	version := o.GetResourceVersion()
+	if o.GetGeneration() > 0 {
+		version = fmt.Sprint(o.GetGeneration())
+	}
+	return sha256.Sum256(fmt.Appendf(nil, "%s %s %q %q", o.GetUID(), version, o.GetLabels(), o.GetAnnotations()))
+}
+
+// appliedObject says which manifest the installer applied last, and the state that the object
+// had afterward. While both stay the same, the object needs no request.
+type appliedObject struct{ manifest, live fingerprint }
+
+// listing says where the list of a kind ended, so that a watch can continue it.
+type listing struct {
+	kind            schema.GroupVersionKind
+	resourceVersion string
+}
+
+// repairPause is the shortest time between a round and the repair after it, so that a fight with
+// another controller does not load the API server.
+const repairPause = time.Second
+
+// watchObjects returns a channel that is closed when an object of the last round may have changed.
+// That includes the end of a watch, after which nothing is known. The caller must call stop before
+// the next round.
+func (i *Installer) watchObjects(ctx context.Context) (changed <-chan struct{}, stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watches sync.WaitGroup
+	start := time.Now()
+	for _, l := range i.listings {
+		watches.Go(func() {
+			pause := repairPause
+			switch err := i.awaitChange(ctx, l); {
+			case apierrors.IsForbidden(err):
+				i.Logger.Warn("the installer may not watch a kind, and repairs its objects only once in each interval", "kind", l.kind.Kind, "error", err.Error())
+				return
+			case err != nil:
+				pause = maxRetry
+			}
+			backoff.Sleep(ctx, time.Until(start.Add(pause)))
+			cancel()
+		})
+	}
+	return ctx.Done(), func() {
+		cancel()
+		watches.Wait()
+	}
+}
+
+// awaitChange returns when an object of a kind differs from its state after the last round, or
+// when the watch ends. The error says why the watch could not start.
+func (i *Installer) awaitChange(ctx context.Context, l listing) error {
+	w, err := i.api.watch(ctx, l.kind, appliedByLabel, l.resourceVersion)
+	if err != nil {
+		return err
+	}
+	defer w.Stop()
+	for event := range w.ResultChan() {
+		o, isObject := event.Object.(metav1.Object)
+		if !isObject {
+			break // the API server no longer has the changes since the list
+		}
+		applied, isKnown := i.applied[objectKey{l.kind.GroupKind(), o.GetNamespace(), o.GetName()}]
+		if isKnown && (event.Type == watch.Deleted || fingerprintOf(o) != applied.live) {
+			break
+		}
+	}
+	return nil
+}

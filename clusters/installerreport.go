@@ -1,0 +1,48 @@
+package clusters
+
+import (
+	"slices"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// IsInstallerReportDue reports whether it is time to store a report about a bundle. Another repair of
+// the same objects is a detail: a controller may change them all the time.
+func IsInstallerReportDue(set *state.Set, next intent.Acknowledgment, now time.Time) bool {
+	last := set.InstallerReport(next.Cluster)
+	isNew := func(r intent.Repair) bool {
+		return !slices.ContainsFunc(last.Repairs, func(old intent.Repair) bool { return old.FailedObject == r.FailedObject })
+	}
+	switch age := now.Sub(last.At); {
+	case next.Version != last.Version || next.Failed != last.Failed || !slices.Equal(next.Failures, last.Failures):
+		return true
+	case next.Error != last.Error || next.IsFromAgent != last.IsFromAgent || slices.ContainsFunc(next.Repairs, isNew):
+		return true
+	case next.Digest != last.Digest || !slices.EqualFunc(next.Repairs, last.Repairs, func(a, b intent.Repair) bool { return a.At.Equal(b.At) }):
+		return age >= detailInterval
+	default:
+		return age >= repeatInterval
+	}
+}
+
+// RecordInstallation records an agent's report about the objects for its cluster's API server. It
+// replaces the last one, and that of an installer.
+func (t *Tracker) RecordInstallation(report intent.Acknowledgment) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	report.Type, report.IsFromAgent, report.At = intent.BundleType, true, t.now()
+	report.Truncate()
+	t.pending[acknowledgmentKey{report.Cluster, report.Type}] = report
+}
+
+// FindInstallation returns the last such report of a cluster if that has a digest.
+func (t *Tracker) FindInstallation(cluster intent.Path, digest string) (intent.Acknowledgment, bool) {
+	for _, a := range []intent.Acknowledgment{t.pendingAcknowledgment(cluster, intent.BundleType), t.store.Set().InstallerReport(cluster)} {
+		if a.Digest == digest {
+			return a, true
+		}
+	}
+	return intent.Acknowledgment{}, false
+}

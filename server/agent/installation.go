@@ -1,0 +1,224 @@
+package agent
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/clusters/installer"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Each channel waits for the other only briefly: a revocation must arrive even if the API server
+// or istiod is down.
+const (
+	secretTimeout = 2 * time.Second // xDS waits this long for new Secrets
+	istiodTimeout = 5 * time.Second // the deletion of Secrets waits this long for the istiods
+)
+
+// installation connects the agent's own configuration with an installer, which applies the objects
+// for the API server. It sees only published versions, so a held update never reaches it.
+type installation struct {
+	istiods func() response.XDSStatus
+
+	mu        sync.Mutex    // guards the rest
+	changed   chan struct{} // is closed and replaced when desired or secrets change
+	desired   *version
+	fetched   *version              // the installer's last bundle is of this version
+	secrets   *version              // the installer has applied the Secrets of this version
+	report    *agentpb.Installation // nil before the first round has ended
+	isFailing bool                  // the last round did not end
+}
+
+// startInstallation applies the objects of the agent's own cluster until ctx ends, if the agent has
+// permissions there. It must be called before the links run.
+func (a *Agent) startInstallation(ctx context.Context, own *configuration) error {
+	if a.config.Kubernetes == nil {
+		a.log.Info("the agent has no Kubernetes credentials, and only relays")
+		return nil
+	}
+	in := &installation{
+		istiods: func() response.XDSStatus { return a.downstream.tracker.Status(own.cluster) },
+		changed: make(chan struct{}), desired: own.latest(),
+	}
+	i, err := installer.New(installer.Config{
+		Cluster: own.cluster.ClusterName(), Source: in, Agent: in, Kubernetes: a.config.Kubernetes, Namespace: a.config.Namespace,
+		Interval: installer.DefaultInterval, ForceConflicts: a.config.ForceConflicts, Logger: own.log, Metrics: a.metrics.installer,
+	})
+	if err != nil {
+		return err
+	}
+	a.installation, own.beforeServing = in, in.publish
+	a.running.Go(func() error {
+		i.Run(ctx)
+		return nil
+	})
+	return nil
+}
+
+// publish gives the installer a version. If that changes Secrets, it waits until they are applied,
+// so that istiod gets no Gateway without its certificate.
+func (in *installation) publish(next *version) {
+	in.mu.Lock()
+	old := in.desired
+	in.desired = next
+	in.notify()
+	in.mu.Unlock()
+	if next.snap.Resources(resource.Secret).Len() == 0 || hasSameSecrets(old, next) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), secretTimeout)
+	defer cancel()
+	in.await(ctx, func() bool { return in.isFailing || hasSameSecrets(in.secrets, next) })
+}
+
+func hasSameSecrets(old, next *version) bool {
+	return old != nil && old.snap.Resources(resource.Secret).Version() == next.snap.Resources(resource.Secret).Version()
+}
+
+// notify wakes the callers of await. The caller holds mu.
+func (in *installation) notify() {
+	close(in.changed)
+	in.changed = make(chan struct{})
+}
+
+// await waits for a condition, which it checks while it holds mu. It returns false if ctx ends first.
+func (in *installation) await(ctx context.Context, isMet func() bool) bool {
+	for {
+		in.mu.Lock()
+		ok, changed := isMet(), in.changed
+		in.mu.Unlock()
+		if ok {
+			return true
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// Fetch implements [installer.Source].
+func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bundle, error) {
+	var v *version
+	isNew := func() bool {
+		if v = in.desired; v == nil || v.bundleVersion() == etag && hasSameSecrets(in.fetched, v) {
+			return false
+		}
+		in.fetched = v
+		return true
+	}
+	if !in.await(ctx, isNew) {
+		return nil, ctx.Err()
+	}
+	manifests, err := v.bundleObjects()
+	if err != nil {
+		return nil, err
+	}
+	b := &installer.Bundle{ETag: v.bundleVersion(), Store: v.position.Timeline.ID, Revision: intent.Revision(v.checkpoint.Revision)}
+	for _, manifest := range manifests {
+		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: manifest})
+	}
+	if err := v.missingSecrets(); err != nil {
+		b.Incomplete = map[schema.GroupKind]error{{Kind: "Secret"}: err}
+	}
+	return b, nil
+}
+
+// Report implements [installer.Source]. The agent's next report has the results.
+func (in *installation) Report(_ context.Context, b *installer.Bundle, results []installer.Result, repairs []intent.Repair) error {
+	report := &agentpb.Installation{Version: b.ETag, Revision: uint64(b.Revision)}
+	for _, r := range results {
+		if r.Effect != installer.Failed {
+			continue
+		}
+		if report.Failed++; report.Failed <= intent.MaxFailures {
+			report.Failures = append(report.Failures, newObjectResult(r.Object()))
+		}
+	}
+	for _, r := range repairs {
+		repair := newObjectResult(r.FailedObject)
+		repair.RepairedAt = timestamppb.New(r.At)
+		report.Repairs = append(report.Repairs, repair)
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.report, in.isFailing = report, false
+	return nil
+}
+
+func newObjectResult(o intent.FailedObject) *agentpb.ObjectResult {
+	return &agentpb.ObjectResult{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message}
+}
+
+// RoundFailed implements [installer.Agent].
+func (in *installation) RoundFailed(err error) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.isFailing {
+		return // the texts of network errors vary, and are no news
+	}
+	report := &agentpb.Installation{Error: errorText(err)}
+	if in.report != nil {
+		proto.Merge(report, in.report)
+	}
+	in.report, in.isFailing = report, true
+	in.notify()
+}
+
+// SecretsApplied implements [installer.Agent].
+func (in *installation) SecretsApplied(b *installer.Bundle) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.fetched.bundleVersion() == b.ETag {
+		in.secrets = in.fetched
+		in.notify()
+	}
+}
+
+// AwaitIstiods implements [installer.Agent].
+func (in *installation) AwaitIstiods(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, istiodTimeout)
+	defer cancel()
+	for in.hasLaggingIstiod() && backoff.Sleep(ctx, 100*time.Millisecond) {
+	}
+}
+
+// hasLaggingIstiod reports whether a connected istiod has older objects of a kind that refers to Secrets.
+func (in *installation) hasLaggingIstiod() bool {
+	in.mu.Lock()
+	snap := in.desired.snap
+	in.mu.Unlock()
+	isLagging := func(t response.TypeStatus) bool {
+		return slices.ContainsFunc([]resource.TypeID{resource.Gateway, resource.DestinationRule}, func(id resource.TypeID) bool {
+			return t.Type == resource.Types[id].GroupKind() && (t.Acknowledged == nil || t.Acknowledged.Version != snap.XDSResources(id).Version())
+		})
+	}
+	return slices.ContainsFunc(in.istiods().Connections, func(c response.ConnectionStatus) bool {
+		return c.Protocol != clusters.AgentProtocol && slices.ContainsFunc(c.Types, isLagging)
+	})
+}
+
+// addTo adds the results to a report. The installation may be nil.
+func (in *installation) addTo(report *agentpb.ReportRequest) {
+	if report.OnlyRelays = in == nil; in == nil {
+		return
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.report != nil {
+		report.Installation, report.InstallationDigest = in.report, agentpb.Digest([]byte(resource.MustMarshal(in.report)))
+	}
+}

@@ -1,0 +1,43 @@
+package server
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/agentpb"
+)
+
+// recordInstallation records the part of a report that is about the cluster's API server. It returns
+// false if the report has only an unknown digest of that part.
+func (s *Server) recordInstallation(cluster intent.Path, in *agentpb.ReportRequest, revision intent.Revision) bool {
+	if in.InstallationDigest == "" {
+		return true
+	}
+	installation, isKnown := s.config.Tracker.FindInstallation(cluster, in.InstallationDigest)
+	if in.Installation != nil {
+		installation, isKnown = newInstallation(cluster, in.Installation), true
+		installation.Digest = in.InstallationDigest
+	}
+	if isKnown {
+		installation.Revision = min(installation.Revision, revision) // a higher one is of another timeline
+		s.config.Tracker.RecordInstallation(installation)
+	}
+	return isKnown
+}
+
+// newInstallation returns an agent's report about a bundle as the store keeps it. The Tracker truncates it.
+func newInstallation(cluster intent.Path, in *agentpb.Installation) intent.Acknowledgment {
+	out := intent.Acknowledgment{
+		Cluster: cluster, Version: in.Version, Revision: intent.Revision(in.Revision), Failed: max(int(in.Failed), len(in.Failures)), Error: in.Error,
+	}
+	object := func(o *agentpb.ObjectResult) intent.FailedObject {
+		return intent.FailedObject{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name, Message: o.Message}
+	}
+	for _, o := range in.Failures {
+		out.Failures = append(out.Failures, object(o))
+	}
+	for _, o := range in.Repairs {
+		if o.RepairedAt.IsValid() { // JSON can't encode other times
+			out.Repairs = append(out.Repairs, intent.Repair{FailedObject: object(o), At: o.RepairedAt.AsTime()})
+		}
+	}
+	return out
+}
