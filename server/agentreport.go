@@ -98,7 +98,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	out := &intent.AgentReport{
 		Version: in.AgentVersion, Objects: int(in.Resources), Used: int(in.Accepted), HeldBack: in.HeldBack, Hold: newHold(in.Hold),
-		AckError: in.AckError, ReadError: in.ReadError, ClockSkewSeconds: in.ClockSkewSeconds, OnlyRelays: in.OnlyRelays,
+		AckError: in.AckError, ReadError: in.ReadError, Refusal: in.Refusal, ClockSkewSeconds: in.ClockSkewSeconds, OnlyRelays: in.OnlyRelays,
 	}
 	for _, i := range in.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version, Proxies: int(i.Proxies), SyncedProxies: int(i.SyncedProxies)})

@@ -85,7 +85,7 @@ func (a *Acknowledgment) Truncate() {
 	for i := range r.Istiods {
 		truncateTexts(&r.Istiods[i].Name, &r.Istiods[i].Version)
 	}
-	truncateTexts(&r.Version, &r.HeldBack, &r.AckError, &r.ReadError)
+	truncateTexts(&r.Version, &r.HeldBack, &r.Refusal, &r.AckError, &r.ReadError)
 	r.Hold = r.Hold.truncated()
 	a.Agent = &r
 }

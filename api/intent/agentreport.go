@@ -19,8 +19,9 @@ type AgentReport struct {
 	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
 	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
 
-	ClockSkewSeconds int64 `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's, in whole minutes
-	OnlyRelays       bool  `json:"onlyRelays,omitempty"`       // the agent has no permissions in the cluster's API server
+	Refusal          string `json:"refusal,omitempty"`          // why the hub refuses its stream, although it accepts its certificate
+	ClockSkewSeconds int64  `json:"clockSkewSeconds,omitempty"` // the agent's clock minus the hub's, in whole minutes
+	OnlyRelays       bool   `json:"onlyRelays,omitempty"`       // the agent has no permissions in the cluster's API server
 
 	DataPlane DataPlane `json:"dataPlane,omitempty"` // by the proxies that are connected; "" if there are none
 }

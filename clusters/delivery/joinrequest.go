@@ -34,6 +34,8 @@ func (e *evidence) explainRefusal() string {
 	}
 	requests := JoinRequests(e.set, intent.JoinRequestsOf(e.summary.Cluster), e.now)
 	switch {
+	case len(requests) == 0 && e.agent != nil && e.agent.Refusal != "":
+		return "the hub refuses its agent: " + e.agent.Refusal
 	case len(requests) == 0:
 		return ""
 	case requests[0].Denied:

@@ -2569,6 +2569,7 @@ components:
         acknowledges everything, even objects that it drops. The report is missing if the cluster has no agent.
       properties:
         version: { type: string, description: 'The version of the agent.' }
+        refusal: { type: string, description: 'Why the hub refuses the stream of the agent, although it accepts its certificate.' }
         clockSkewSeconds: { type: integer, description: "The agent's clock minus the hub's, in whole minutes." }
         onlyRelays: { type: boolean, description: 'The agent has no permissions in the API server of the cluster, and applies no objects there.' }
         revision: { type: integer, description: 'The store revision of the configuration that the report is about.' }

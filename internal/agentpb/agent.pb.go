@@ -825,8 +825,10 @@ type ReportRequest struct {
 	Hold *Hold `protobuf:"bytes,51,opt,name=hold,proto3" json:"hold,omitempty"`
 	// The agent's clock minus the hub's, in whole minutes.
 	ClockSkewSeconds int64 `protobuf:"zigzag64,60,opt,name=clock_skew_seconds,json=clockSkewSeconds,proto3" json:"clock_skew_seconds,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Why the hub refuses the agent's stream although it accepts its certificate, "" if it does not.
+	Refusal       string `protobuf:"bytes,61,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReportRequest) Reset() {
@@ -1011,6 +1013,13 @@ func (x *ReportRequest) GetClockSkewSeconds() int64 {
 		return x.ClockSkewSeconds
 	}
 	return 0
+}
+
+func (x *ReportRequest) GetRefusal() string {
+	if x != nil {
+		return x.Refusal
+	}
+	return ""
 }
 
 // Installation is the last result of applying a bundle to the cluster's API server.
@@ -1684,7 +1693,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\xb5\x06\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\xcf\x06\n" +
 	"\rReportRequest\x12\x16\n" +
 	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
 	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
@@ -1710,7 +1719,8 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x13installation_digest\x18\x16 \x01(\tR\x12installationDigest\x12\x1a\n" +
 	"\btimeline\x182 \x01(\tR\btimeline\x12-\n" +
 	"\x04hold\x183 \x01(\v2\x19.meshwright.agent.v1.HoldR\x04hold\x12,\n" +
-	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\"\xee\x01\n" +
+	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\x12\x18\n" +
+	"\arefusal\x18= \x01(\tR\arefusal\"\xee\x01\n" +
 	"\fInstallation\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12\x1a\n" +
 	"\brevision\x18\x02 \x01(\x04R\brevision\x12\x16\n" +

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/clusters/istiod"
+	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
 )
 
@@ -23,7 +24,11 @@ func (a *Agent) report(ctx context.Context) error {
 	failure := ""
 	for backoff.Sleep(ctx, reportInterval) {
 		current := own.latest()
+		refusal := a.startedLinks()[0].status.lastRefusal()
 		if current == nil {
+			if refusal != "" { // the next round tries again
+				_ = sender.send(ctx, &agentpb.ReportRequest{Cluster: own.cluster.ClusterName(), Refusal: refusal}, time.Time{})
+			}
 			continue
 		}
 		ackErr := checkAcknowledgments(a.downstream.tracker.Status(own.cluster), current.snap, len(a.config.Istiods.URLs) > 0)
@@ -36,7 +41,7 @@ func (a *Agent) report(ctx context.Context) error {
 		next.Revision, next.HeldBack = current.checkpoint.Revision, own.refusal()
 		next.Timeline, next.Hold = current.position.Timeline.ID, own.hold()
 		next.Version, next.AckError, next.ReadError = current.snap.Summary().XDSHash(), errorText(ackErr), errorText(err)
-		next.ClockSkewSeconds = a.clock.skewSeconds()
+		next.Refusal, next.ClockSkewSeconds = refusal, a.clock.skewSeconds()
 		a.installation.addTo(next)
 		if err := sender.send(ctx, next, a.clusterStatus(a.startedLinks()[0]).Since); err != nil && ctx.Err() == nil {
 			a.log.Debug("a report could not be sent, the agent tries again", "error", reasonOf(err))

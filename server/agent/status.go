@@ -11,6 +11,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // linkStatus says whether a hub serves the agent, and since when.
@@ -23,13 +25,14 @@ type linkStatus struct {
 	isConnected bool
 	since       time.Time
 	reason      string // why the last stream ended
+	refusal     string // the same, if a hub that accepts the certificate has refused it
 }
 
 func (s *linkStatus) connected() {
 	s.gauge.Set(1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.isConnected, s.since, s.reason = true, s.now(), ""
+	s.isConnected, s.since, s.reason, s.refusal = true, s.now(), "", ""
 	s.log.Info("a hub serves the agent")
 }
 
@@ -45,6 +48,16 @@ func (s *linkStatus) disconnected(err error) {
 		s.since = s.now()
 	}
 	s.isConnected = false
+	if code := status.Code(err); code == codes.FailedPrecondition || code == codes.ResourceExhausted {
+		s.refusal = s.reason
+	}
+}
+
+// lastRefusal returns why a hub has refused the stream since one last served it, or "".
+func (s *linkStatus) lastRefusal() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.refusal
 }
 
 // clusterStatus is a cluster's entry at /status.

@@ -266,8 +266,7 @@ func (s *site) loseVolume(t *testing.T) {
 	})
 }
 
-// controlPlane selects the agent and istiod. The gateway's pod never starts, because the node has
-// no image of Istio's proxy.
+// controlPlane selects the agent and istiod.
 const controlPlane = "--selector 'app.kubernetes.io/instance in (agent, istiod)'"
 
 // loseMajority recovers from one volume. While no hub runs, the agent and istiod restart together.

@@ -22,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/grpctest"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/server/agent"
 )
 
@@ -162,6 +163,43 @@ func TestAgentProgram(t *testing.T) {
 		waitForStatus(t, n, clusterURL, `"connectivity":"Disconnected"`)
 		rc.Token = ""
 	}
+}
+
+// TestRefusedStream checks that the status says why the hub does not serve an agent whose
+// certificate is good, until it does.
+func TestRefusedStream(t *testing.T) {
+	servers := accesstest.NewAuthority(t)
+	c := testConfig(t)
+	c.XDSCert, c.XDSKey = servers.ServerFiles()
+	c.MaxStreams = 1
+	n := start(t, c)
+	putCluster(t, n)
+	const other = "/v2/cluster-providers/edge/clusters/b"
+	var added struct{ Token string }
+	if err := json.Unmarshal([]byte(mustCall(t, n, 201, "POST", other+"/add", `{}`)), &added); err != nil {
+		t.Fatal(err)
+	}
+	startAgent := func(token string) *agent.Agent {
+		rc := agent.DefaultConfig()
+		rc.Hubs, rc.DataDir, rc.Token = []string{n.XDSTLSAddr()}, t.TempDir(), token
+		rc.XDSAddrs, rc.HTTPAddr, rc.Logger = []string{"127.0.0.1:0"}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
+		a, err := agent.Start(t.Context(), rc)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = a.Stop() })
+		return a
+	}
+	first := startAgent(joinToken(t, n))
+	waitForStatus(t, n, clusterURL, `"connectivity":"Connected"`)
+	startAgent(added.Token)
+	waitForStatus(t, n, other, "the hub refuses its agent: this node has reached its limit of streams")
+	if err := first.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	wait.True(t, "the status has no refusal", func() bool {
+		return !strings.Contains(mustCall(t, n, 200, "GET", other+"/status", ""), "limit of streams")
+	})
 }
 
 // TestAgentOfSeveralHubs lets two agents join with one token at different nodes, and revokes
