@@ -80,31 +80,32 @@ func (d *downstream) Checkpoint(snap *snapshot.Snapshot, _ resource.TypeMask, _ 
 
 // Join implements agentpb.EnrollmentServer. The hub decides.
 func (d *downstream) Join(ctx context.Context, request *agentpb.JoinRequest) (*agentpb.Credentials, error) {
-	return forward(ctx, d, request, agentpb.EnrollmentClient.Join, agentpb.NewEnrollmentClient)
+	return forward(ctx, d, "", request, agentpb.EnrollmentClient.Join, agentpb.NewEnrollmentClient)
 }
 
 // Renew implements agentpb.EnrollmentServer. The hub decides.
 func (d *downstream) Renew(ctx context.Context, request *agentpb.RenewRequest) (*agentpb.Credentials, error) {
-	return forward(ctx, d, request, agentpb.EnrollmentClient.Renew, agentpb.NewEnrollmentClient)
+	return forward(ctx, d, "", request, agentpb.EnrollmentClient.Renew, agentpb.NewEnrollmentClient)
 }
 
 // GetHubInfo implements agentpb.EnrollmentServer. The hub answers.
 func (d *downstream) GetHubInfo(ctx context.Context, request *agentpb.HubInfoRequest) (*agentpb.HubInfo, error) {
-	return forward(ctx, d, request, agentpb.EnrollmentClient.GetHubInfo, agentpb.NewEnrollmentClient)
+	return forward(ctx, d, "", request, agentpb.EnrollmentClient.GetHubInfo, agentpb.NewEnrollmentClient)
 }
 
 // report passes on the report of another agent. The xDS server has checked that it reports on
 // its own cluster.
 func (d *downstream) report(ctx context.Context, request *agentpb.ReportRequest) (*agentpb.ReportResponse, error) {
-	return forward(ctx, d, request, agentpb.ReportsClient.Report, agentpb.NewReportsClient)
+	return forward(ctx, d, request.Cluster, request, agentpb.ReportsClient.Report, agentpb.NewReportsClient)
 }
 
-// forward passes a call on to the agent's own hub, and returns the answer.
+// forward passes a call on to the agent's own hub, and returns the answer. A call about a cluster goes
+// to the hub that serves it.
 func forward[Client, Request, Response any](
-	ctx context.Context, d *downstream, request Request,
+	ctx context.Context, d *downstream, cluster string, request Request,
 	call func(Client, context.Context, Request, ...grpc.CallOption) (Response, error), newClient func(grpc.ClientConnInterface) Client,
 ) (response Response, err error) {
-	err = d.agent.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+	err = d.agent.upstream.callHubOf(ctx, cluster, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
 		response, err = call(newClient(conn), ctx, request)
 		return err
 	})

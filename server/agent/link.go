@@ -36,6 +36,7 @@ func (l *link) run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		l.upstream.setLink(l.configuration.cluster.ClusterName(), conn)
 		wasServed, err := l.follow(ctx, conn)
 		if ctx.Err() != nil {
 			l.upstream.release(conn)

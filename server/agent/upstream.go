@@ -43,9 +43,10 @@ type upstream struct {
 
 	mu       sync.Mutex // guards the rest
 	conn     *grpc.ClientConn
-	next     int                      // index in hubs
-	users    map[*grpc.ClientConn]int // of each open connection
-	failures int                      // since a hub last served the agent
+	next     int                         // index in hubs
+	users    map[*grpc.ClientConn]int    // of each open connection
+	links    map[string]*grpc.ClientConn // the last connection of each cluster's link, which may be closed
+	failures int                         // since a hub last served the agent
 }
 
 func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upstream, error) {
@@ -56,7 +57,8 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upst
 	hubs := slices.Clone(c.Hubs)
 	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
 	u := &upstream{
-		hubs: hubs, trust: &hubTrust{identity: identity, hubCA: hubCA, clock: &hubClock{local: c.now}}, initialTimeout: c.connectTimeout, users: map[*grpc.ClientConn]int{},
+		hubs: hubs, trust: &hubTrust{identity: identity, hubCA: hubCA, clock: &hubClock{local: c.now}}, initialTimeout: c.connectTimeout,
+		users: map[*grpc.ClientConn]int{}, links: map[string]*grpc.ClientConn{},
 		options: []grpc.DialOption{
 			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
 			grpc.WithStatsHandler(traffic),
@@ -102,10 +104,36 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	return u.conn, nil
 }
 
+// setLink records the connection of a cluster's link.
+func (u *upstream) setLink(cluster string, conn *grpc.ClientConn) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.links[cluster] = conn
+}
+
+// connectionOf returns the connection of a cluster's link if it is open, and otherwise that to the
+// current hub. The caller must release it.
+func (u *upstream) connectionOf(cluster string) (*grpc.ClientConn, error) {
+	u.mu.Lock()
+	if conn := u.links[cluster]; u.users[conn] > 0 {
+		defer u.mu.Unlock()
+		u.users[conn]++
+		return conn, nil
+	}
+	u.mu.Unlock()
+	return u.connection()
+}
+
 // call runs a unary call on the connection to the current hub. Its timeout includes the time to
 // connect.
 func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.ClientConn) error) error {
-	conn, err := u.connection()
+	return u.callHubOf(ctx, "", invoke)
+}
+
+// callHubOf is like call, but prefers the hub that serves a cluster. A link stays with its hub when a
+// join or another link goes on to the next one, and that hub may be down or have another store.
+func (u *upstream) callHubOf(ctx context.Context, cluster string, invoke func(context.Context, *grpc.ClientConn) error) error {
+	conn, err := u.connectionOf(cluster)
 	if err != nil {
 		return err
 	}

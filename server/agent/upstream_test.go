@@ -3,6 +3,8 @@ package agent
 import (
 	"io"
 	"net"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,6 +32,25 @@ func TestFailover(t *testing.T) {
 	hubs[2].stop()
 	putRoutes(t, f, "alone", 3, 3)
 	f.waitInSync(r, f.startHub(hubs[1].addr))
+}
+
+// TestReportAfterJoin checks that reports go to the hub that serves the agent, although a join goes on
+// to the next hub, which is down.
+func TestReportAfterJoin(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	cluster, h := fleettest.ClusterPath(1), f.startHub("")
+	c := f.config(cluster, h)
+	c.Hubs, c.TokenFile = append(c.Hubs, process.FreeAddr(t)), filepath.Join(t.TempDir(), "token")
+	a := f.startInSync(c, h)
+	token := f.newToken(cluster)
+	testfile.Write(t, c.TokenFile, token)
+	wait.True(t, "the agent has joined", func() bool { return a.identity.current.Load().tokenHash == hashToken(token) })
+	putRoutes(t, f, "after", 1, 1)
+	hash := h.snapshots.Build(f.store.Set(), cluster).Summary().XDSHash()
+	wait.True(t, "the hub has a report on the change", func() bool {
+		return slices.ContainsFunc(h.tracker.TakeAcknowledgments(), func(a intent.Acknowledgment) bool { return a.Agent != nil && a.Version == hash })
+	})
 }
 
 // TestUnreadyHub checks that an agent goes on with another hub when one does not become ready.
