@@ -93,24 +93,27 @@ func (w *world) edit(title string, change func(*intents)) bool {
 	if wr := writeBetween(h.intents, next); wr.isEmpty() || wr.overlaps(h.rollout.write) {
 		return false
 	}
-	strategy := ""
 	if h.hasGroup && h.rollout.name == "" && w.random.IntN(4) == 0 {
-		strategy = fmt.Sprintf(`{"waves":[{"percent":50}],"soak":"%ds","timeout":"2m","absent":{"policy":%q,"after":"20s"}}`,
-			1+w.random.IntN(15), []string{"wait", "skip", "late"}[w.random.IntN(3)])
+		soak, policy := 1+w.random.IntN(15), []string{"wait", "skip", "late"}[w.random.IntN(3)]
+		for _, first := range w.random.Perm(len(w.edges)) {
+			strategy := fmt.Sprintf(`{"waves":[{"clusters":["edge/%s"]}],"soak":"%ds","timeout":"2m","absent":{"policy":%q,"after":"20s"}}`, edgeNames[first], soak, policy)
+			if w.submit(title, next, strategy) {
+				return true
+			}
+		}
 	}
-	w.submit(title, next, strategy)
-	return true
+	return w.submit(title, next, "")
 }
 
 // submit sends the write that leads to other intents. It confirms the write if the hub asks for that.
-func (w *world) submit(title string, next intents, strategy string) {
+// It returns false if the hub finds no safe order for the strategy.
+func (w *world) submit(title string, next intents, strategy string) bool {
 	h := w.hub()
 	wr, query := writeBetween(h.intents, next), url.Values{}
 	if strategy != "" {
 		query.Set("rollout", strategy)
 		title += " in waves " + strategy
 	}
-	w.notef("%s: %s", title, wr)
 	a := h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
 	var refusal problem.Problem
 	if a.status == http.StatusConflict && json.Unmarshal(a.body, &refusal) == nil && refusal.Type == problem.UnconfirmedType {
@@ -118,20 +121,20 @@ func (w *world) submit(title string, next intents, strategy string) {
 		query.Set("confirm", "true")
 		a = h.send("POST", "/v2/transactions?"+query.Encode(), h.transaction(wr))
 	}
-	switch {
-	case a.status == http.StatusAccepted:
+	if strategy != "" && (a.status == http.StatusConflict || a.status == http.StatusUnprocessableEntity) {
+		return false
+	}
+	if w.notef("%s: %s", title, wr); a.require().status == http.StatusAccepted {
 		var r response.Rollout
 		a.decode(&r)
 		h.rollout = rollout{name: r.Name, write: wr}
 		if w.count("outcome: a rollout starts"); len(wr.remove) > 0 {
 			w.count("outcome: a rollout revokes")
 		}
-	case strategy != "" && (a.status == http.StatusConflict || a.status == http.StatusUnprocessableEntity):
-		w.notef("  the hub has no safe order for it: %s", a.body)
-	default:
-		a.require()
+	} else {
 		h.apply(wr)
 	}
+	return true
 }
 
 func (w *world) randomClient() string { return clients[w.random.IntN(len(clients))] }
