@@ -66,11 +66,18 @@ func (h *hub) start() {
 	h.node, err = node.Start(context.Background(), h.config)
 	must(err)
 	// Nobody sends requests to a lost hub, which may be fenced.
-	for start := time.Now(); h == h.world.hub() && h.send("GET", "/readyz", nil).status != http.StatusOK; time.Sleep(60 * time.Millisecond) {
+	for start := time.Now(); h == h.world.hub() && !h.isReady(); time.Sleep(60 * time.Millisecond) {
 		if time.Since(start) > patience {
 			failf("%s does not become ready", h.name)
 		}
 	}
+}
+
+// isReady takes an error for a no. A node that is not ready closes the connection after its answer, and
+// the network may drop that.
+func (h *hub) isReady() (isReady bool) {
+	catch(func() { isReady = h.send("GET", "/readyz", nil).status == http.StatusOK })
+	return isReady
 }
 
 func (h *hub) stop() {
