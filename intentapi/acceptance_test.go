@@ -2,11 +2,13 @@ package intentapi_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // TestAccept selects clusters in each way. Of seven shops with agents, four hold an update, and one
@@ -76,4 +78,24 @@ func TestFencedStore(t *testing.T) {
 	s.must(200, "POST", s.restorePath(), s.backup())
 	s.must(200, "GET", "/readyz", "")
 	s.must(204, "DELETE", accessPath, "")
+}
+
+// TestBundlePosition checks that an installer learns of a restore that has not changed its bundle.
+func TestBundlePosition(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	const path = clustersPath + "/edge-1/bundle"
+	backup, first := s.backup(), s.store.Set().Timeline().ID
+	known := "?etag=" + strings.Trim(s.must(200, "GET", path, "").header.Get("ETag"), `"`) + "&timeline="
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"new"}}`)
+	s.must(304, "GET", path+known+first, "")
+	s.must(200, "POST", s.restorePath(), backup)
+	second := s.store.Set().Timeline().ID
+	got, err := timeline.ParsePosition(s.must(200, "GET", path+known+first, "").header.Get("Meshwright-Position"))
+	if err != nil || got.Changed == 0 || got.Changed > got.Revision {
+		t.Fatalf("the position is %s, %v", got, err)
+	}
+	want := timeline.Timeline{ID: second, Start: 9, Ancestors: []timeline.Point{{Timeline: first, Revision: 7}}}
+	diff(t, "the position", timeline.Position{Timeline: want, Revision: 9, Changed: got.Changed}, got)
+	s.must(304, "GET", path+known+second, "")
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/access"
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/bundle"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -65,6 +66,9 @@ func getBundle(r *request) (*rest.Response, error) {
 	known := splitETags(strings.Join(r.Gin.Request.Header.Values("If-None-Match"), ","))
 	if etag := r.Gin.Query("etag"); etag != "" {
 		known = append(known, `"`+strings.Trim(etag, `"`)+`"`)
+	}
+	if id := r.Gin.Query("timeline"); id != "" && id != r.Set.Timeline().ID {
+		known = nil // the installer has to learn that the new timeline has its objects too
 	}
 	if isEarlier {
 		if hold {
@@ -200,11 +204,19 @@ func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*r
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
 func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	if err := r.Store.Set().CheckFence(); err != nil {
+	set := r.Store.Set() // after the snapshot, so that it is not the older one
+	if err := set.CheckFence(); err != nil {
 		return nil, problem.New(http.StatusServiceUnavailable, err.Error())
 	}
-	store := r.Store.Set().StoreID()
-	r.Gin.Header("Meshwright-Store", store)
+	position := timeline.Position{Timeline: set.Timeline(), Revision: max(revision, snap.Revision), Changed: snap.Revision}
+	if position.Revision < position.Timeline.Start {
+		return nil, problem.Unavailable(1, "the store was just restored, and the bundle has not been built yet")
+	}
+	if kept := r.Snapshots.Summary(snap.Cluster); kept != nil && kept.View() == snap.Summary().View() && kept.Delivery == snap.Delivery {
+		position.Changed = min(position.Changed, kept.Revision) // a snapshot that was built for this request does not know it
+	}
+	r.Gin.Header("Meshwright-Store", set.StoreID())
+	r.Gin.Header("Meshwright-Position", position.String())
 	r.Gin.Header("Vary", "Accept")
 	etag := q.ETag(snap)
 	if matchesETag(strings.Join(known, ","), etag) {
@@ -222,7 +234,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 		sign := func(text []byte) string { return base64.StdEncoding.EncodeToString(ed25519.Sign(r.SigningKey, text)) }
 		signature, shown := sign(raw), max(revision, r.Set.Revision())
 		r.Gin.Header("Meshwright-Signature", signature)
-		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), store, shown.String(), signature)))
+		r.Gin.Header("Meshwright-Delivery-Signature", sign(access.DeliveryText(snap.Cluster.ClusterName(), position.String(), shown.String(), signature)))
 	}
 	return &rest.Response{Status: http.StatusOK, Raw: raw, ContentType: q.Format, ETag: etag, Revision: revision}, nil
 }

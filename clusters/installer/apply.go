@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -25,7 +26,10 @@ import (
 const maxRequests = 8
 
 // staleBundleError says that a bundle must not be applied.
-type staleBundleError struct{ reason string }
+type staleBundleError struct {
+	reason    string
+	installed string // the ETag of the bundle that stays, if somebody has to accept the new one
+}
 
 func (e *staleBundleError) Error() string { return e.reason }
 
@@ -75,11 +79,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err != nil {
 		return nil, err
 	}
-	mayDelete := i.Agent != nil || i.AcceptNewSource || last.isPredecessorOf(b)
-	last.cluster = i.Cluster
-	if last.store == "" {
-		last.store, last.revision = b.Store, b.Revision
-	}
+	last.cluster, last.position, last.etag = i.Cluster, b.Position, b.ETag
 	if !dryRun { // first, so that no object is forgotten if the installer is killed
 		if err := last.save(ctx, i.api); err != nil {
 			return nil, err
@@ -91,28 +91,36 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err := a.applyObjects(ctx); err != nil {
 		return nil, err
 	}
-	if err := a.deleteObjects(ctx, surplus, mayDelete); err != nil {
+	if err := a.deleteObjects(ctx, surplus); err != nil {
 		return nil, err
 	}
 	if dryRun {
 		return a.results, nil
 	}
-	if mayDelete || len(surplus) == 0 {
-		last.store, last.revision = b.Store, b.Revision
-	}
 	a.forgetKinds(surplus)
 	return a.results, last.save(ctx, i.api)
 }
 
-// checkSource returns an error if the bundle is for another cluster than the last one, or
-// older.
+// checkSource returns an error if the bundle is for another cluster than the last one, or if an agent
+// would not apply it either.
 func (i *Installer) checkSource(last *record, b *Bundle) error {
-	switch {
-	case i.Agent != nil || i.AcceptNewSource:
-	case last.cluster != "" && last.cluster != i.Cluster:
-		return &staleBundleError{fmt.Sprintf("the bundle of %s is installed here, and this one is of %s: to replace it, run the installer once with --accept-new-source", last.cluster, i.Cluster)}
-	case last.store == b.Store && b.Revision < last.revision:
-		return &staleBundleError{fmt.Sprintf("the Meshwright node is behind: its bundle is of revision %s, the last one was of revision %s", b.Revision, last.revision)}
+	if i.Agent != nil || i.AcceptNewSource {
+		return nil
+	}
+	if last.cluster != "" && last.cluster != i.Cluster {
+		return &staleBundleError{reason: fmt.Sprintf("the bundle of %s is installed here, and this one is of %s: to replace it, run the installer once with --accept-new-source", last.cluster, i.Cluster)}
+	}
+	effect := timeline.Changes
+	if b.ETag == last.etag {
+		effect = timeline.ChangesNothing
+	} else if len(b.Objects) == 0 {
+		effect = timeline.Empties
+	}
+	switch err := timeline.Decide(last.position, b.Position, effect); {
+	case errors.As(err, new(timeline.HoldError)):
+		return &staleBundleError{fmt.Sprintf("the bundle is held back, because %v: if it is right, run the installer once with --accept-new-source. With --dry-run too, it lists the changes", err), last.etag}
+	case err != nil:
+		return &staleBundleError{reason: "the bundle is ignored, because " + err.Error()}
 	}
 	return nil
 }

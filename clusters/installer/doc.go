@@ -24,10 +24,8 @@
 // those that others have added to the content (repair.go). In any other object it overrules
 // nobody, and reports the conflict.
 //
-// # Protection against mass deletion
+// # Held bundles
 //
-// The ConfigMap also says which cluster and which store the last bundle came from, and its
-// revision. The revisions of a store only grow, also when it is restored from a backup. So
-// the installer can tell a store that was lost and begun anew, and deletes nothing on its
-// behalf.
+// The ConfigMap also says which cluster the last bundle was for, and its position in the store. The
+// installer holds a bundle back by the same rule as an agent, which is in package timeline.
 package installer

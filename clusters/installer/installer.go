@@ -17,13 +17,13 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // Bundle is the desired state of a cluster.
 type Bundle struct {
 	ETag     string
-	Store    string          // the id of the store that it comes from
-	Revision intent.Revision // of that store
+	Position timeline.Position // in the store that it comes from
 	Objects  []*unstructured.Unstructured
 
 	// Incomplete says why Objects lacks those of some kinds. No object of these kinds is deleted.
@@ -50,7 +50,7 @@ type Config struct {
 
 	// The rest is optional.
 	ForceConflicts  bool // overrule other tools also in objects that the installer has not created
-	AcceptNewSource bool // delete objects that are missing in a bundle of another cluster or store than the last one
+	AcceptNewSource bool // install the bundle even if it is of another cluster or store than the last one, or lacks writes
 	TakeOver        bool // take the objects of the cluster's agent, or of an installer with another Namespace
 
 	Agent      Agent
@@ -229,6 +229,12 @@ func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 		case <-ctx.Done():
 			return
 		}
+		if held, isHeld := errors.AsType[*staleBundleError](r.err); isHeld && held.installed != "" {
+			r = &round{ // the status then shows the reason
+				bundle:  &Bundle{ETag: held.installed, Position: r.bundle.Position},
+				results: []Result{{Kind: "Bundle", Name: "*", Effect: Failed, Message: held.reason}}, repairs: r.repairs,
+			}
+		}
 		if due = nil; r.err != nil {
 			if i.Agent != nil {
 				i.Agent.RoundFailed(r.err)
@@ -267,7 +273,7 @@ func (i *Installer) recordRound(r *round, pause time.Duration) {
 	if i.hasApplied.Swap(true) && counts[Unchanged] == len(r.results) {
 		return
 	}
-	i.Logger.Info("bundle applied", "revision", r.bundle.Revision, "created", counts[Created], "updated", counts[Updated], "replaced", counts[Replaced],
+	i.Logger.Info("bundle applied", "revision", r.bundle.Position.Revision, "created", counts[Created], "updated", counts[Updated], "replaced", counts[Replaced],
 		"repaired", counts[Repaired], "unchanged", counts[Unchanged], "deleted", counts[Deleted], "released", counts[Released], "failed", counts[Failed])
 }
 

@@ -5,38 +5,41 @@ import (
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
-// TestSource checks which bundles may follow the last one, and which of them may delete
-// objects. The tests with a real API server are in test/kubernetes.
+// TestSource checks which bundles may follow the last one. The tests with a real API server are in
+// test/kubernetes.
 func TestSource(t *testing.T) {
 	const cluster = "edge/shop"
-	last := record{cluster: cluster, store: "a", revision: 100}
+	a, b := timeline.Timeline{ID: "a"}, timeline.Timeline{ID: "b"}
+	bundle := func(line timeline.Timeline, revision intent.Revision, etag string, objects int) Bundle {
+		return Bundle{ETag: etag, Position: timeline.Position{Timeline: line, Revision: revision, Changed: revision}, Objects: make([]*unstructured.Unstructured, objects)}
+	}
+	last := record{cluster: cluster, position: timeline.Position{Timeline: a, Revision: 100, Changed: 90}, etag: "last"}
 	for name, test := range map[string]struct {
-		last                record
-		bundle              Bundle
-		isUsable, mayDelete bool
+		last   record
+		bundle Bundle
+		want   string // in the error, or "" for none
 	}{
-		"first":                     {record{}, Bundle{Store: "a", Revision: 1}, true, true},
-		"same revision":             {last, Bundle{Store: "a", Revision: 100}, true, true},
-		"later":                     {last, Bundle{Store: "a", Revision: 101}, true, true},
-		"from a node that is late":  {last, Bundle{Store: "a", Revision: 99}, false, true},
-		"lost store":                {last, Bundle{Store: "b", Revision: 1}, true, false},
-		"lost store, many writes":   {last, Bundle{Store: "b", Revision: 1_000_000}, true, false},
-		"restored from a backup":    {last, Bundle{Store: "b", Revision: 80 + state.RevisionGap}, true, true},
-		"another cluster":           {record{cluster: "edge/other", store: "a", revision: 1}, Bundle{Store: "a", Revision: 2}, false, true},
-		"another cluster and store": {record{cluster: "edge/other", store: "b", revision: 1}, Bundle{Store: "a", Revision: 2}, false, false},
+		"first":                    {record{}, bundle(a, 1, "new", 1), ""},
+		"emptied by a write":       {last, bundle(a, 101, "new", 0), ""},
+		"emptied without one":      {last, bundle(a, 100, "new", 0), "without a write"},
+		"from a node that is late": {last, bundle(a, 99, "new", 1), "the hub is behind"},
+		"lost store":               {last, bundle(b, 1_000_000, "new", 1), "from another store"},
+		"lost store, filled again": {last, bundle(b, 1, "last", 1), ""},
+		"recent backup":            {last, bundle(a.Fork(90, "c", 200, b), 200, "new", 1), ""},
+		"older backup":             {last, bundle(a.Fork(89, "c", 200, b), 200, "new", 1), "has lost writes"},
+		"another cluster":          {record{cluster: "edge/other"}, bundle(a, 2, "new", 1), "the bundle of edge/other is installed"},
 	} {
 		i := &Installer{Config: Config{Cluster: cluster}}
-		if err := i.checkSource(&test.last, &test.bundle); (err == nil) != test.isUsable {
-			t.Errorf("%s: %v", name, err)
-		}
-		if got := test.last.isPredecessorOf(&test.bundle); got != test.mayDelete {
-			t.Errorf("%s: may delete: %v, want %v", name, got, test.mayDelete)
+		if err := i.checkSource(&test.last, &test.bundle); (err == nil) != (test.want == "") || err != nil && !strings.Contains(err.Error(), test.want) {
+			t.Errorf("%s: %v, want %q", name, err, test.want)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // deleteObjects deletes or releases objects, in the reverse order of a bundle.
-func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured.Unstructured, mayDelete bool) error {
+func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured.Unstructured) error {
 	type place struct{ kind, namespace string }
 	incomplete := map[place]bool{}
 	for _, r := range a.results {
@@ -26,12 +26,9 @@ func (a *application) deleteObjects(ctx context.Context, surplus []*unstructured
 		err := a.forEach(ctx, group, func(ctx context.Context, o *unstructured.Unstructured) error {
 			var effect Effect
 			var err error
-			switch {
-			case !mayDelete:
-				err = errors.New("stays, although the bundle lacks it: the bundle is from another store than the last one. Restore that store, or install once with --accept-new-source")
-			case incomplete[place{o.GetKind(), o.GetNamespace()}]:
+			if incomplete[place{o.GetKind(), o.GetNamespace()}] {
 				err = errors.New("stays, although the bundle lacks it, until its possible replacements have been applied")
-			default:
+			} else {
 				effect, err = a.deleteObject(ctx, o)
 			}
 			return a.add(o, Result{Effect: effect}, err)

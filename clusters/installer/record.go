@@ -7,14 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // The labels and annotations of the ApplySet specification, by which kubectl and others
@@ -32,8 +30,8 @@ const (
 const (
 	appliedByLabel     = "meshwright.io/applied-by" // on every object that the installer applies
 	clusterAnnotation  = "meshwright.io/cluster"
-	storeAnnotation    = "meshwright.io/store"
-	revisionAnnotation = "meshwright.io/revision"
+	positionAnnotation = "meshwright.io/position"
+	etagAnnotation     = "meshwright.io/etag"
 )
 
 // RecordName is the name of the ConfigMap that records the installation.
@@ -45,9 +43,9 @@ const RecordName = "meshwright-installer"
 type record struct {
 	namespace string // of the ConfigMap
 
-	cluster  string // that the bundle is for: provider/cluster
-	store    string // that the last bundle came from
-	revision intent.Revision
+	cluster  string            // that the bundle is for: provider/cluster
+	position timeline.Position // of the last bundle
+	etag     string            // of the last bundle
 
 	kinds      map[schema.GroupKind]bool // of which there are, or may be, objects that the installer has applied
 	namespaces map[string]bool           // in which these are
@@ -81,12 +79,10 @@ func loadRecord(ctx context.Context, api *APIServer, namespace string) (*record,
 	if tool, _, _ := strings.Cut(annotations[toolingAnnotation], "/"); tool != "meshwright" {
 		return nil, fmt.Errorf("the ConfigMap %s/%s was not made by meshwright: rename it, or use another --namespace", namespace, RecordName)
 	}
-	r.cluster, r.store = annotations[clusterAnnotation], annotations[storeAnnotation]
-	revision, err := strconv.ParseUint(annotations[revisionAnnotation], 10, 64)
-	if err != nil {
-		return nil, fmt.Errorf("the ConfigMap %s/%s has the annotation %s=%q: must be a revision", namespace, RecordName, revisionAnnotation, annotations[revisionAnnotation])
+	r.cluster, r.etag = annotations[clusterAnnotation], annotations[etagAnnotation]
+	if r.position, err = timeline.ParsePosition(annotations[positionAnnotation]); err != nil {
+		return nil, fmt.Errorf("the ConfigMap %s/%s has an invalid annotation %s: %w", namespace, RecordName, positionAnnotation, err)
 	}
-	r.revision = intent.Revision(revision)
 	for kind := range strings.SplitSeq(annotations[kindsAnnotation], ",") {
 		if kind != "" {
 			r.kinds[schema.ParseGroupKind(kind)] = true
@@ -115,7 +111,7 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	annotations := map[string]string{
 		toolingAnnotation: "meshwright/v1", kindsAnnotation: strings.Join(kinds, ","),
 		namespacesAnnotation: strings.Join(slices.Sorted(maps.Keys(others)), ","),
-		clusterAnnotation:    r.cluster, storeAnnotation: r.store, revisionAnnotation: r.revision.String(),
+		clusterAnnotation:    r.cluster, positionAnnotation: r.position.String(), etagAnnotation: r.etag,
 	}
 	if maps.Equal(annotations, r.saved) {
 		return nil
@@ -126,12 +122,4 @@ func (r *record) save(ctx context.Context, api *APIServer) error {
 	}
 	r.saved = annotations
 	return nil
-}
-
-// isPredecessorOf reports whether a bundle comes from the same store as the last one, or
-// from one that continues it. After a restore or a recovery the revisions of a store go on
-// with a leap, so that they differ from all that were there before. The backup may be
-// older than the last bundle, and so the leap may look a little shorter.
-func (r *record) isPredecessorOf(b *Bundle) bool {
-	return r.store == "" || r.store == b.Store || b.Revision >= r.revision+state.RevisionGap/2
 }

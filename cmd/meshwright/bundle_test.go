@@ -17,10 +17,13 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
+// firstPosition is the position of the bundles of startBundleServer.
+const firstPosition = `{"timeline":{"id":"1"},"revision":1,"changed":1}`
+
 // signatures returns the signatures of a bundle for a cluster, as headers.
 func signatures(private ed25519.PrivateKey, bundle, cluster string) map[string]string {
 	signature := base64.StdEncoding.EncodeToString(ed25519.Sign(private, []byte(bundle)))
-	delivery := ed25519.Sign(private, access.DeliveryText(cluster, "1", "1", signature))
+	delivery := ed25519.Sign(private, access.DeliveryText(cluster, firstPosition, "1", signature))
 	return map[string]string{"Meshwright-Signature": signature, "Meshwright-Delivery-Signature": base64.StdEncoding.EncodeToString(delivery)}
 }
 
@@ -32,7 +35,7 @@ func startBundleServer(t *testing.T, bundle string, signatures map[string]string
 			w.Header().Set(name, value)
 		}
 		w.Header().Set("ETag", `"1"`)
-		w.Header().Set("Meshwright-Store", "1")
+		w.Header().Set("Meshwright-Position", firstPosition)
 		w.Header().Set("Meshwright-Revision", "1")
 		_, _ = w.Write([]byte(bundle))
 	}))

@@ -118,6 +118,11 @@ components:
       in: query
       description: 'Let a site with a shared token take the name of a registered cluster, which keeps its record.'
       schema: { type: boolean }
+    timeline:
+      name: timeline
+      in: query
+      description: 'The id of the timeline that the known ETag is from, as in the header Meshwright-Position. On another timeline, the answer has the bundle even if it is the same.'
+      schema: { type: string }
     labelSelector:
       name: labelSelector
       in: query
@@ -373,11 +378,16 @@ components:
     Link: { description: 'The next page, as rel="next", if there is one.', schema: { type: string } }
     Meshwright-Revision: { description: 'The store revision that the response shows.', schema: { type: integer } }
     Meshwright-Store: { description: 'The id of the store.', schema: { type: string } }
+    Meshwright-Position:
+      description: >-
+        JSON that says which writes the bundle comes from: the `timeline` with its `id` and `ancestors`, the `revision`, and
+        the revision at which the bundle last `changed`. A new store, a restore and a recovery each start a timeline.
+      schema: { type: string }
     Meshwright-Signature: { description: 'The Ed25519 signature of the body, in base64, if the server has a key for it.', schema: { type: string } }
     Meshwright-Delivery-Signature:
       description: >-
-        The signature of these four lines, each with a newline at its end: `cluster PROVIDER/CLUSTER`, `store` and `revision`
-        with the headers Meshwright-Store and Meshwright-Revision, and `signature` with the header Meshwright-Signature.
+        The signature of these four lines, each with a newline at its end: `cluster PROVIDER/CLUSTER`, `position` and `revision`
+        with the headers Meshwright-Position and Meshwright-Revision, and `signature` with the header Meshwright-Signature.
       schema: { type: string }
     X-Request-Id: { description: The id of the request., schema: { type: string } }
     Warning: { description: 'A warning about the deletion (RFC 7234, section 5.5). There are at most five such headers. The status of the affected intents has all warnings.', schema: { type: string } }

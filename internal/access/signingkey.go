@@ -35,6 +35,6 @@ func ParsePublicKey(text []byte) (ed25519.PublicKey, error) {
 // DeliveryText returns the text that the server signs together with a bundle, so that nobody
 // can pass off the bundle of another cluster, or an earlier one. The arguments are as in the
 // headers of the response.
-func DeliveryText(cluster, store, revision, signature string) []byte {
-	return fmt.Appendf(nil, "cluster %s\nstore %s\nrevision %s\nsignature %s\n", cluster, store, revision, signature)
+func DeliveryText(cluster, position, revision, signature string) []byte {
+	return fmt.Appendf(nil, "cluster %s\nposition %s\nrevision %s\nsignature %s\n", cluster, position, revision, signature)
 }

@@ -127,7 +127,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 	if err != nil {
 		return nil, err
 	}
-	b := &installer.Bundle{ETag: v.bundleVersion(), Store: v.position.Timeline.ID, Revision: intent.Revision(v.checkpoint.Revision)}
+	b := &installer.Bundle{ETag: v.bundleVersion(), Position: v.position}
 	for _, manifest := range manifests {
 		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: manifest})
 	}
@@ -139,7 +139,7 @@ func (in *installation) Fetch(ctx context.Context, etag string) (*installer.Bund
 
 // Report implements [installer.Source]. The agent's next report has the results.
 func (in *installation) Report(_ context.Context, b *installer.Bundle, results []installer.Result, repairs []intent.Repair) error {
-	report := &agentpb.Installation{Version: b.ETag, Revision: uint64(b.Revision)}
+	report := &agentpb.Installation{Version: b.ETag, Revision: uint64(b.Position.Revision)}
 	for _, r := range results {
 		if r.Effect != installer.Failed {
 			continue

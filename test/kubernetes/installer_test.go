@@ -219,7 +219,7 @@ func TestInstallOnce(t *testing.T) {
 	for n := range 10 {
 		node.Put(t, shop, fmt.Sprintf(`{metadata: {name: shop}, spec: {network: n%d}}`, n))
 	}
-	check(1, "the bundle is from another store than the last one", "--once", "--channel=all")
+	check(1, "the bundle is held back, because it is from another store", "--once", "--channel=all")
 	if n := c.count(t, "serviceentries,peerauthentications", "shop", ""); n != 2 {
 		t.Errorf("%d objects are left after the loss of the store, want 2", n)
 	}
@@ -234,6 +234,12 @@ func TestInstallOnce(t *testing.T) {
 	check(0, "objects are unchanged.\n", "--once", "--channel=all")
 	node.Delete(t, path)
 	check(0, "deleted   ServiceEntry shop/bank", "--once", "--channel=all")
+
+	// The backup is older than that deletion, and does not undo it unasked.
+	node.Run(t, "", "restore", backup, "--store", header.Get("Meshwright-Store"))
+	check(1, "the store has lost writes that the cluster has", "--once", "--channel=all")
+	check(0, "created   ServiceEntry shop/bank", "--once", "--channel=all", "--accept-new-source")
+	check(0, "objects are unchanged.\n", "--once", "--channel=all")
 
 	c.StopAPIServer()
 	check(3, "no answer from the Kubernetes API server", "--once")

@@ -12,7 +12,6 @@ import (
 	"net/url"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -25,6 +24,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/installer"
 	"github.com/meshwright/meshwright/cmd/internal/cli"
 	"github.com/meshwright/meshwright/intentapi/client"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // bundleSource gets the bundles of a cluster from a server.
@@ -36,8 +36,9 @@ type bundleSource struct {
 	verifyKey     string // the file with the public key that bundles must be signed with, "" for none
 	confirm       bool   // send the record even if it takes protection from pods
 
-	client atomic.Pointer[client.Client] // nil before the first request and after a failure
-	sent   string                        // the record that the server has
+	client   atomic.Pointer[client.Client] // nil before the first request and after a failure
+	sent     string                        // the record that the server has
+	timeline string                        // of the last bundle
 }
 
 // holdTime is a little longer than a server holds a request for a change.
@@ -113,6 +114,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 		}
 	case etag != "":
 		r.Query.Set("etag", etag)
+		r.Query.Set("timeline", s.timeline)
 		r.Query.Set("watch", "true")
 	}
 	resp, err := s.send(ctx, r)
@@ -136,7 +138,7 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	if err != nil {
 		return nil, fmt.Errorf("read the bundle from %s: %w", s.config.Server, err)
 	}
-	s.sent = configuration
+	s.sent, s.timeline = configuration, bundle.Position.Timeline.ID
 	return bundle, nil
 }
 
@@ -178,12 +180,10 @@ func readBundle(resp *http.Response, verifyKey, cluster string) (*installer.Bund
 	if err := json.Unmarshal(text, &list); err != nil {
 		return nil, err
 	}
-	revision, err := strconv.ParseUint(resp.Header.Get("Meshwright-Revision"), 10, 64)
-	b := &installer.Bundle{
-		ETag: strings.Trim(strings.TrimPrefix(resp.Header.Get("ETag"), "W/"), `"`), Store: resp.Header.Get("Meshwright-Store"), Revision: intent.Revision(revision),
-	}
-	if err != nil || list.Kind != "List" || b.Store == "" || b.ETag == "" {
-		return nil, errors.New("the answer is no List with the headers ETag, Meshwright-Store and Meshwright-Revision: does a proxy remove them?")
+	b := &installer.Bundle{ETag: strings.Trim(strings.TrimPrefix(resp.Header.Get("ETag"), "W/"), `"`)}
+	b.Position, err = timeline.ParsePosition(resp.Header.Get("Meshwright-Position"))
+	if err != nil || list.Kind != "List" || b.ETag == "" {
+		return nil, errors.New("the answer is no List with the headers ETag and Meshwright-Position: does a proxy remove them?")
 	}
 	for _, item := range list.Items {
 		b.Objects = append(b.Objects, &unstructured.Unstructured{Object: item})
@@ -203,7 +203,7 @@ func (s *bundleSource) Report(ctx context.Context, b *installer.Bundle, results 
 		objects = append(objects, response.ReportedObject{FailedObject: r.Object(), State: cmp.Or(states[r.Effect], "Applied")})
 	}
 	slices.SortStableFunc(objects, func(a, b response.ReportedObject) int { return strings.Compare(b.State, a.State) })
-	body, err := json.Marshal(response.BundleReport{Revision: b.Revision, Hash: b.ETag, Objects: objects[:min(len(objects), maxReported)], Repairs: repairs})
+	body, err := json.Marshal(response.BundleReport{Revision: b.Position.Revision, Hash: b.ETag, Objects: objects[:min(len(objects), maxReported)], Repairs: repairs})
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 // server for one.
 func TestReadBundle(t *testing.T) {
 	const list = `{"apiVersion":"v1","kind":"List","items":[{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"shop"}}]}`
-	complete := map[string]string{"ETag": `W/"9b74"`, "Meshwright-Store": "0f1e", "Meshwright-Revision": "7"}
+	complete := map[string]string{"ETag": `W/"9b74"`, "Meshwright-Position": `{"timeline":{"id":"0f1e"},"revision":7,"changed":5}`}
 	read := func(body string, without string) error {
 		resp := &http.Response{Header: http.Header{}, Body: io.NopCloser(strings.NewReader(body))}
 		for name, value := range complete {
@@ -20,7 +20,7 @@ func TestReadBundle(t *testing.T) {
 			}
 		}
 		b, err := readBundle(resp, "", "edge/a")
-		if err == nil && (b.ETag != "9b74" || b.Store != "0f1e" || b.Revision != 7 || len(b.Objects) != 1) {
+		if err == nil && (b.ETag != "9b74" || b.Position.String() != complete["Meshwright-Position"] || len(b.Objects) != 1) {
 			t.Errorf("%s: %+v", body, b)
 		}
 		return err

@@ -105,7 +105,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the changes without making them. The API server checks each object.")
 	flags.DurationVar(&o.wait, "wait", 0, "With --once, how long to try again while a server can't be reached.")
 	flags.BoolVar(&o.forceConflicts, "force-conflicts", false, "Overrule other tools also in objects that were there before.")
-	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Replace the bundle of another cluster, or of a store that was lost. Without it, nothing is deleted then.")
+	flags.BoolVar(&o.acceptNewSource, "accept-new-source", false, "Install a bundle that is held back: that of another cluster or store, or of a store that has lost writes.")
 	flags.BoolVar(&o.takeOver, "take-over", false, "With --once or --dry-run, take the objects of an agent that no longer applies them, or of an installer with another --namespace.")
 	flags.BoolVar(&o.confirm, "confirm", false, "Send the cluster's record even if it takes protection from pods or empties the cluster.")
 	cli.AddVariables(flags)

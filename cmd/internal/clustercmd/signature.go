@@ -38,7 +38,7 @@ func verifyBundle(keyFile string, body, signature []byte) error {
 }
 
 // verifyDelivery is like verifyBundle, but also refuses a bundle that was signed for another
-// cluster, store or revision than the response has.
+// cluster, position or revision than the response has.
 func verifyDelivery(keyFile, cluster string, resp *http.Response, body []byte) error {
 	if err := verifyBundle(keyFile, body, bundleSignature(resp)); err != nil {
 		return err
@@ -48,7 +48,7 @@ func verifyDelivery(keyFile, cluster string, resp *http.Response, body []byte) e
 		return err
 	}
 	h := resp.Header
-	text := access.DeliveryText(cluster, h.Get("Meshwright-Store"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
+	text := access.DeliveryText(cluster, h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
 	signature, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature"))
 	if err != nil || !ed25519.Verify(key, text, signature) {
 		return fmt.Errorf("the bundle was not signed for cluster %s at revision %s: it is another cluster's, or an earlier one", cluster, h.Get("Meshwright-Revision"))

@@ -35,7 +35,7 @@ func TestSignedBundle(t *testing.T) {
 			t.Errorf("%s: the signature %q is invalid", format, resp.Header.Get("Meshwright-Signature"))
 		}
 		h := resp.Header
-		text := access.DeliveryText(intent.Path(clusterURL).ClusterName(), h.Get("Meshwright-Store"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
+		text := access.DeliveryText(intent.Path(clusterURL).ClusterName(), h.Get("Meshwright-Position"), h.Get("Meshwright-Revision"), h.Get("Meshwright-Signature"))
 		if delivery, err := base64.StdEncoding.DecodeString(h.Get("Meshwright-Delivery-Signature")); err != nil || !ed25519.Verify(public, text, delivery) {
 			t.Errorf("%s: the signature %q of the delivery is invalid", format, h.Get("Meshwright-Delivery-Signature"))
 		}
