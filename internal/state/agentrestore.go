@@ -81,7 +81,7 @@ func mergeAuthorities(own, backup *intent.AgentAuthoritySpec, retired []string) 
 	for _, c := range all {
 		merged.Certificate += c.text
 	}
-	return &merged
+	return merged.WithKeysOf(own) // without those of retired certificates
 }
 
 // joinKeys returns the private keys of two authorities, each once. The first one signs.
