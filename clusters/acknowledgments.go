@@ -52,6 +52,25 @@ func (t *Tracker) updateAcknowledged(cluster intent.Path, typeName string) {
 	}
 }
 
+// updateConfirmed works out the last snapshot that all connections of a cluster had exactly. The
+// connection of an agent never has one: the store takes it from the agent's report.
+func (t *Tracker) updateConfirmed(cluster intent.Path) {
+	history := t.clusters[cluster]
+	if history == nil {
+		return
+	}
+	var oldest *response.VersionAt
+	for c := range history.connections {
+		if oldest == nil || c.confirmed.Revision < oldest.Revision {
+			oldest = &c.confirmed
+		}
+	}
+	key := acknowledgmentKey{cluster, intent.SnapshotType}
+	if oldest != nil && oldest.Revision > max(t.pending[key].Revision, t.store.Set().Acknowledgment(cluster, intent.SnapshotType).Revision) {
+		t.pending[key] = intent.Acknowledgment{Cluster: cluster, Type: intent.SnapshotType, Version: oldest.Version, Revision: oldest.Revision, At: oldest.At}
+	}
+}
+
 // TakeAcknowledgments returns the acknowledged versions and the reports of agents that the
 // store does not have yet: the latest one for each cluster and type, in a fixed order. Each
 // is returned once. A caller that fails to store them must call ReturnAcknowledgments.

@@ -42,6 +42,7 @@ func withoutDetails(r *intent.AgentReport) intent.AgentReport {
 	out.Digest = ""
 	out.ReadError = strconv.FormatBool(r.ReadError != "")
 	out.Istiods, out.Unused = nil, append([]intent.UnusedObject{}, r.Unused...) // not nil, even if the store has no list
+	out.SurplusObjects = append([]intent.FailedObject{}, r.SurplusObjects...)
 	for _, i := range r.Istiods {
 		out.Istiods = append(out.Istiods, intent.Istiod{Name: i.Name, Version: i.Version})
 	}

@@ -17,6 +17,8 @@ type Connection struct {
 	peer    response.Peer
 	since   time.Time
 	types   []typeState // a slice, because a connection has few types
+
+	confirmed response.VersionAt // the last snapshot that an istiod had exactly; zero for an agent
 }
 
 // typeState is the ACK state of one type on one connection.
@@ -84,6 +86,15 @@ func (c *Connection) Acknowledged(typeName, version string) {
 	t.updateAcknowledged(c.cluster, typeName)
 }
 
+// Confirmed records that an istiod has exactly the snapshot with a hash and a revision.
+func (c *Connection) Confirmed(hash string, revision intent.Revision) {
+	t := c.tracker
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c.confirmed = response.VersionAt{Version: hash, Revision: revision, At: t.now()}
+	t.updateConfirmed(c.cluster)
+}
+
 // Rejected records that the client refused a version of a type, and its message.
 func (c *Connection) Rejected(typeName, version, message string) {
 	t := c.tracker
@@ -107,6 +118,7 @@ func (c *Connection) Close() {
 	for _, state := range c.types { // this connection may have been behind the others
 		t.updateAcknowledged(c.cluster, state.name)
 	}
+	t.updateConfirmed(c.cluster)
 	if len(history.connections) == 0 {
 		history.since = t.now()
 		t.dropDeleted(t.store.Set(), c.cluster)

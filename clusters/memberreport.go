@@ -10,23 +10,61 @@ import (
 type MemberReport map[intent.Path]response.XDSStatus
 
 // Report returns the statuses of some clusters, as this node's own connections
-// show them. Without any named cluster it returns those of all, without connections,
-// and only with the types that a client has rejected.
+// show them. Without any named cluster it returns those of all, with only the types that a
+// client has rejected, and only the connections that are behind the store's acknowledgments.
 func (t *Tracker) Report(only []intent.Path) MemberReport {
+	if len(only) == 0 {
+		return t.reportAll()
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	report := MemberReport{}
-	if len(only) == 0 {
-		for cluster, history := range t.clusters {
-			report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes()}
-		}
-	}
 	for _, cluster := range only {
 		if history := t.clusters[cluster]; history != nil {
 			report[cluster] = history.status(t.member)
 		}
 	}
 	return report
+}
+
+func (t *Tracker) reportAll() MemberReport {
+	report := MemberReport{}
+	var istiods []*Connection
+	t.mu.Lock()
+	for cluster, history := range t.clusters {
+		report[cluster] = response.XDSStatus{Connectivity: history.connectivity(), Since: history.since, ViaAgent: history.hasAgent(), Types: history.rejectedTypes()}
+		for c := range history.connections {
+			if c.peer.Protocol != AgentProtocol {
+				istiods = append(istiods, c)
+			}
+		}
+	}
+	t.mu.Unlock() // every push needs it, and the rest takes long for a large fleet
+	set := t.store.Set()
+	for _, c := range istiods {
+		stored := storedTypes(set, c.cluster)
+		t.mu.Lock()
+		if c.isBehind(stored) {
+			status := report[c.cluster]
+			status.Connections = append(status.Connections, c.status(t.member))
+			report[c.cluster] = status
+		}
+		t.mu.Unlock()
+	}
+	return report
+}
+
+// isBehind reports whether the connection lacks a version that the store has as acknowledged. The
+// store has the newest one of any node, which may be that of another replica. The caller holds the
+// Tracker's mu.
+func (c *Connection) isBehind(stored map[string]intent.Acknowledgment) bool {
+	for name, a := range stored {
+		own := c.typeState(name)
+		if own == nil || own.acknowledged.Version != a.Version && (own.acknowledged.Revision <= a.Revision || own.sent.Version == a.Version) {
+			return true
+		}
+	}
+	return false
 }
 
 // rejectedTypes returns the types of which a client has rejected the last version. The

@@ -5,18 +5,16 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Status returns the xDS status of a cluster: from this node's connections, and
 // from the acknowledgments of all nodes that are in the store.
 func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
-	stored := t.store.Set().Acknowledged(cluster)
+	stored := storedTypes(t.store.Set(), cluster)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	out := response.XDSStatus{Connectivity: response.NeverSeen, Connections: []response.ConnectionStatus{}, Types: []response.TypeStatus{}}
-	delete(stored, intent.BundleType) // comes from an installer, which has no connection
-	delete(stored, intent.AgentType)  // comes from an agent, whose connection counts for itself
-	delete(stored, intent.FactsType)
 	for _, c := range stored {
 		out.Types = append(out.Types, response.TypeStatus{Type: c.Type, Acknowledged: &response.VersionAt{Version: c.Version, Revision: c.Revision, At: c.At}})
 		out.Connectivity = response.Disconnected
@@ -31,6 +29,16 @@ func (t *Tracker) Status(cluster intent.Path) response.XDSStatus {
 	}
 	slices.SortFunc(out.Types, compareTypes)
 	return out
+}
+
+// storedTypes returns the acknowledgments of resource types that the store has for a cluster.
+func storedTypes(set *state.Set, cluster intent.Path) map[string]intent.Acknowledgment {
+	stored := set.Acknowledged(cluster)
+	delete(stored, intent.BundleType)   // comes from an installer, which has no connection
+	delete(stored, intent.AgentType)    // comes from an agent, whose connection counts for itself
+	delete(stored, intent.SnapshotType) // sums up the others
+	delete(stored, intent.FactsType)
+	return stored
 }
 
 // connectivity tells whether the cluster is connected to this node.
@@ -66,18 +74,25 @@ func (h *connectionHistory) status(member string) response.XDSStatus {
 		get(name).Acknowledged = &version
 	}
 	for c := range h.connections {
-		connection := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: make([]response.TypeStatus, 0, len(c.types))}
-		for _, state := range c.types {
-			t := state.status()
-			updateSent(get(state.name), t.Sent)
-			updateRejected(get(state.name), t.Rejected)
-			connection.Types = append(connection.Types, t)
+		connection := c.status(member)
+		for _, t := range connection.Types {
+			updateSent(get(t.Type), t.Sent)
+			updateRejected(get(t.Type), t.Rejected)
 		}
-		slices.SortFunc(connection.Types, compareTypes)
 		out.Connections = append(out.Connections, connection)
 	}
 	slices.SortFunc(out.Connections, compareConnections)
 	setTypes(&out, types)
+	return out
+}
+
+// status returns the status of one connection. The caller holds the Tracker's mu.
+func (c *Connection) status(member string) response.ConnectionStatus {
+	out := response.ConnectionStatus{Peer: c.peer, Member: member, Since: c.since, Types: make([]response.TypeStatus, 0, len(c.types)), ConfirmedRevision: c.confirmed.Revision}
+	for _, t := range c.types {
+		out.Types = append(out.Types, t.status())
+	}
+	slices.SortFunc(out.Types, compareTypes)
 	return out
 }
 

@@ -1,8 +1,10 @@
 package intentapi
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -40,10 +42,10 @@ func getClusterStatus(r *request) (*rest.Response, error) {
 	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }
 
-// getIntentStatus returns the delivery of an intent to each cluster. With wait=true it
-// first waits until the status is final, but at most for HoldTimeout.
+// getIntentStatus returns the delivery of an intent or a project to each cluster, or that of its
+// deletion. With wait=true it first waits until the status is final, but at most for HoldTimeout.
 func getIntentStatus(r *request) (*rest.Response, error) {
-	p, err := r.Path()
+	p, err := r.FillPath(strings.TrimSuffix(r.Route.Template, "/status"))
 	if err != nil {
 		return nil, err
 	}
@@ -105,17 +107,17 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 // intentStatus returns the delivery of an intent to each cluster now. since is the revision at
 // which the request began.
 func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.IntentStatus, error) {
-	object := r.Set.Get(p)
-	if object == nil {
-		return nil, objectNotFound(p)
+	if !hasIntent(r.Set, p) {
+		return r.deletionStatus(p, since)
 	}
+	object := cmp.Or(r.Set.Get(p), &intent.Object{}) // a project has none
 	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(admission.Warnings(r.Set, p), r.CanRead)}
 	for _, o := range r.rolloutsWithin(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
-	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, since, r.CanRead)
+	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, 0, since, r.CanRead)
 	out.DNSNames = r.dnsNames(r.inboundsAt(p))
-	if object.Kind() == intent.KindInbound {
+	if p.Kind() == intent.KindInbound {
 		for _, other := range r.Set.InboundsOfService(object) {
 			if other.Path != p && r.CanRead(other.Path) {
 				out.SameService = append(out.SameService, other.Path)
@@ -124,7 +126,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	}
 	if client, ok := object.Spec.(*intent.ClientSpec); ok && len(r.Set.ClientClusters(object)) == 0 {
 		out.Message = "its app " + client.App + " runs on no registered cluster, so there is nothing to generate for its calls"
-	} else if len(out.Clusters) == 0 && object.Kind() == intent.KindGenerator {
+	} else if len(out.Clusters) == 0 && p.Kind() == intent.KindGenerator {
 		out.Message = "it has given no cluster any object yet"
 	} else if len(out.Clusters) == 0 {
 		out.Message = "it affects no cluster: its apps run on no registered cluster, or there are no intents below it yet"

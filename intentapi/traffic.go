@@ -2,26 +2,66 @@ package intentapi
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
+	"strings"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
-// getTraffic returns who may call whom.
+// getTraffic returns who may call whom: by the stored intents, or for one cluster by those that it
+// has confirmed.
 func getTraffic(r *request) (*rest.Response, error) {
 	cluster, err := r.clusterParameter()
 	if err != nil {
 		return nil, err
 	}
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
-	graph, err := traffic.NewGraph(r.Set, q)
+	set, note := r.trafficSource(cluster)
+	graph, err := traffic.NewGraph(set, q)
 	if err == nil {
-		graph.Columns = diagram.Columns(graph)
+		graph.Columns, graph.Note = diagram.Columns(graph), note
 	}
 	return trafficResponse(graph, err)
+}
+
+// trafficSource returns the Set for the call graph of a cluster, or for "" of the fleet. The note says
+// which one it is, unless the clusters have the current one.
+func (r *request) trafficSource(cluster intent.Path) (set *state.Set, note string) {
+	if cluster == "" {
+		if behind := r.Delivery.Behind(r.Context, r.Set); len(behind) > 0 {
+			note = "these are the calls that the intents ask for, but they are not confirmed by " + nameSome(behind) + ": choose one cluster to see the calls that it has"
+		}
+		return r.Set, note
+	}
+	name, confirmed := cluster.ClusterName(), r.Delivery.Confirmed(r.Context, r.Set, cluster)[cluster]
+	if confirmed == r.Set.Revision() {
+		return r.Set.ForCluster(cluster), ""
+	}
+	if reason := delivery.ExplainUnknownRevision(r.Set, cluster, confirmed); reason != "" {
+		return r.Set.ForCluster(cluster), fmt.Sprintf("these are the calls that %s should have, because %s", name, reason)
+	}
+	set, _ = r.Set.AsOf(confirmed)
+	return set.ForCluster(cluster), fmt.Sprintf("these are the calls at revision %s, the last one that %s has confirmed: its status lists the pending changes", confirmed, name)
+}
+
+// nameSome names the first of some clusters, and counts the others.
+func nameSome(clusters []intent.Path) string {
+	var names []string
+	for _, cluster := range clusters[:min(len(clusters), response.MaxNamedClusters)] {
+		names = append(names, cluster.ClusterName())
+	}
+	if more := len(clusters) - len(names); more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), more)
+	}
+	return strings.Join(names, ", ")
 }
 
 // getOutage returns the impact that the loss of a cluster would have on the others.

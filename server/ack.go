@@ -6,6 +6,9 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // handleRequest handles a request: a new subscription, an ACK or a NACK.
@@ -66,6 +69,22 @@ func (s *stream) handleNACK(sub *subscription, r request) {
 	sub.recordAnswer(cmp.Or(truncate(message), "the client refused the response"))
 	s.connection.Rejected(sub.typeName(), sub.nonce, message)
 	s.logger.Warn("the edge refused a configuration", "type", sub.typeURL, "version", sub.nonce, "message", truncate(message))
+}
+
+// confirmSnapshot records the moment at which the client has exactly a snapshot: it has acknowledged
+// all of its objects, and keeps none that were removed.
+func (s *stream) confirmSnapshot(snap *snapshot.Snapshot) {
+	if snap.Revision == s.confirmedRevision || !s.nodeKnown || s.awaitsSubscriptions(orderEnd) {
+		return
+	}
+	for _, t := range resource.XDSTypes {
+		wanted, sub := snap.XDSResources(t.ID), s.subscriptionTo(t.ID)
+		if sub == nil && wanted.Len() > 0 || sub != nil && (!sub.isAcked() || sub.sent != wanted) {
+			return
+		}
+	}
+	s.confirmedRevision = snap.Revision
+	s.connection.Confirmed(snap.Summary().XDSHash(), snap.Revision)
 }
 
 // isAcked reports whether the client has acknowledged the last response.

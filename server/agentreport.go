@@ -112,6 +112,10 @@ func newAgentReport(in *agentpb.ReportRequest) *intent.AgentReport {
 	case hasZtunnel:
 		out.DataPlane = intent.Ambient
 	}
+	out.Surplus = max(int(in.Surplus), len(in.SurplusResources))
+	for _, s := range in.SurplusResources {
+		out.SurplusObjects = append(out.SurplusObjects, intent.FailedObject{Kind: s.Kind, Namespace: s.Namespace, Name: s.Name, Message: s.Reason})
+	}
 	for _, u := range in.Unused {
 		state := intent.Dropped
 		if u.State == agentpb.UnusedResource_SHADOWED {

@@ -35,6 +35,7 @@ func (s *stream) push(published bool) error {
 	span.end()
 	s.saveRoutes(snap)
 	s.pushAgain = s.releaseForHosts(snap) || s.pushAgain
+	s.confirmSnapshot(snap)
 	s.scheduleWakeUp()
 	if s.nodeKnown && s.subscribeDeadline.IsZero() { // further responses may wait for acknowledgments
 		s.endTurn()

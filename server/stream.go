@@ -22,6 +22,7 @@ type stream struct {
 	subscribeDeadline time.Time // first responses wait for more subscriptions until then; zero: they don't
 	removal           removalWindow
 	warmUp            warmUp
+	confirmedRevision intent.Revision    // of the last snapshot that the client had exactly
 	sentState         *sentState         // nil before the first request
 	hasResumed        bool               // see resume
 	previous          *snapshot.Snapshot // whose routes the client may have while it waits for its first ones; nil if none is known

@@ -55,6 +55,10 @@ const MaxRepairs = 10
 // AgentType is the type of the acknowledgment with the report of an agent.
 const AgentType = "agent"
 
+// SnapshotType is the type of the acknowledgment for the last snapshot that all istiods of a cluster
+// had exactly. Its version is the hash of all objects that go over xDS.
+const SnapshotType = "snapshot"
+
 // MaxFailures limits the objects that the store keeps of one report.
 const MaxFailures = 20
 
@@ -80,6 +84,10 @@ func (a *Acknowledgment) Truncate() {
 	r.Unused = slices.Clone(r.Unused[:min(len(r.Unused), MaxFailures)])
 	for i := range r.Unused {
 		r.Unused[i].Truncate()
+	}
+	r.SurplusObjects = slices.Clone(r.SurplusObjects[:min(len(r.SurplusObjects), MaxFailures)])
+	for i := range r.SurplusObjects {
+		r.SurplusObjects[i].Truncate()
 	}
 	r.Istiods = slices.Clone(r.Istiods[:min(len(r.Istiods), MaxFailures)])
 	for i := range r.Istiods {

@@ -16,6 +16,9 @@ type AgentReport struct {
 	HeldBack string         `json:"heldBack,omitempty"` // why the agent keeps an older configuration
 	Hold     *Hold          `json:"hold,omitempty"`     // nil unless the update waits for an admin
 
+	Surplus        int            `json:"surplus,omitempty"`        // objects of Meshwright that an istiod has, and the configuration does not
+	SurplusObjects []FailedObject `json:"surplusObjects,omitempty"` // the first of them, at most MaxFailures
+
 	AckError  string `json:"ackError,omitempty"`  // why the istiods have not acknowledged the configuration to the agent
 	ReadError string `json:"readError,omitempty"` // why the agent could not read an istiod's configuration
 
@@ -57,6 +60,11 @@ func (r *AgentReport) UnusedCount() int {
 		return 0
 	}
 	return r.Objects - r.Used
+}
+
+// IsExact reports whether each istiod has exactly the configuration that the report is about.
+func (r *AgentReport) IsExact() bool {
+	return r != nil && r.AckError == "" && r.ReadError == "" && r.UnusedCount() == 0 && r.Surplus == 0
 }
 
 // Failures returns the first objects that an istiod does not use. The report may be nil.

@@ -18,6 +18,7 @@ type ClusterStatus struct {
 	Agent         *AgentStatus     `json:"agent,omitempty"`        // nil: none has reported
 	JoinRequests  []JoinRequest    `json:"joinRequests,omitempty"` // of agents that the hub refuses
 	Lag           Lag              `json:"lag"`
+	Pending       *PendingChanges  `json:"pending,omitempty"` // nil: it has confirmed its current configuration
 	Problems      []IntentProblem  `json:"problems"`
 	Warnings      []IntentProblem  `json:"warnings"`           // about the intents that affect it
 	Findings      []ClusterFinding `json:"findings,omitempty"` // about its facts, if it has an agent
@@ -29,6 +30,20 @@ type ClusterStatus struct {
 type Lag struct {
 	Types          int             `json:"types"`                    // whose current version is not acknowledged
 	OldestRevision intent.Revision `json:"oldestRevision,omitempty"` // of a version that is not acknowledged
+}
+
+// PendingChanges lead from the last configuration that a cluster has confirmed to the current one.
+type PendingChanges struct {
+	ConfirmedRevision intent.Revision `json:"confirmedRevision"` // 0: it has confirmed none
+	Message           string          `json:"message,omitempty"` // why the changes are unknown
+	Objects           []PendingObject `json:"objects"`
+	More              int             `json:"more,omitempty"` // objects that are not listed
+}
+
+// PendingObject is an object that a cluster has yet to create, replace or delete.
+type PendingObject struct {
+	ObjectRef
+	Effect intent.Effect `json:"effect"`
 }
 
 // InstallerStatus is the last report of a cluster's installer, or of the agent that does its work.

@@ -2,6 +2,7 @@ package response
 
 import (
 	"slices"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -9,8 +10,9 @@ import (
 // IntentStatus is the status of an intent and of everything below it.
 type IntentStatus struct {
 	Path          intent.Path      `json:"path"`
-	Revision      intent.Revision  `json:"revision"` // of the store, at the time of the response
-	Clusters      []IntentDelivery `json:"clusters"` // that the intent affects, ordered by name
+	Revision      intent.Revision  `json:"revision"`          // of the store, at the time of the response
+	Clusters      []IntentDelivery `json:"clusters"`          // that the intent affects, or on which it is still in force; ordered by name
+	Deleted       *Deletion        `json:"deleted,omitempty"` // nil: the intent exists
 	ClusterGroups []ClusterGroup   `json:"clusterGroups,omitempty"`
 	Message       string           `json:"message,omitempty"`
 	Warnings      []IntentProblem  `json:"warnings"` // about intents that are legal but unwise
@@ -19,8 +21,19 @@ type IntentStatus struct {
 	SameService   []intent.Path    `json:"sameService,omitempty"` // other inbound intents that describe the same service
 }
 
-// IsFinal reports whether each cluster is in sync or has failed.
+// Deletion is the write that deleted an intent.
+type Deletion struct {
+	Revision intent.Revision `json:"revision"`
+	At       time.Time       `json:"at"`
+	By       string          `json:"by,omitempty"`
+}
+
+// IsFinal reports whether each cluster is in sync or has failed. A deletion is final when it has
+// reached each cluster.
 func (s *IntentStatus) IsFinal() bool {
+	if s.Deleted != nil {
+		return len(s.Clusters) == 0
+	}
 	return !slices.ContainsFunc(s.Clusters, func(c IntentDelivery) bool { return c.State != StateInSync && !c.HasFailed() })
 }
 
@@ -31,6 +44,8 @@ type IntentDelivery struct {
 	Message  string          `json:"message,omitempty"` // the reason for the state
 	Objects  []ObjectRef     `json:"objects"`
 	Problems []IntentProblem `json:"problems"`
+
+	StillInForce []ObjectRef `json:"stillInForce,omitempty"` // earlier objects of the intent, whose removal the cluster has not confirmed
 }
 
 // HasFailed reports whether some objects were rejected or could not be generated.

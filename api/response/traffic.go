@@ -10,6 +10,9 @@ type Traffic struct {
 
 	ClusterGroups []ClusterGroup `json:"clusterGroups,omitempty"`
 
+	// Note says which configuration the graph shows, if a cluster has not confirmed the current one.
+	Note string `json:"note,omitempty"`
+
 	// Columns is a layout for a drawing: the ids of the nodes from left to right, and from top to
 	// bottom. It is empty if the graph is too large to draw.
 	Columns [][]string `json:"columns,omitempty"`

@@ -31,6 +31,8 @@ type ConnectionStatus struct {
 	Member string       `json:"member,omitempty"` // that the client is connected to
 	Since  time.Time    `json:"since"`
 	Types  []TypeStatus `json:"types"`
+
+	ConfirmedRevision intent.Revision `json:"confirmedRevision,omitempty"` // of the last snapshot that an istiod had exactly
 }
 
 // Peer describes the client of a connection. Only Address and Protocol are certain;

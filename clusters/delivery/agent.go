@@ -130,3 +130,10 @@ func (e *evidence) istiodStateOfObject(o *resource.Resource, acknowledged *respo
 	}
 	return e.istiodState(isReported, acknowledged.At)
 }
+
+func explainSurplus(count int) string {
+	if count == 1 {
+		return "istiod has 1 surplus object"
+	}
+	return fmt.Sprintf("istiod has %d surplus objects", count)
+}

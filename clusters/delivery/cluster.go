@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -50,7 +51,12 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	}
 	if r := out.Agent; r != nil {
 		r.Unused = slices.DeleteFunc(append([]intent.UnusedObject{}, r.Unused...), func(u intent.UnusedObject) bool { return isHidden(u.FailedObject) })
+		r.SurplusObjects = slices.DeleteFunc(slices.Clone(r.SurplusObjects), isHidden)
 	}
+	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) { // the fleet's status has no addresses, so that it can group clusters
+		out.Message = strings.TrimPrefix(out.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
+	}
+	out.Pending = e.pendingChanges(o.newHistory(set, ""), snap, canRead)
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)
 	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), e.clockWarnings(), snap.Warnings(set)), canReadOne)

@@ -4,7 +4,11 @@
 // The evidence has three sources: xDS acknowledgments (xds.go), the report of the cluster's
 // installer (installer.go), and the report of its agent (agent.go). The rules that turn it into a
 // [response.State] are in insync.go for a whole cluster, in intent.go for the objects of one
-// intent, and in rollout.go for the change of a rollout.
+// intent, in removal.go for the objects that an intent had earlier, and in rollout.go for the change
+// of a rollout.
+//
+// A cluster that is behind has the configuration of an earlier revision. confirmed.go finds that
+// revision, and history.go builds its objects again, so the store keeps nothing else for it.
 //
 // diagnosis.go adds the findings of package doctor. They affect only the state of a whole cluster, so
 // no rollout waits for them.

@@ -11,8 +11,8 @@ import (
 )
 
 // clusterState returns the state of a cluster that has a number of generation problems. A cluster
-// is in sync if it is present, has confirmed all of its current configuration, rejects none of it,
-// and has no such problem. The message names every reason, so that the worst one does not hide the
+// is in sync if it is present, each of its istiods has exactly the current configuration, it rejects
+// none of that, and has no such problem. The message names every reason, so that the worst one does not hide the
 // others.
 func (e *evidence) clusterState(lag response.Lag, problems int) (response.State, string) {
 	worst := response.StateInSync
@@ -41,6 +41,9 @@ func (e *evidence) clusterState(lag response.Lag, problems int) (response.State,
 			add(response.StateUnverified, reason)
 		case response.StateSent:
 			add(response.StatePending, reason)
+		}
+		if e.isViaAgent() && e.isAgentReportCurrent() && e.agent.Surplus > 0 {
+			add(response.StateUnverified, explainSurplus(e.agent.Surplus))
 		}
 		if e.installer == nil && e.summary.NeedsInstaller() {
 			add(response.StateUnverified, e.explainMissingInstaller())

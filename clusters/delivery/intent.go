@@ -19,37 +19,59 @@ import (
 
 // intentStates lists the states that an intent can have on a cluster, the worst first.
 var intentStates = []response.State{
-	response.StateIncomplete, response.StateRejected, response.StateUnverified, response.StatePending, response.StateSent, response.StateInSync,
+	response.StateIncomplete, response.StateRejected, response.StateUnverified, response.StateUnknown, response.StateDisconnected,
+	response.StateNeverSeen, response.StatePending, response.StateSent, response.StateInSync,
 }
 
 func isWorse(a, b response.State) bool {
 	return slices.Index(intentStates, a) < slices.Index(intentStates, b)
 }
 
-// Intent returns the delivery of an intent to each cluster or group of equal clusters that it affects,
-// the members of the groups, and the nodes that did not answer. An agent's report counts if it is about the revision since, or a later one. Only the
-// problems of intents that canRead allows count.
-func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
-	affected := plan.ClustersOf(set, p)
+// Intent returns the delivery of an intent to each cluster or group of equal clusters that it affects, or on
+// which it is still in force. It also returns the members of the groups, and the nodes that did not answer.
+// deletedAt is the revision that deleted the intent, or 0. An agent's report counts if it is about the
+// revision since, or a later one. Only the problems of intents that canRead allows count.
+func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, deletedAt, since intent.Revision, canRead func(intent.Path) bool) (out []response.IntentDelivery, groups []response.ClusterGroup, silent []string) {
+	var affected []intent.Path
+	if deletedAt == 0 {
+		affected = plan.ClustersOf(set, p)
+	}
 	var unanswered map[intent.Path]response.IntentDelivery
-	if p.Kind() == intent.KindGenerator {
+	if p.Kind() == intent.KindGenerator && deletedAt == 0 {
 		unanswered = o.generatorStates(ctx, set, p)
 		affected = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(affected), maps.Keys(unanswered)))))
 	}
-	if len(affected) == 0 {
-		return []response.IntentDelivery{}, nil, nil
+	building, cancel := context.WithTimeout(ctx, o.BuildTimeout)
+	defer cancel()
+	removal := o.newRemoval(set, p, deletedAt, o.WaitForBuild(building, set.Revision()))
+	listed := state.UniteClusters(affected, removal.formerClusters(affected))
+	if out = []response.IntentDelivery{}; len(listed) == 0 {
+		return out, nil, nil
 	}
-	o.waitForCache(ctx, func() bool {
+	o.waitForCache(building, func() bool {
 		isMissing := func(cluster intent.Path) bool { return o.Snapshots.Summary(cluster) == nil }
-		return o.isBuilt(set.Revision()) && (o.Snapshots.IsComplete() || !slices.ContainsFunc(affected, isMissing))
+		return o.isBuilt(set.Revision()) && (o.Snapshots.IsComplete() || !slices.ContainsFunc(listed, isMissing))
 	})
-	v := o.newView(ctx, set, affected...)
+	v := o.newView(ctx, set, listed...)
 	contents := &intentContents{view: v, path: p, canRead: canRead, build: o.Snapshots.Builder(set, p), byView: map[snapshot.ViewID]*intentContent{}}
 	var all []*equalDeliveries
 	byKey := map[deliveryKey]*equalDeliveries{}
-	for _, cluster := range affected {
-		d, content := contents.delivery(cluster, since)
+	for _, cluster := range listed {
+		d, content := response.IntentDelivery{State: response.StateInSync, Objects: []response.ObjectRef{}}, unique.Make("")
+		_, isAffected := slices.BinarySearch(affected, cluster)
+		if isAffected {
+			d, content = contents.delivery(cluster, since)
+		}
+		if !isAffected || !removal.isSettled(cluster) {
+			removal.addTo(&d, v, cluster, since)
+		}
+		if !isAffected && d.State == response.StateInSync {
+			continue
+		}
 		key := deliveryKey{content: content}
+		if len(d.StillInForce) > 0 {
+			key.stillInForce = unique.Make(fmt.Sprint(d.StillInForce))
+		}
 		if u, ok := unanswered[cluster]; ok && !isWorse(d.State, u.State) {
 			d.State, d.Message, d.Problems = u.State, u.Message, slices.Concat(d.Problems, u.Problems)
 			key.failures = fmt.Sprint(u.Problems)
@@ -75,10 +97,10 @@ func (o *Observer) Intent(ctx context.Context, set *state.Set, p intent.Path, si
 
 // A deliveryKey is equal for clusters of which the status of an intent says the same.
 type deliveryKey struct {
-	content  unique.Handle[string]
-	state    response.State
-	message  string
-	failures string // of external generators
+	content, stillInForce unique.Handle[string]
+	state                 response.State
+	message               string
+	failures              string // of external generators
 }
 
 type equalDeliveries struct {
@@ -123,7 +145,7 @@ func (c *intentContents) of(cluster intent.Path, summary *snapshot.Summary) *int
 	}
 	out := &intentContent{objects: snap.ObjectsOf(c.path), refs: []response.ObjectRef{}, problems: ReadableProblems(snap.Problems(c.path), c.canRead)}
 	for _, o := range out.objects {
-		out.refs = append(out.refs, response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name})
+		out.refs = append(out.refs, refOf(o))
 		if i := slices.IndexFunc(out.newest, func(other *resource.Resource) bool { return other.Type == o.Type }); i < 0 {
 			out.newest = append(out.newest, o)
 		} else if lastChange(c.set, o) > lastChange(c.set, out.newest[i]) {
@@ -195,6 +217,8 @@ func (e *evidence) worstState(objects []*resource.Resource, since intent.Revisio
 		}
 	}
 	switch {
+	case worst == response.StatePending && why == "" && len(unreported) == 0 && e.xds.Connectivity == response.Disconnected:
+		why = "the cluster is disconnected, and keeps an older configuration"
 	case worst != response.StatePending || len(unreported) == 0:
 	case e.summary.Delivery == intent.DeliverBundle:
 		why = "the cluster gets only bundles, and its installer has not reported"

@@ -128,16 +128,19 @@ type evidence struct {
 	set       *state.Set
 	now       time.Time
 	summary   *snapshot.Summary
-	xds       response.XDSStatus // with the wanted version of each type
-	installer *installerReport   // nil: none has reported
-	agent     *agentReport       // nil: none has reported
+	xds       response.XDSStatus          // with the wanted version of each type
+	lagging   []response.ConnectionStatus // of the istiods that lack a wanted version
+	installer *installerReport            // nil: none has reported
+	agent     *agentReport                // nil: none has reported
 }
 
 func (v *view) evidence(summary *snapshot.Summary) *evidence {
 	xds := v.xdsStatus(summary.Cluster)
-	xds.Types = withWantedVersions(xds.Types, v.wantedVersions(summary))
+	wanted := v.wantedVersions(summary)
+	xds.Types = withWantedVersions(xds.Types, wanted)
+	lagging := applyLaggingReplicas(&xds, wanted)
 	return &evidence{
-		set: v.set, now: v.now, summary: summary, xds: xds, faults: v.faultsOf,
+		set: v.set, now: v.now, summary: summary, xds: xds, faults: v.faultsOf, lagging: lagging,
 		installer: newInstallerReport(v.set, summary), agent: newAgentReport(v.set, summary.Cluster),
 	}
 }

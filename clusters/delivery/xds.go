@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -46,6 +47,36 @@ func withWantedVersions(types []response.TypeStatus, wanted []wantedVersion) []r
 	}
 	slices.SortFunc(types, func(a, b response.TypeStatus) int { return cmp.Compare(a.Type, b.Type) })
 	return types
+}
+
+// applyLaggingReplicas returns the connections of istiods that lack a wanted version. It takes back the
+// cluster's acknowledgment of that version, which is of another replica or of an earlier connection.
+func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagging []response.ConnectionStatus) {
+	for _, c := range xds.Connections {
+		if c.Protocol == clusters.AgentProtocol {
+			continue
+		}
+		isBehind := false
+		for _, w := range wanted {
+			var own *response.VersionAt
+			if i := indexOfType(c.Types, w.typeName); i >= 0 {
+				own = c.Types[i].Acknowledged
+			} else if !w.hasObjects {
+				continue // its release may lack the kind
+			}
+			if own != nil && own.Version == w.version {
+				continue
+			}
+			isBehind = true
+			if i := indexOfType(xds.Types, w.typeName); i >= 0 && !isLagging(xds.Types[i]) {
+				xds.Types[i].Acknowledged = own
+			}
+		}
+		if isBehind {
+			lagging = append(lagging, c)
+		}
+	}
+	return lagging
 }
 
 func indexOfType(types []response.TypeStatus, name string) int {

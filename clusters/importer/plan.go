@@ -126,9 +126,6 @@ func typeOrder(o *unstructured.Unstructured) resource.TypeID {
 	return resource.TypeCount
 }
 
-// intentsAnnotation has the intents of the objects that Meshwright delivers.
-const intentsAnnotation = "meshwright.io/intents"
-
 // plan makes the decision for an object. delivered is the bundle's object of the same
 // name, or nil.
 func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
@@ -138,7 +135,7 @@ func (c *Cluster) plan(o, delivered *unstructured.Unstructured) Item {
 		item.Reason = "it is not configuration of Istio"
 		return item
 	}
-	if _, isOurs := o.GetAnnotations()[intentsAnnotation]; isOurs {
+	if _, isOurs := o.GetAnnotations()[resource.IntentsAnnotation]; isOurs {
 		item.Reason = "Meshwright has generated it"
 		return item
 	}
@@ -187,7 +184,7 @@ func (c *Cluster) rejectRepeated(item *Item, first *unstructured.Unstructured) {
 
 // originOf returns the first of the intents from which a delivered object comes.
 func originOf(delivered *unstructured.Unstructured) intent.Path {
-	first, _, _ := strings.Cut(delivered.GetAnnotations()[intentsAnnotation], ",")
+	first, _, _ := strings.Cut(delivered.GetAnnotations()[resource.IntentsAnnotation], ",")
 	return intent.Path(first)
 }
 

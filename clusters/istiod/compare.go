@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/check"
@@ -37,7 +38,11 @@ func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot,
 	if i.proxies, err = p.countProxies(ctx); err != nil {
 		return err
 	}
-	if release == i.release && snap == i.snapshot && time.Since(i.readAt) < max(c.ReadInterval, idleFactor*i.readTime) {
+	interval := idleFactor * i.readTime
+	if len(i.surplus) == 0 { // most surplus objects go within seconds, without a new snapshot
+		interval = max(interval, c.ReadInterval)
+	}
+	if release == i.release && snap == i.snapshot && time.Since(i.readAt) < interval {
 		return nil
 	}
 	if time.Now().Before(i.retryAt) {
@@ -68,10 +73,11 @@ func (i *istiod) compare(ctx context.Context, p *pages, snap *snapshot.Snapshot,
 	return nil
 }
 
-// readObjects finds out which resources istiod does not use, and reports whether it used any
-// of them before.
+// readObjects finds the resources that istiod does not use, and its surplus objects. It reports
+// whether istiod used any of those resources before.
 func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snapshot) (hasNew bool, err error) {
 	found, unused, fields := map[*resource.Resource]bool{}, map[*resource.Resource]finding{}, map[*resource.Resource]string{}
+	surplus := map[response.ObjectRef]string{}
 	err = p.eachObject(ctx, func(o Object) {
 		group, _, _ := strings.Cut(o.APIVersion, "/")
 		t, ok := resource.TypeByGroupKind(group, o.Kind)
@@ -79,7 +85,13 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 			return
 		}
 		sent := snap.XDSResources(t.ID).Get(o.Metadata.Namespace + "/" + o.Metadata.Name)
-		if sent == nil || found[sent] {
+		if sent == nil {
+			if reason := explainSurplus(snap, t, &o); reason != "" {
+				surplus[response.ObjectRef{Kind: t.Kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name}] = reason
+			}
+			return
+		}
+		if found[sent] {
 			return
 		}
 		found[sent] = true
@@ -90,7 +102,7 @@ func (i *istiod) readObjects(ctx context.Context, p *pages, snap *snapshot.Snaps
 	if err != nil {
 		return false, err
 	}
-	i.fields = fields
+	i.fields, i.surplus = fields, surplus
 	var kinds map[string]bool
 	for _, t := range resource.XDSTypes {
 		for sent := range snap.XDSResources(t.ID).All() {

@@ -148,8 +148,11 @@ func (p *pages) countProxies(ctx context.Context) (n proxyCount, err error) {
 type Object struct {
 	APIVersion string
 	Kind       string
-	Metadata   struct{ Namespace, Name, ResourceVersion string }
-	Spec       json.RawMessage
+	Metadata   struct {
+		Namespace, Name, ResourceVersion string
+		Annotations                      map[string]string
+	}
+	Spec json.RawMessage
 }
 
 // IsFromMeshwright reports whether istiod got the object from Meshwright.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -78,6 +79,7 @@ type istiod struct {
 	failure  error         // why its objects could not be read the last time, or nil
 	retryAt  time.Time     // when to try again
 	unused   map[*resource.Resource]finding
+	surplus  map[response.ObjectRef]string // why istiod has each
 	fields   map[*resource.Resource]string // the field that the release does not know, "" if it knows all
 }
 
@@ -96,14 +98,14 @@ func New(config Config) (*Reader, error) {
 	return &Reader{config: config, client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute}}, istiods: map[string]*istiod{}}, nil
 }
 
-// maxUnused is how many unused resources a report names.
+// maxUnused is how many unused resources a report names, and how many surplus objects.
 const maxUnused = 20
 
 // Compare asks all istiods which objects of a snapshot they use. It may be called as often as every few
 // seconds. After a change it gives istiods some time, so it can take seconds itself. The
 // report is never nil. It is about the istiods that have answered, and the error about the
-// others.
-func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*agentpb.ReportRequest, error) {
+// others. revisions has the Istio revision of each istiod, in any order, if the caller knows them.
+func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot, revisions ...string) (*agentpb.ReportRequest, error) {
 	addresses, err := r.findAddresses(ctx)
 	errs := []error{err}
 	token, err := r.readToken()
@@ -123,11 +125,17 @@ func (r *Reader) Compare(ctx context.Context, snap *snapshot.Snapshot) (*agentpb
 		}
 		asked = append(asked, i)
 	}
-	return r.report(snap, asked), errors.Join(errs...)
+	replicas := map[string]int{}
+	if len(revisions) == len(asked) { // else they are not the same istiods
+		for _, revision := range revisions {
+			replicas[revision]++
+		}
+	}
+	return r.report(snap, asked, replicas), errors.Join(errs...)
 }
 
-// report sums up the findings for all istiods.
-func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *agentpb.ReportRequest {
+// report sums up the findings for all istiods. replicas counts them by their Istio revision.
+func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[string]int) *agentpb.ReportRequest {
 	out := &agentpb.ReportRequest{Cluster: snap.Cluster.ClusterName(), Revision: uint64(snap.Revision), AgentVersion: r.config.AgentVersion}
 	for _, i := range asked {
 		out.Istiods = append(out.Istiods, &agentpb.Istiod{
@@ -135,11 +143,12 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *agentpb.Repor
 			Proxies: i.proxies.all, SyncedProxies: i.proxies.synced, Sidecars: i.proxies.sidecars, Ztunnels: i.proxies.ztunnels,
 		})
 	}
+	out.Surplus, out.SurplusResources = listSurplus(asked)
 	types := slices.SortedFunc(slices.Values(resource.XDSTypes), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
 	for _, t := range types {
 		for o := range snap.XDSResources(t.ID).All() {
 			out.Resources++
-			f, isUnused := findUnused(o, asked)
+			f, isUnused := findUnused(o, asked, replicas)
 			if !isUnused {
 				if len(asked) > 0 {
 					out.Accepted++
@@ -156,7 +165,7 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod) *agentpb.Repor
 
 // findUnused returns why one of the istiods does not use a resource. A resource that is
 // labeled for one revision of istiod is only for the istiods of that revision.
-func findUnused(o *resource.Resource, asked []*istiod) (finding, bool) {
+func findUnused(o *resource.Resource, asked []*istiod, replicas map[string]int) (finding, bool) {
 	var first finding
 	count := 0
 	for _, i := range asked {
@@ -167,8 +176,12 @@ func findUnused(o *resource.Resource, asked []*istiod) (finding, bool) {
 			count++
 		}
 	}
-	if o.Labels[resource.RevisionLabel] != "" {
-		return first, count > 0 && count == len(asked)
+	revision, users := o.Labels[resource.RevisionLabel], len(asked)-count
+	if revision == "" || users == 0 {
+		return first, count > 0
 	}
-	return first, count > 0
+	if users >= replicas[revision] {
+		return finding{}, false
+	}
+	return finding{agentpb.UnusedResource_DROPPED, fmt.Sprintf("it is labeled %s: %s, and only %d of the %d istiods of that revision use it", resource.RevisionLabel, revision, users, replicas[revision])}, true
 }

@@ -179,6 +179,50 @@ func TestIstiodOfOtherRevision(t *testing.T) {
 	}
 }
 
+// TestReplicasOfOneRevision checks that an object for one revision has to be at each replica of it.
+func TestReplicasOfOneRevision(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	without := recordedPages(t, snap)
+	with := without.with("/debug/configz", "[", `[{"kind":"Gateway","apiVersion":"networking.istio.io/v1","metadata":{"namespace":"shop","name":"canary","resourceVersion":"`+
+		snap.XDSResources(resource.Gateway).Get("shop/canary").Version+`"},"spec":{"selector":{"a":"b"},"servers":[{"port":{"number":80,"name":"http","protocol":"HTTP"},"hosts":["*"]}]}},`)
+	c := istiod.DefaultConfig()
+	c.URLs, c.SettleTime = []string{serve(t, without), serve(t, with)}, time.Millisecond
+	r, err := istiod.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for other, want := range map[string]string{"stable": "", "canary": "it is labeled istio.io/rev: canary, and only 1 of the 2 istiods of that revision use it"} {
+		report, err := r.Compare(t.Context(), snap, "canary", other)
+		got := ""
+		if report.Unused[0].Kind == "Gateway" {
+			got = report.Unused[0].Reason
+		}
+		if got != want || err != nil {
+			t.Errorf("beside an istiod of revision %s: %q, %v", other, got, err)
+		}
+	}
+}
+
+// TestSurplus gives one of two istiods objects that it was not sent.
+func TestSurplus(t *testing.T) {
+	snap := istiodtest.ReadSnapshot(t, "testdata/sent.yaml")
+	recorded := recordedPages(t, snap)
+	object := func(name, version, annotations string) string {
+		return `{"kind":"Sidecar","apiVersion":"networking.istio.io/v1","metadata":{"namespace":"shop","name":"` + name + `","resourceVersion":"` + version + `","annotations":{` + annotations + `}},"spec":{}},`
+	}
+	livedIn := recorded.with("/debug/configz", "[", "["+object("old", strings.Repeat("a1", 12), "")+object("copy", "7", `"meshwright.io/intents":"/v2/x"`)+object("theirs", "8", `"team":"a"`))
+	report, err := compare(t, snap, nil, serve(t, recorded), serve(t, livedIn))
+	want := readReport(t)
+	want.Istiods, want.Surplus = append(want.Istiods, want.Istiods[0]), 2
+	want.SurplusResources = []*agentpb.SurplusResource{
+		{Kind: "Sidecar", Namespace: "shop", Name: "copy", Reason: "the cluster's API server has a copy from an earlier configuration: delete it there"},
+		{Kind: "Sidecar", Namespace: "shop", Name: "old", Reason: "istiod still has it from an earlier configuration: restart istiod if it stays"},
+	}
+	if diff := cmp.Diff(want, report, protocmp.Transform()); diff != "" || err != nil {
+		t.Errorf("error %v, report (-want +got):\n%s", err, diff)
+	}
+}
+
 // TestUnreadableIstiods checks the error for istiods that can't be asked, and that the
 // report is about the others.
 func TestUnreadableIstiods(t *testing.T) {

@@ -77,7 +77,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	flags.BoolVar(&c.Insecure, "insecure", c.Insecure, "Allow addresses that other machines can reach. The agent does not authenticate istiods and HTTP callers.")
 
 	list(&c.Clusters, "clusters", "More `clusters` (PROVIDER/CLUSTER) whose agents use this one as their hub, separated by commas. This agent needs the role edge for each.")
-	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. The agent reports which objects they use.")
+	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. They must lead to each replica, as a headless Service does. The agent reports which objects they use.")
 	text(&c.Istiods.TokenFile, "istiod-token-file", "The `file` of a service account token, which istiod asks for unless it runs on the same host.")
 	text(&o.logLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
 	cli.AddVariables(flags)

@@ -49,7 +49,8 @@ func TestWait(t *testing.T) {
 			t.Fatal(err)
 		}
 		objects := ""
-		if last := list.Items[len(list.Items)-1]; !isWhole {
+		if !isWhole {
+			last := list.Items[len(list.Items)-1]
 			objects = fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no such kind"}`, last.Kind, last.Namespace, last.Name)
 		}
 		body := fmt.Appendf(nil, `{"revision":%s,"hash":%s,"objects":[%s]}`, bundle.Header.Get("Meshwright-Revision"), bundle.Header.Get("ETag"), objects)
@@ -76,8 +77,26 @@ func TestWait(t *testing.T) {
 	if got := <-start(group); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "no such kind") || !strings.HasSuffix(got.Stderr, group+" has failed on a cluster\n") {
 		t.Errorf("failed: %+v", got)
 	}
-	deleted := start("--for=deleted", group)
-	mustRun(t, "", env, "delete", "--cascade", group)
+	deleted, project := start("--for=deleted", group), start("--for=deleted", "projects/p")
+	if got := meshwright("", env, "delete", "--cascade", group); got.Code != cli.ExitOK || !strings.HasSuffix(got.Stderr, "meshwright wait --for=deleted "+group+"\n") {
+		t.Fatalf("delete: %+v", got)
+	}
+	got = meshwright("", env, "wait", "--for=deleted", group, "--timeout", "10ms")
+	if got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "STILL IN FORCE ON") || !strings.HasSuffix(got.Stderr, group+" is not deleted after 10ms\n") {
+		t.Errorf("before the installer has deleted it: %+v", got)
+	}
+	if got := <-start(group); got.Code != cli.ExitRefused || !strings.HasSuffix(got.Stderr, group+" is deleted: wait for it with --for=deleted\n") {
+		t.Errorf("in sync after the deletion: %+v", got)
+	}
+	for _, typo := range []string{group + "x", "/v2/cluster-providers/edge/clusters/x"} {
+		if got := <-start("--for=deleted", typo); got.Code != cli.ExitRefused || !strings.Contains(got.Stderr, "does not exist") {
+			t.Errorf("%s: %+v", typo, got)
+		}
+	}
+	report(true)
+	if diff := cmp.Diff(result{cli.ExitOK, "deleted   /v2/projects/p\n", ""}, <-project); diff != "" {
+		t.Errorf("the project (-want +got):\n%s", diff)
+	}
 	want := result{cli.ExitOK, "deleted   " + group + "\n", ""}
 	if diff := cmp.Diff(want, <-deleted); diff != "" {
 		t.Errorf("deleted (-want +got):\n%s", diff)

@@ -250,7 +250,7 @@ components:
     trafficCluster:
       name: cluster
       in: query
-      description: 'Only calls from this cluster, provider/cluster, and those that it answers as long as no instance fails.'
+      description: 'Only calls from this cluster, provider/cluster, and those that it answers as long as no instance fails. They follow from the last revision that it has confirmed.'
       schema: { type: string }
     exportSelector:
       name: labelSelector
@@ -2309,6 +2309,7 @@ components:
       additionalProperties: false
       properties:
         nodes: { type: array, items: { $ref: '#/components/schemas/TrafficNode' } }
+        note: { type: string, description: 'Which configuration the graph shows. It is missing if the clusters have confirmed the current one.' }
         clusterGroups: { $ref: '#/components/schemas/ClusterGroups' }
         columns:
           type: array
@@ -2616,6 +2617,19 @@ components:
                   Dropped: istiod ignores the object, or a part of it. Shadowed: it uses an object of the same name
                   from another source, such as the cluster's own API server.
               message: { type: string, description: 'The reason, and the fix.' }
+        surplus: { type: integer, description: 'The number of objects of Meshwright that an istiod has although the configuration does not.' }
+        surplusObjects:
+          type: array
+          description: 'The first twenty of them, if the caller may read the bundle.'
+          items:
+            type: object
+            required: [kind, name]
+            additionalProperties: false
+            properties:
+              kind: { type: string }
+              namespace: { type: string }
+              name: { type: string }
+              message: { type: string, description: 'Its source, and the fix.' }
         dataPlane: { type: string, enum: [sidecar, ambient, mixed], description: 'Whether sidecars, ztunnels or both are connected to the istiods.' }
         heldBack: { type: string, description: 'Why the agent keeps an older configuration. It is missing if the agent has the current one.' }
         hold:
@@ -2787,12 +2801,34 @@ components:
             description: 'One open connection. The client itself reports its identity.'
             properties:
               member: { type: string, description: 'The node that the client is connected to, by its address in the list of members.' }
+              confirmedRevision: { type: integer, description: 'The revision of the last configuration that this istiod had exactly.' }
               since: { type: string, format: date-time }
               types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         types: { type: array, items: { $ref: '#/components/schemas/TypeStatus' } }
         installer: { $ref: '#/components/schemas/InstallerReport' }
         agent: { $ref: '#/components/schemas/AgentReport' }
         joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The agents of the cluster that the hub refuses.' }
+        pending:
+          type: object
+          required: [confirmedRevision, objects]
+          additionalProperties: false
+          description: 'The changes from the last configuration that the cluster has confirmed to the current one. It is missing if there are none.'
+          properties:
+            confirmedRevision: { type: integer, description: 'The bundle of this revision has the confirmed objects. It is 0 if the cluster has confirmed none.' }
+            message: { type: string, description: 'Why the changes are unknown.' }
+            objects:
+              type: array
+              description: 'The first 1,000 objects that the cluster has yet to create, replace or delete, as far as the caller may know of them.'
+              items:
+                type: object
+                required: [kind, namespace, name, effect]
+                additionalProperties: false
+                properties:
+                  kind: { type: string }
+                  namespace: { type: string }
+                  name: { type: string }
+                  effect: { type: string, enum: [created, replaced, deleted] }
+            more: { type: integer, description: 'The number of further objects.' }
         lag: { $ref: '#/components/schemas/Lag' }
         problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
         warnings:
@@ -2817,6 +2853,15 @@ components:
         path: { type: string }
         revision: { type: integer }
         message: { type: string, description: 'Why no cluster, or no cluster of the callers, gets anything.' }
+        deleted:
+          type: object
+          required: [revision, at]
+          additionalProperties: false
+          description: 'The deletion of the intent. The status then lists only the clusters on which the intent is still in force.'
+          properties:
+            revision: { type: integer }
+            at: { type: string, format: date-time }
+            by: { type: string }
         sameService:
           type: array
           items: { type: string }
@@ -2831,13 +2876,18 @@ components:
               cluster: { type: string, description: 'provider/cluster, or a name in clusterGroups.' }
               state:
                 type: string
-                enum: [Incomplete, Rejected, Unverified, Pending, Sent, InSync]
+                enum: [Incomplete, Rejected, Unverified, Unknown, Disconnected, NeverSeen, Pending, Sent, InSync]
                 description: >-
                   Pending: the objects are not built or not sent yet. Sent: istiod has not acknowledged them yet, or its agent has
                   not reported that yet. Unverified: the cluster's agent has them, and nothing shows that istiod does.
                   InSync: istiod has them, or the installer has applied them. Rejected: one of them does not take effect.
-                  Incomplete: some could not be generated.
+                  Incomplete: some could not be generated. Disconnected and NeverSeen: the cluster can't confirm the removal of
+                  earlier objects. Unknown: the history no longer says whether it has any.
               message: { type: string }
+              stillInForce:
+                type: array
+                description: 'Earlier objects of the intent, whose removal the cluster has not confirmed.'
+                items: { $ref: '#/components/schemas/ObjectRef' }
               objects: { type: array, items: { $ref: '#/components/schemas/ObjectRef' } }
               problems: { type: array, items: { $ref: '#/components/schemas/IntentProblem' } }
         warnings:

@@ -143,7 +143,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18, 0}
 }
 
 type JoinRequest struct {
@@ -819,6 +819,10 @@ type ReportRequest struct {
 	OnlyRelays bool `protobuf:"varint,21,opt,name=only_relays,json=onlyRelays,proto3" json:"only_relays,omitempty"`
 	// The digest of the installation, which an abridged report has too.
 	InstallationDigest string `protobuf:"bytes,22,opt,name=installation_digest,json=installationDigest,proto3" json:"installation_digest,omitempty"`
+	// The number of objects of Meshwright that an istiod has and the configuration does not, and
+	// the first twenty of them, ordered by kind and name.
+	Surplus          uint32             `protobuf:"varint,40,opt,name=surplus,proto3" json:"surplus,omitempty"`
+	SurplusResources []*SurplusResource `protobuf:"bytes,41,rep,name=surplus_resources,json=surplusResources,proto3" json:"surplus_resources,omitempty"`
 	// The timeline of the revision.
 	Timeline string `protobuf:"bytes,50,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// The update that waits for an admin's acceptance, if any.
@@ -992,6 +996,20 @@ func (x *ReportRequest) GetInstallationDigest() string {
 		return x.InstallationDigest
 	}
 	return ""
+}
+
+func (x *ReportRequest) GetSurplus() uint32 {
+	if x != nil {
+		return x.Surplus
+	}
+	return 0
+}
+
+func (x *ReportRequest) GetSurplusResources() []*SurplusResource {
+	if x != nil {
+		return x.SurplusResources
+	}
+	return nil
 }
 
 func (x *ReportRequest) GetTimeline() string {
@@ -1455,6 +1473,74 @@ func (x *Istiod) GetZtunnels() uint32 {
 	return 0
 }
 
+type SurplusResource struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Namespace     string                 `protobuf:"bytes,2,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SurplusResource) Reset() {
+	*x = SurplusResource{}
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SurplusResource) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SurplusResource) ProtoMessage() {}
+
+func (x *SurplusResource) ProtoReflect() protoreflect.Message {
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SurplusResource.ProtoReflect.Descriptor instead.
+func (*SurplusResource) Descriptor() ([]byte, []int) {
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *SurplusResource) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *SurplusResource) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *SurplusResource) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *SurplusResource) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
 type UnusedResource struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -1468,7 +1554,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1480,7 +1566,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1493,7 +1579,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -1544,7 +1630,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1556,7 +1642,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1569,7 +1655,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReportResponse) GetNeedsFullReport() bool {
@@ -1596,7 +1682,7 @@ type Timeline_Ancestor struct {
 
 func (x *Timeline_Ancestor) Reset() {
 	*x = Timeline_Ancestor{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1608,7 +1694,7 @@ func (x *Timeline_Ancestor) String() string {
 func (*Timeline_Ancestor) ProtoMessage() {}
 
 func (x *Timeline_Ancestor) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1779,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
 	"StoredType\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x1c\n" +
-	"\tresources\x18\x02 \x03(\fR\tresources\"\xcf\x06\n" +
+	"\tresources\x18\x02 \x03(\fR\tresources\"\xbc\a\n" +
 	"\rReportRequest\x12\x16\n" +
 	"\x06digest\x18\x1e \x01(\tR\x06digest\x12\x1a\n" +
 	"\babridged\x18\x1f \x01(\bR\babridged\x12!\n" +
@@ -1716,7 +1802,9 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\finstallation\x18\x14 \x01(\v2!.meshwright.agent.v1.InstallationR\finstallation\x12\x1f\n" +
 	"\vonly_relays\x18\x15 \x01(\bR\n" +
 	"onlyRelays\x12/\n" +
-	"\x13installation_digest\x18\x16 \x01(\tR\x12installationDigest\x12\x1a\n" +
+	"\x13installation_digest\x18\x16 \x01(\tR\x12installationDigest\x12\x18\n" +
+	"\asurplus\x18( \x01(\rR\asurplus\x12Q\n" +
+	"\x11surplus_resources\x18) \x03(\v2$.meshwright.agent.v1.SurplusResourceR\x10surplusResources\x12\x1a\n" +
 	"\btimeline\x182 \x01(\tR\btimeline\x12-\n" +
 	"\x04hold\x183 \x01(\v2\x19.meshwright.agent.v1.HoldR\x04hold\x12,\n" +
 	"\x12clock_skew_seconds\x18< \x01(\x12R\x10clockSkewSeconds\x12\x18\n" +
@@ -1758,7 +1846,12 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\aproxies\x18\x03 \x01(\rR\aproxies\x12%\n" +
 	"\x0esynced_proxies\x18\x04 \x01(\rR\rsyncedProxies\x12\x1a\n" +
 	"\bsidecars\x18\x05 \x01(\rR\bsidecars\x12\x1a\n" +
-	"\bztunnels\x18\x06 \x01(\rR\bztunnels\"\xea\x01\n" +
+	"\bztunnels\x18\x06 \x01(\rR\bztunnels\"o\n" +
+	"\x0fSurplusResource\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
+	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12\x16\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"\xea\x01\n" +
 	"\x0eUnusedResource\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x12\n" +
@@ -1795,7 +1888,7 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 }
 
 var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_internal_agentpb_agent_proto_goTypes = []any{
 	(HeldResource_Effect)(0),      // 0: meshwright.agent.v1.HeldResource.Effect
 	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
@@ -1816,43 +1909,45 @@ var file_internal_agentpb_agent_proto_goTypes = []any{
 	(*HeldResource)(nil),          // 16: meshwright.agent.v1.HeldResource
 	(*FenceResponse)(nil),         // 17: meshwright.agent.v1.FenceResponse
 	(*Istiod)(nil),                // 18: meshwright.agent.v1.Istiod
-	(*UnusedResource)(nil),        // 19: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 20: meshwright.agent.v1.ReportResponse
-	(*Timeline_Ancestor)(nil),     // 21: meshwright.agent.v1.Timeline.Ancestor
-	(*timestamppb.Timestamp)(nil), // 22: google.protobuf.Timestamp
+	(*SurplusResource)(nil),       // 19: meshwright.agent.v1.SurplusResource
+	(*UnusedResource)(nil),        // 20: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 21: meshwright.agent.v1.ReportResponse
+	(*Timeline_Ancestor)(nil),     // 22: meshwright.agent.v1.Timeline.Ancestor
+	(*timestamppb.Timestamp)(nil), // 23: google.protobuf.Timestamp
 }
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
-	22, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
-	22, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
+	23, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
+	23, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
 	8,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
-	21, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
+	22, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
 	9,  // 4: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
 	11, // 5: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
 	18, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	19, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	20, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
 	13, // 8: meshwright.agent.v1.ReportRequest.installation:type_name -> meshwright.agent.v1.Installation
-	15, // 9: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
-	14, // 10: meshwright.agent.v1.Installation.failures:type_name -> meshwright.agent.v1.ObjectResult
-	14, // 11: meshwright.agent.v1.Installation.repairs:type_name -> meshwright.agent.v1.ObjectResult
-	22, // 12: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
-	16, // 13: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
-	0,  // 14: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
-	1,  // 15: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
-	2,  // 16: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
-	3,  // 17: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
-	4,  // 18: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
-	12, // 19: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	9,  // 20: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
-	6,  // 21: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	6,  // 22: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	5,  // 23: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
-	20, // 24: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	17, // 25: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
-	21, // [21:26] is the sub-list for method output_type
-	16, // [16:21] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	19, // 9: meshwright.agent.v1.ReportRequest.surplus_resources:type_name -> meshwright.agent.v1.SurplusResource
+	15, // 10: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
+	14, // 11: meshwright.agent.v1.Installation.failures:type_name -> meshwright.agent.v1.ObjectResult
+	14, // 12: meshwright.agent.v1.Installation.repairs:type_name -> meshwright.agent.v1.ObjectResult
+	23, // 13: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
+	16, // 14: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
+	0,  // 15: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
+	1,  // 16: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
+	2,  // 17: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
+	3,  // 18: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
+	4,  // 19: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
+	12, // 20: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
+	9,  // 21: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
+	6,  // 22: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	6,  // 23: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	5,  // 24: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
+	21, // 25: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	17, // 26: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
+	22, // [22:27] is the sub-list for method output_type
+	17, // [17:22] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_internal_agentpb_agent_proto_init() }
@@ -1866,7 +1961,7 @@ func file_internal_agentpb_agent_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_agentpb_agent_proto_rawDesc), len(file_internal_agentpb_agent_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -30,10 +30,15 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 }
 
 // AgentReport returns the acknowledgment of type [intent.AgentType], which is zero if there is none.
+func (s *Set) AgentReport(cluster intent.Path) intent.Acknowledgment {
+	return s.Acknowledgment(cluster, intent.AgentType)
+}
+
+// Acknowledgment returns a cluster's acknowledgment of one type, which is zero if there is none.
 //
 //go:noinline
-func (s *Set) AgentReport(cluster intent.Path) intent.Acknowledgment {
-	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, intent.AgentType))
+func (s *Set) Acknowledgment(cluster intent.Path, typ string) intent.Acknowledgment {
+	a, _ := open(s.acknowledged).Get(acknowledgmentKey(cluster, typ))
 	return a
 }
 
@@ -72,6 +77,7 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 			continue
 		}
 		tx.acknowledged().Set(key, n)
+		tx.confirmSnapshot(n)
 		changed = true
 		if n.Agent != nil && n.Agent.OnlyRelays {
 			tx.forgetInstallation(n.Cluster)
@@ -81,6 +87,17 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 		return s, Result{Revision: s.revision}, nil
 	}
 	return tx.next, Result{Revision: s.revision}, nil
+}
+
+// confirmSnapshot keeps the snapshot that a good report of an agent is about, because the next report
+// may be a bad one. No cluster can confirm a revision that the store has not reached.
+func (tx *txn) confirmSnapshot(report intent.Acknowledgment) {
+	known := tx.next.Acknowledgment(report.Cluster, intent.SnapshotType)
+	if report.Agent.IsExact() && known.Revision < report.Revision && report.Revision <= tx.base.revision {
+		tx.acknowledged().Set(acknowledgmentKey(report.Cluster, intent.SnapshotType), intent.Acknowledgment{
+			Cluster: report.Cluster, Type: intent.SnapshotType, Version: report.Version, Revision: report.Revision, At: report.At,
+		})
+	}
 }
 
 // supersedes reports whether n is newer than the known acknowledgment. An istiod that

@@ -163,6 +163,26 @@ func (s *Set) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] 
 	}
 }
 
+// LastDeletion returns the entry with which an intent or a project has ended, or nil if the history has
+// none. An intent that only a rollout had ends with that rollout. The path must have no object now.
+func (s *Set) LastDeletion(p intent.Path) *HistoryEntry {
+	isIntent := func(other intent.Path) bool {
+		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
+	}
+	for e := range s.History() {
+		if e.Effect == intent.Deleted && isIntent(e.Path) {
+			return e
+		}
+		if e.Before == nil {
+			continue
+		}
+		if r, ok := e.Before.Spec.(*intent.RolloutSpec); ok && slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return op.Object != nil && isIntent(op.Path) }) {
+			return e
+		}
+	}
+	return nil
+}
+
 // Version returns the version of an object with a resourceVersion, or nil if
 // the history does not have it.
 func (s *Set) Version(p intent.Path, version string) *intent.Object {

@@ -31,8 +31,7 @@ func (a *Agent) report(ctx context.Context) error {
 			}
 			continue
 		}
-		ackErr := checkAcknowledgments(a.downstream.tracker.Status(own.cluster), current.snap, len(a.config.Istiods.URLs) > 0)
-		next, err := reader.Compare(ctx, current.snap)
+		next, ackErr, err := a.compareReplicas(ctx, reader, current.snap)
 		if text := errorText(err); text != failure && ctx.Err() == nil { // each reason is logged once
 			if failure = text; err != nil {
 				a.log.Warn("the agent can't read back an istiod's configuration", "error", text)

@@ -15,9 +15,8 @@ import (
 )
 
 const (
-	managedByLabel    = "app.kubernetes.io/managed-by"
-	managedBy         = "meshwright"
-	intentsAnnotation = "meshwright.io/intents"
+	managedByLabel = "app.kubernetes.io/managed-by"
+	managedBy      = "meshwright"
 	// maxIntentsAnnotation is half of the bytes that Kubernetes allows for all
 	// annotations of an object.
 	maxIntentsAnnotation = 128 << 10
@@ -108,7 +107,7 @@ func annotationsFor(origins []intent.Path, annotations map[string]string) map[st
 	}
 	out := map[string]string{}
 	maps.Copy(out, annotations)
-	out[intentsAnnotation] = strings.Join(paths, ",")
+	out[resource.IntentsAnnotation] = strings.Join(paths, ",")
 	return out
 }
 

@@ -176,7 +176,7 @@ func UnitsAt(set *state.Set, p intent.Path) []*intent.Object {
 	if o := set.Get(UnitOf(p)); o != nil && slices.Contains(UnitKinds, o.Kind()) {
 		units = append(units, o)
 	}
-	if p.Inbound() != "" || p.Group() == "" && p.Kind() != intent.KindGenerator {
+	if p.Inbound() != "" || p.Group() == "" && p.Kind() != intent.KindGenerator && (p == "" || p != p.Project()) {
 		return units
 	}
 	for _, kind := range UnitKinds {

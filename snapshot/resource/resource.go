@@ -22,6 +22,9 @@ import (
 // DryRunAnnotation makes proxies record the verdict of an AuthorizationPolicy without enforcing it.
 const DryRunAnnotation = "istio.io/dry-run"
 
+// IntentsAnnotation lists the intents of an object. Only the objects of Meshwright have it.
+const IntentsAnnotation = "meshwright.io/intents"
+
 // Config is the configuration of one object, before it is encoded.
 type Config struct {
 	Type        *Type

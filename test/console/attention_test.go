@@ -92,3 +92,36 @@ func TestMisconfiguredEdge(t *testing.T) {
 	p.setColors("dark")
 	p.checkAccessibility("a misconfigured edge in the dark")
 }
+
+// TestDeletionOnOfflineEdge deletes a client while its edge is away. The pages have to show that the edge
+// still has it, until it returns.
+func TestDeletionOnOfflineEdge(t *testing.T) {
+	node := meshwright.Start(t)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
+	disconnect := connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	node.Run(t, "", "wait", catalog)
+	disconnect()
+
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL() + "/ui/change?path=" + catalog + "/clients/frontend")
+	p.click("Delete…")
+	p.do("the button of the plan", "document.querySelector('button.primary.danger')", "e.click()")
+	p.see("is still in force on these clusters")
+	p.see("the cluster is disconnected")
+	p.checkAccessibility("a deletion")
+	p.click("edge/shop-2")
+	p.see("the last one that the edge has confirmed")
+	p.see("Pending changes")
+	p.do("an object that only the edge has", "[...document.querySelectorAll('.objects summary')].find((e) => e.textContent.includes('ServiceEntry') && e.querySelector('.Pending'))", "")
+	p.checkAccessibility("an edge that is behind")
+	p.open(node.URL() + "/ui/services?cluster=edge/shop-2")
+	p.see("the last one that edge/shop-2 has confirmed")
+	p.see("frontend calls catalog.shop.mesh.internal:8080")
+
+	p.click("Activity")
+	p.click("client frontend")
+	p.see("is still in force on these clusters")
+	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
+	p.see("is in force on no registered cluster")
+}

@@ -56,7 +56,7 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 	"meshwright-agent": {
 		{"{ hubs: ['hub.example:15012'], joinToken: token }", `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
 			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PersistentVolumeClaim/meshwright-agent Role/meshwright-agent RoleBinding/meshwright-agent
-			Service/meshwright-agent ServiceAccount/meshwright-agent`},
+			Service/meshwright-agent Service/meshwright-agent-istiods ServiceAccount/meshwright-agent`},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
 hubCA: hub
@@ -70,9 +70,9 @@ serviceMonitor: { enabled: true, labels: { release: prometheus } }
 prometheusRule: { enabled: true, labels: { release: prometheus } }
 settings: { log-level: debug }`, `ClusterRole/meshwright-agent-meshwright-agent ClusterRoleBinding/meshwright-agent-meshwright-agent
 			Deployment/meshwright-agent NetworkPolicy/meshwright-agent PrometheusRule/meshwright-agent Role/meshwright-agent RoleBinding/meshwright-agent Service/meshwright-agent
-			Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
+			Service/meshwright-agent-istiods Service/meshwright-agent-metrics ServiceAccount/meshwright-agent ServiceMonitor/meshwright-agent`},
 		// The volume was kept, and belongs to the agent again.
-		{"{ hubs: ['hub.example:15012'], permissions: none, networkPolicy: { enabled: false } }", "Deployment/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
+		{"{ hubs: ['hub.example:15012'], permissions: none, istiods: { readBack: false }, networkPolicy: { enabled: false } }", "Deployment/meshwright-agent PersistentVolumeClaim/meshwright-agent Service/meshwright-agent ServiceAccount/meshwright-agent"},
 	},
 }
 

@@ -168,6 +168,10 @@ func (s *site) installAgent(t *testing.T) {
 	s.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")
 	s.await(t, istiodConfig, `catalog\.shop\.mesh\.internal`)
 	s.allowPath(t, "/first")
+	// The chart's defaults reach each replica of istiod.
+	s.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=2")
+	s.await(t, "meshwright status edge/shop-1", `(?s)both +\d+ +InSync.*(\d:15014 .*){2}`)
+	s.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=1")
 }
 
 // allowPath applies an intent, and waits until istiod uses it.

@@ -28,6 +28,11 @@ var effectNames = map[intent.Effect]string{
 // EffectName is how the command line names an effect.
 func EffectName(e intent.Effect) string { return effectNames[e] }
 
+// IsDelivered reports whether clusters get objects of a kind, so that its objects have a delivery status.
+func IsDelivered(kind intent.Kind) bool {
+	return kind != intent.KindCluster && kind != intent.KindRoleBinding && kind != intent.KindLogicalCloud
+}
+
 // ChangeReport prints the effects of a command: a line for each object as soon as it is
 // done, or for YAML and JSON one list at the end.
 type ChangeReport struct {
@@ -93,6 +98,24 @@ func mergeResults(results []response.OperationResult) []response.OperationResult
 		}
 	}
 	return out
+}
+
+// PointToDeletionStatus says how to see that the deleted intents are gone from the clusters.
+func (r *ChangeReport) PointToDeletionStatus() {
+	var tops []intent.Path
+	for _, c := range slices.Backward(r.changes) { // parents are deleted last
+		if c.Effect == EffectName(intent.Deleted) && IsDelivered(c.Path.Kind()) && !slices.ContainsFunc(tops, c.Path.IsWithin) {
+			tops = append(tops, c.Path)
+		}
+	}
+	if len(tops) == 0 {
+		return
+	}
+	path := "PATH"
+	if len(tops) == 1 {
+		path = string(tops[0])
+	}
+	fmt.Fprintf(r.Stderr, "A deleted intent stays in force until each cluster has confirmed the deletion. To wait for that:\n  meshwright wait --for=deleted %s\n", path)
 }
 
 // Finish prints the list, also after a failure, and returns err or why it could

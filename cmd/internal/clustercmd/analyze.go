@@ -18,6 +18,7 @@ import (
 const analyzeLong = `Print the findings of Istio's analyzers about Istio resources: on all clusters, on one cluster, or in files. These are
 the analyzers of istioctl analyze. They find conflicts between objects, such as two VirtualServices for one host,
 or a route to a host that is not there. https://istio.io/latest/docs/reference/config/analysis explains the codes.
+They look at the objects that a cluster should have, whether it has confirmed them or not.
 
 Files hold Kubernetes objects, such as kubectl get -o yaml prints them, and no server is asked. Give the Services of
 the cluster as well, if you can: without them, nobody can say which of their hosts are missing.

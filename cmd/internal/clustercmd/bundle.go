@@ -18,7 +18,8 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const bundleLong = `Print every object that a cluster gets: as YAML for ` + "`kubectl apply -f -`" + `, as a JSON List, or as a table of names.
+const bundleLong = `Print every object that a cluster should have: as YAML for ` + "`kubectl apply -f -`" + `, as a JSON List, or as a table of names.
+A cluster that is behind has others: its status names the revision that it has confirmed, and --revision prints that.
 
 With --out the objects go to a directory, for example of a Git repository: one file each, and a
 kustomization.yaml that lists them. The next run rewrites only the files that differ, and removes the files of

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,7 +17,10 @@ import (
 )
 
 const statusLong = `Print how far the configuration has come: for all clusters, for one cluster, or for one intent on each cluster that it
-concerns. More than three clusters of which it says the same appear once, as in "300 clusters with tier=shop".`
+concerns. More than three clusters of which it says the same appear once, as in "300 clusters with tier=shop".
+
+A cluster that is behind is shown with the revision that it has confirmed, and the changes that it lacks. For a deleted
+intent or project, the status lists the clusters on which it is still in force.`
 
 func newStatus(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
@@ -51,7 +55,7 @@ func readStatus(ctx context.Context, c *client.Client, args []string) (status an
 		s, err := c.ClusterStatus(ctx, cluster)
 		return s, func(w io.Writer) { writeClusterStatus(w, &s) }, err
 	}
-	object, _, err := intent.ParsePath(documents.RESTPath(args[0]))
+	object, _, err := documents.StatusPath(args[0])
 	if err != nil {
 		return nil, nil, cli.Usagef("%q is neither PROVIDER/CLUSTER nor the path of an intent", args[0])
 	}
@@ -154,6 +158,43 @@ func writeAgent(w io.Writer, r *response.AgentStatus) {
 	}
 }
 
+func writeSurplus(w io.Writer, r *response.AgentStatus) {
+	if r == nil || len(r.SurplusObjects) == 0 {
+		return
+	}
+	fmt.Fprintln(w)
+	cli.WriteRow(w, "SURPLUS", "NAMESPACE", "NAME", "REASON")
+	for _, o := range r.SurplusObjects {
+		cli.WriteRow(w, o.Kind, o.Namespace, o.Name, o.Message)
+	}
+	if more := r.Surplus - len(r.SurplusObjects); more > 0 {
+		fmt.Fprintf(w, "and %d more\n", more)
+	}
+}
+
+var pendingEffects = map[intent.Effect]string{intent.Created: "create", intent.Replaced: "update", intent.Deleted: "delete"}
+
+// writePending prints the changes that a cluster lacks. Its state says if it has confirmed nothing.
+func writePending(w io.Writer, p *response.PendingChanges) {
+	switch {
+	case p == nil || p.ConfirmedRevision == 0:
+		return
+	case p.Message != "":
+		fmt.Fprintf(w, "\nThe objects of the cluster are unknown: %s.\n", p.Message)
+		return
+	}
+	fmt.Fprintf(w, "\nThe cluster has last confirmed revision %s.\n", p.ConfirmedRevision)
+	if len(p.Objects) > 0 {
+		cli.WriteRow(w, "PENDING", "KIND", "NAMESPACE", "NAME")
+	}
+	for _, o := range p.Objects {
+		cli.WriteRow(w, pendingEffects[o.Effect], o.Kind, o.Namespace, o.Name)
+	}
+	if p.More > 0 {
+		fmt.Fprintf(w, "and %d more\n", p.More)
+	}
+}
+
 func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 	cli.WriteRow(w, "CLUSTER", "CONNECTIVITY", "SINCE", "DELIVERY", "REVISION", "STATE", "MESSAGE")
 	cli.WriteRow(w, s.Cluster, s.Connectivity, cli.FormatTime(s.Since), s.Delivery, s.Revision, s.State, s.Message)
@@ -184,6 +225,8 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 		fmt.Fprintln(w)
 		writeJoinRequests(w, s.JoinRequests)
 	}
+	writeSurplus(w, s.Agent)
+	writePending(w, s.Pending)
 	writeDNSNames(w, s.DNSNames)
 	if len(s.Findings) > 0 {
 		fmt.Fprintln(w)
@@ -214,21 +257,30 @@ func writeDeliveries(w io.Writer, s *response.IntentStatus) {
 	var all []response.IntentProblem
 	isListed := map[response.IntentProblem]bool{}
 	for _, c := range s.Clusters {
-		cli.WriteRow(w, c.Cluster, c.State, len(c.Objects), c.Message)
+		cli.WriteRow(w, c.Cluster, c.State, len(c.Objects)+len(c.StillInForce), c.Message)
 		for _, problem := range c.Problems {
 			if !isListed[problem] {
 				all, isListed[problem] = append(all, problem), true
 			}
 		}
 	}
+	writeObjects(w, "CLUSTER", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.Objects })
+	writeObjects(w, "STILL IN FORCE ON", s.Clusters, func(c response.IntentDelivery) []response.ObjectRef { return c.StillInForce })
+	writeProblems(w, "PROBLEM", all)
+}
+
+// writeObjects prints one of the lists of objects that each cluster has, if there are any.
+func writeObjects(w io.Writer, heading string, clusters []response.IntentDelivery, list func(response.IntentDelivery) []response.ObjectRef) {
+	if !slices.ContainsFunc(clusters, func(c response.IntentDelivery) bool { return len(list(c)) > 0 }) {
+		return
+	}
 	fmt.Fprintln(w)
-	cli.WriteRow(w, "CLUSTER", "KIND", "NAMESPACE", "NAME")
-	for _, c := range s.Clusters {
-		for _, o := range c.Objects {
+	cli.WriteRow(w, heading, "KIND", "NAMESPACE", "NAME")
+	for _, c := range clusters {
+		for _, o := range list(c) {
 			cli.WriteRow(w, c.Cluster, o.Kind, o.Namespace, o.Name)
 		}
 	}
-	writeProblems(w, "PROBLEM", all)
 }
 
 func writeDNSNames(w io.Writer, n []response.DNSName) {

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -22,33 +23,37 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const waitLong = `Wait until each cluster has the objects of an intent, or until an object is deleted.
+const waitLong = `Wait until each cluster has the objects of an intent, or until no cluster has them any longer.
 
 A cluster is in sync when its istiod has acknowledged the objects of the intent, or its installer has
 applied them. Behind an agent, the agent has to report that istiod has them: until then the cluster is Sent or
 Unverified. The command fails as soon as a cluster rejects an object, and when the time is over. Then it prints the
-status of the intent.`
+status of the intent.
+
+--for=deleted waits until the intent is deleted, and each cluster has confirmed that. A cluster that is disconnected or
+holds the update back has not. The command fails for a path that neither exists nor has a deletion in the history.
+PATH may also be that of a project, /v2/projects/NAME.`
 
 func newWait(conn *cli.Connection) *cobra.Command {
 	var condition string
 	var limit time.Duration
 	cmd := &cobra.Command{
 		Use:   "wait PATH",
-		Short: "Wait until an intent has arrived everywhere, or is deleted",
+		Short: "Wait until an intent has arrived everywhere, or is gone everywhere",
 		Long:  waitLong,
 		Example: "  meshwright wait /v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod --timeout 2m\n" +
-			"  meshwright wait --for=deleted /v2/cluster-providers/edge/clusters/shop-1",
+			"  meshwright wait --for=deleted /v2/projects/shop",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: cli.CompletePath(conn),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, kind, err := intent.ParsePath(documents.RESTPath(args[0]))
+			path, kind, err := documents.StatusPath(args[0])
 			if err != nil {
 				return cli.Usagef("%w", err)
 			}
 			if condition != "in-sync" && condition != "deleted" {
 				return cli.Usagef("--for %q: must be in-sync or deleted", condition)
 			}
-			if condition == "in-sync" && (kind == intent.KindCluster || kind == intent.KindRoleBinding || kind == intent.KindLogicalCloud) {
+			if condition == "in-sync" && !cli.IsDelivered(kind) {
 				return cli.Usagef("a %s is delivered to no cluster: only --for=deleted can wait for it", kind.Noun())
 			}
 			config, err := conn.Config()
@@ -62,10 +67,10 @@ func newWait(conn *cli.Connection) *cobra.Command {
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), limit)
 			defer cancel()
-			if condition == "deleted" {
-				err = waitUntilDeleted(ctx, c, path)
+			if cli.IsDelivered(kind) {
+				err = waitForClusters(ctx, c, path, condition == "deleted", cmd.ErrOrStderr())
 			} else {
-				err = waitUntilInSync(ctx, c, path, cmd.ErrOrStderr())
+				err = waitUntilDeleted(ctx, c, path)
 			}
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
 				return fmt.Errorf("%s is not %s after %s", path, strings.ReplaceAll(condition, "-", " "), limit)
@@ -81,11 +86,16 @@ func newWait(conn *cli.Connection) *cobra.Command {
 	return conn.AddTo(cmd)
 }
 
-// waitUntilInSync asks for the status of an intent, which the server holds back until it is
-// final, or for about a minute.
-func waitUntilInSync(ctx context.Context, c *client.Client, path intent.Path, stderr io.Writer) error {
-	for wait := false; ; wait = true {
+// waitForClusters asks for the status of an intent until each cluster has it, or with forDeletion until
+// none has. The server holds the status back until it is final, or for about a minute.
+func waitForClusters(ctx context.Context, c *client.Client, path intent.Path, forDeletion bool, stderr io.Writer) error {
+	for wait := false; ; {
 		status, err := c.IntentStatus(ctx, path, wait)
+		if wait = !forDeletion || status.Deleted != nil; err == nil && !wait {
+			if err = waitForDeleteEvent(ctx, c, path, status.Revision); err == nil {
+				continue
+			}
+		}
 		if err != nil {
 			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				printLatestStatus(ctx, c, path, stderr)
@@ -93,6 +103,15 @@ func waitUntilInSync(ctx context.Context, c *client.Client, path intent.Path, st
 			return err
 		}
 		switch {
+		case forDeletion && status.IsFinal():
+			for _, warning := range status.Warnings {
+				cli.PrintWarnings(stderr, []string{warning.Message})
+			}
+			return nil
+		case forDeletion:
+		case status.Deleted != nil:
+			printStatus(stderr, &status)
+			return fmt.Errorf("%s is deleted: wait for it with --for=deleted", path)
 		case slices.ContainsFunc(status.Clusters, response.IntentDelivery.HasFailed):
 			printStatus(stderr, &status)
 			return fmt.Errorf("%s has failed on a cluster", path)
@@ -122,44 +141,48 @@ func printStatus(w io.Writer, status *response.IntentStatus) {
 	_ = cli.PrintValue(w, cli.FormatTable, nil, func(w io.Writer) { writeIntentStatus(w, status) }) // the error that follows matters more
 }
 
-// waitUntilDeleted follows the changes in the store until the object is gone.
+// waitUntilDeleted waits until the store has deleted an object that no cluster gets.
 func waitUntilDeleted(ctx context.Context, c *client.Client, path intent.Path) error {
 	for {
 		resp, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: string(path)})
-		if client.IsNotFound(err) {
-			return nil
+		if client.IsNotFound(err) { // a mistyped path has no history
+			_, err = c.Do(ctx, client.Request{Method: http.MethodGet, Path: string(path) + "/history", Query: url.Values{"limit": {"1"}}})
+			return err
 		} else if err != nil {
 			return err
 		}
 		resp.Body.Close()
-		since := url.Values{"sinceRevision": {resp.Header.Get("Meshwright-Revision")}}
-		events, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: "/v2/watch", Query: since, Accept: "text/event-stream"})
+		revision, err := strconv.ParseUint(resp.Header.Get("Meshwright-Revision"), 10, 64)
+		if err == nil {
+			err = waitForDeleteEvent(ctx, c, path, intent.Revision(revision))
+		}
 		if err != nil {
 			return err
-		}
-		isDeleted := readUntilDeleted(events.Body, path)
-		events.Body.Close()
-		if isDeleted {
-			return nil
 		}
 	}
 }
 
-// readUntilDeleted reads events until one deletes the object, or until the stream ends.
-func readUntilDeleted(stream io.Reader, path intent.Path) bool {
-	lines := bufio.NewReader(stream)
+// waitForDeleteEvent follows the changes after a revision until one deletes an object at or below a path, or
+// until the stream ends.
+func waitForDeleteEvent(ctx context.Context, c *client.Client, path intent.Path, since intent.Revision) error {
+	events, err := c.Send(ctx, client.Request{Method: http.MethodGet, Path: "/v2/watch", Query: url.Values{"sinceRevision": {since.String()}}, Accept: "text/event-stream"})
+	if err != nil {
+		return err
+	}
+	defer events.Body.Close()
+	lines := bufio.NewReader(events.Body)
 	for {
 		line, err := lines.ReadString('\n')
 		if err != nil {
-			return false
+			return ctx.Err()
 		}
 		data, isData := strings.CutPrefix(line, "data:")
 		var event struct {
 			Path intent.Path   `json:"path"`
 			Type intent.Method `json:"type"`
 		}
-		if isData && json.Unmarshal([]byte(data), &event) == nil && event.Path == path && event.Type == intent.Delete {
-			return true
+		if isData && json.Unmarshal([]byte(data), &event) == nil && event.Path.IsWithin(path) && event.Type == intent.Delete {
+			return nil
 		}
 	}
 }

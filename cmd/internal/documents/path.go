@@ -17,6 +17,15 @@ func RESTPath(s string) string {
 	return "/v2/" + s
 }
 
+// StatusPath is the path of an object or of a project, which has a status but no object. The kind of
+// a project is "".
+func StatusPath(s string) (intent.Path, intent.Kind, error) {
+	if p := intent.Path(RESTPath(s)); p == p.Project() {
+		return p, "", nil
+	}
+	return intent.ParsePath(RESTPath(s))
+}
+
 // ClusterPath is the path of a cluster that is given as PROVIDER/CLUSTER or by its
 // path.
 func ClusterPath(s string) (intent.Path, error) {

@@ -19,7 +19,10 @@ whole or not at all, as long as they fit: up to 1,000 objects.
 
 An object that has others below it is refused, unless --cascade deletes these as well. An object that does not exist
 is refused too, unless --ignore-absent says that this is no mistake. An object that only a rollout has so far can be
-deleted, too: the clusters that have it lose it at once.`
+deleted, too: the clusters that have it lose it at once.
+
+A deleted intent stays in force on a cluster until the deletion arrives there. ` + "`meshwright status PATH`" + ` lists these
+clusters, and ` + "`meshwright wait --for=deleted PATH`" + ` waits for them.`
 
 func newDelete(conn *cli.Connection) *cobra.Command {
 	var files fileFlags
@@ -40,6 +43,7 @@ func newDelete(conn *cli.Connection) *cobra.Command {
 			if err := d.open(cmd, conn); err != nil {
 				return err
 			}
+			defer d.report.PointToDeletionStatus()
 			return d.finish(d.delete(cmd.Context(), paths))
 		},
 	}

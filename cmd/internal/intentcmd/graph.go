@@ -14,7 +14,10 @@ import (
 const graphLong = `Draw who may call whom. Each box is an app, and each arrow has the caller's permissions, and the gateways on the way.
 
 With a path, only the calls from and to the apps of that group, or of all groups below the path, are drawn. Mermaid can
-be pasted into Markdown, and dot is for Graphviz. The API has the same graph as JSON, with more details: /v2/traffic.`
+be pasted into Markdown, and dot is for Graphviz. The API has the same graph as JSON, with more details: /v2/traffic.
+
+The graph follows from the stored intents, and with --cluster from the last revision that the cluster has confirmed.
+A note on standard error says so if a cluster is behind.`
 
 // graphFormat is the value of -o.
 type graphFormat string
@@ -58,6 +61,9 @@ func newGraph(conn *cli.Connection) *cobra.Command {
 			graph, err := c.Traffic(cmd.Context(), path, cluster)
 			if err != nil {
 				return err
+			}
+			if graph.Note != "" {
+				fmt.Fprintln(cmd.ErrOrStderr(), "note:", graph.Note)
 			}
 			_, err = fmt.Fprint(cmd.OutOrStdout(), graphFormats[format](&graph))
 			return err

@@ -26,10 +26,13 @@ storage:
 # 15010 without it.
 certificate: ""
 
-# The monitoring ports of the istiods. The agent reads which objects they use, and reports that.
-# They serve only callers from their own namespace, so install the agent there. An empty list
-# disables this. To reach each of several replicas, name a headless Service.
-istiods: ["http://istiod.istio-system:15014"]
+# The pods of istiod, of all replicas and revisions. The agent reads which objects each of them uses,
+# and the cluster is in sync only if all have exactly its configuration. They serve only callers
+# from their own namespace, so install the agent there.
+istiods:
+  readBack: true
+  namespace: "" # the default is the agent's
+  podLabels: { app: istiod }
 
 # More clusters, as provider/cluster, whose agents use this one as their hub. They need
 # `certificate` above, a route to the Service, and an entry in networkPolicy.xds.

@@ -139,6 +139,9 @@ func (a *api) describeDelivery(ctx context.Context, app *appContext) (string, er
 	if err := a.call(ctx, http.MethodGet, string(path)+"/status", nil, &report); err != nil {
 		return "", err
 	}
+	if report.Deleted != nil {
+		return "", errors.New(string(path) + " has been deleted meanwhile")
+	}
 	var failures []string
 	for _, c := range report.Clusters {
 		for _, p := range c.Problems {

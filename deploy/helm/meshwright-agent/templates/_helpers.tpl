@@ -18,7 +18,10 @@
 {{- else }}
 {{- $_ := set $s "xds-addr" ":15010" }}
 {{- end }}
-{{- with .Values.istiods }}{{ $_ := merge $s (dict "istiod" . "istiod-token-file" "/etc/meshwright/istiod/token") }}{{ end }}
+{{- if .Values.istiods.readBack }}
+{{- $url := printf "http://%s-istiods.%s:15014" (include "meshwright-agent.name" .) (.Values.istiods.namespace | default .Release.Namespace) }}
+{{- $_ := merge $s (dict "istiod" (list $url) "istiod-token-file" "/etc/meshwright/istiod/token") }}
+{{- end }}
 {{- with .Values.clusters }}{{ $_ := set $s "clusters" . }}{{ end }}
 {{- mergeOverwrite $s .Values.settings | toYaml }}
 {{- end }}

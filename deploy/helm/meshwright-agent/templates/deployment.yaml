@@ -47,7 +47,7 @@ spec:
             timeoutSeconds: 5
           volumeMounts:
             - { name: data, mountPath: /var/lib/meshwright }
-            {{- if .Values.istiods }}
+            {{- if .Values.istiods.readBack }}
             - { name: istiod, mountPath: /etc/meshwright/istiod, readOnly: true }
             {{- end }}
             {{- if .Values.joinToken }}
@@ -66,7 +66,7 @@ spec:
           {{- else }}
           emptyDir: {}
           {{- end }}
-        {{- if .Values.istiods }}
+        {{- if .Values.istiods.readBack }}
         - name: istiod
           projected:
             defaultMode: 0440

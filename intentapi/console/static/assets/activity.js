@@ -1,6 +1,7 @@
 // The page Activity: who changed what, and how the store is.
 
 import { get, request } from './api.js';
+import { deletionURL, isDelivered } from './delivery.js';
 import { ago, count, fill, h, icon, panel, table } from './dom.js';
 import { fleet, onFleetChange } from './fleetstate.js';
 import { describePath, intentLink } from './intents.js';
@@ -9,7 +10,9 @@ import { rolloutList } from './rollout.js';
 const effects = { created: 'created', replaced: 'changed', deleted: 'deleted' };
 
 function changeItem({ revision, at, by, path, effect }) {
-  return h('li', ago(at), h('div', h('span', `${by ?? 'Somebody'} ${effects[effect]} the `, intentLink(path)), h('small', [describePath(path).place, `revision ${revision}`].filter(Boolean).join(' · '))));
+  const link = intentLink(path);
+  if (effect === 'deleted' && isDelivered(path)) link.setAttribute('href', deletionURL(path));
+  return h('li', ago(at), h('div', h('span', `${by ?? 'Somebody'} ${effects[effect]} the `, link), h('small', [describePath(path).place, `revision ${revision}`].filter(Boolean).join(' · '))));
 }
 
 const mostTogether = 3; // changes of one write that are listed one by one

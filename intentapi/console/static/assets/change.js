@@ -1,8 +1,8 @@
 // The page Change: finds an object, edits it, shows the effect of the change, and applies it.
 
 import { get, Problem, request } from './api.js';
-import { clusterGroup, failure, fill, h, icon, panel, sentence } from './dom.js';
-import { badge } from './fleet.js';
+import { deletionURL, deliveryPanel, isDelivered } from './delivery.js';
+import { failure, fill, h, icon, panel, sentence } from './dom.js';
 import { onFleetChange } from './fleetstate.js';
 import { SchemaForm } from './form.js';
 import { describePath, intentLink } from './intents.js';
@@ -221,7 +221,7 @@ async function renderEditor({ main, signal, go }, path) {
     button.disabled = true;
     try {
       const { body, headers } = await request(planned.url, { method: planned.method, body: planned.body, headers: planned.headers });
-      if (planned.method === 'DELETE') return void go('/ui/change');
+      if (planned.method === 'DELETE') return void go(isDelivered(path) ? deletionURL(path) : '/ui/change');
       if (planned.method === 'POST') return void go('/ui/activity');
       etag = headers.get('ETag');
       object = editable(body);
@@ -238,12 +238,7 @@ async function renderEditor({ main, signal, go }, path) {
   const showDelivery = async () => {
     if (!etag || schemaName === 'RoleBinding' || schemaName === 'Cluster') return;
     const status = await get(`${path}/status`, signal);
-    const link = (cluster) => {
-      const group = status.clusterGroups?.find(({ name }) => name === cluster);
-      return group ? clusterGroup(group, cluster) : h('a', { href: `/ui/edges/${cluster}` }, cluster);
-    };
-    fill(delivery, panel('Delivery', status.message && h('p', status.message), h('ul.delivery', status.clusters.map(({ cluster, state, message, problems }) => h('li',
-      link(cluster), badge(state), (message || problems.length > 0) && h('p.faint', message ?? problems[0].message))))));
+    fill(delivery, deliveryPanel(status));
   };
 
   const showChildren = async () => {

@@ -1,5 +1,5 @@
 // The page of one edge: its problems, the delivery of its configuration, and which objects
-// it gets.
+// it has.
 
 import { clusterPath, get, request } from './api.js';
 import { ago, count, failure, fill, h, icon, panel, table } from './dom.js';
@@ -35,6 +35,7 @@ function findings(status, items) {
   if (agent?.heldBack) add('refused', 'The agent keeps an older configuration', agent.heldBack);
   for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the held update`);
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));
+  for (const object of agent?.surplusObjects ?? []) add('warned', `Istiod has the surplus ${objectName(object)}`, object.message);
   if (installer?.state === 'Rejected') {
     for (const object of installer.objects) add('refused', `The installer could not apply ${objectName(object)}`, object.message, originsOfNamed(items, object));
   }
@@ -102,6 +103,26 @@ function complaintAbout(object, status) {
 
 const longestList = 200;
 
+/** Returns the revision whose objects an edge has instead of the current ones, or 0 if it has those or nobody knows. */
+const earlierRevision = ({ pending }) => (pending && !pending.message ? pending.confirmedRevision : 0);
+
+const pendingEffects = { created: 'Create', replaced: 'Update', deleted: 'Delete' };
+
+/** Lists the changes that an edge has not confirmed. */
+function pendingPanel({ objects, more }) {
+  const hidden = (more ?? 0) + Math.max(0, objects.length - longestList);
+  return panel('Pending changes', table('Objects that are pending', ['Change', 'Object'], objects.slice(0, longestList).map((object) => h('tr',
+    h('td', pendingEffects[object.effect]), h('th', { scope: 'row' }, objectName(object))))), hidden > 0 && h('p.faint', `and ${count(hidden)} more`));
+}
+
+/** Says which objects the list has, unless the edge has confirmed the current ones. */
+function objectsNote({ pending }) {
+  if (!pending) return null;
+  return h('p.notice.warned', icon('warning'), h('span', pending.message
+    ? `These are the objects that the edge should have, because ${pending.message}.`
+    : `These are the objects of revision ${pending.confirmedRevision}, the last one that the edge has confirmed.`));
+}
+
 function objectList(items, status, text) {
   const types = Object.fromEntries(status.types.map((type) => [kindOf(type.type), type.state]));
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
@@ -110,7 +131,9 @@ function objectList(items, status, text) {
     .sort((a, b) => Boolean(b.complaint) - Boolean(a.complaint));
   return [
     h('ul.objects', found.slice(0, longestList).map(({ object, complaint }) => {
-      const state = complaint ? 'Rejected' : types[object.kind];
+      const isPending = () => status.pending.more > 0 || status.pending.objects.some((named) => isSame(object, named));
+      const delivered = earlierRevision(status) ? (isPending() ? 'Pending' : 'InSync') : types[object.kind];
+      const state = complaint ? 'Rejected' : delivered;
       const content = h('div');
       const details = h('details', h('summary', h('b', object.kind), h('span.name', [object.metadata.namespace, object.metadata.name].filter(Boolean).join('/')), state && badge(state)), content);
       details.addEventListener('toggle', () => {
@@ -155,16 +178,21 @@ export async function render({ main, rest, signal }) {
   const wrong = h('div');
   const left = h('div');
   const agent = h('div');
+  const pending = h('div');
   const objects = h('div');
   const search = h('input', { type: 'search', 'aria-label': 'Search objects', placeholder: 'Kind or name' });
   const changes = panel('History', h('div', 'Loading…'));
   const outage = panel('Outage', onDemand('Show the impact of losing this edge', `${path}/outage`, signal, describeOutage));
-  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, panel('Objects', search, objects)), h('div', agent, outage, changes))));
+  fill(main, h('div.edge', head, wrong, h('div.columns', h('div', left, pending, panel('Objects', search, objects)), h('div', agent, outage, changes))));
 
   let status;
   let cluster;
   let bundle = { items: [], etag: '' };
-  const showObjects = () => fill(objects, bundle.error ? h('p.faint', bundle.error) : objectList(bundle.items, status, search.value));
+  let confirmed = { items: [], revision: 0 }; // of an edge that is behind
+  const showObjects = () => {
+    const shown = earlierRevision(status) ? confirmed : bundle;
+    fill(objects, shown.error ? h('p.faint', shown.error) : [objectsNote(status), objectList(shown.items, status, search.value)]);
+  };
   search.addEventListener('input', showObjects);
 
   const loadBundle = async () => {
@@ -177,6 +205,12 @@ export async function render({ main, rest, signal }) {
       bundle = { items: [], error: `The objects can't be shown: ${error.message}.` };
     }
     await loadHistory();
+  };
+  const loadConfirmed = async () => {
+    const revision = earlierRevision(status);
+    if (!revision || revision === confirmed.revision) return;
+    confirmed = await get(`${path}/bundle?revision=${revision}`, signal)
+      .then(({ items }) => ({ items, revision }), (error) => ({ error: `The objects can't be shown: ${error.message}.` }));
   };
   const loadHistory = async () => {
     const list = changes.lastElementChild;
@@ -199,11 +233,12 @@ export async function render({ main, rest, signal }) {
     do {
       isOutdated = false;
       [status, cluster] = await Promise.all([get(`${path}/status`, signal), get(path, signal)]);
-      await loadBundle();
+      await Promise.all([loadBundle(), loadConfirmed()]);
       fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services'), h('a', { href: `/ui/change?path=${path}` }, 'Change')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);
       fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
       fill(left, panel('Delivery', delivery(status, bundle.items)));
+      fill(pending, status.pending?.objects.length > 0 && pendingPanel(status.pending));
       fill(agent, status.agent && agentPanel(status.agent));
       showObjects();
     } while (isOutdated && !signal.aborted);
@@ -211,10 +246,12 @@ export async function render({ main, rest, signal }) {
   };
 
   let seen;
+  let { revision } = fleet;
   const followState = () => {
     const current = fleet.clusters.get(name);
-    if (current === seen) return;
+    if (current === seen && (revision === fleet.revision || current?.state === 'InSync')) return; // an edge that is away keeps its state while it falls behind
     seen = current;
+    ({ revision } = fleet);
     load().catch((error) => { isLoading = false; if (!signal.aborted) fill(wrong, failure(error)); });
   };
   seen = fleet.clusters.get(name);

@@ -4,6 +4,7 @@ import { h } from './dom.js';
 
 const nouns = {
   clusters: 'cluster',
+  projects: 'project',
   'deployment-intent-groups': 'deployment intent group',
   'traffic-group-intents': 'traffic group intent',
   'inbound-intents': 'inbound intent',

@@ -11,6 +11,7 @@ const pages = [
   { path: 'services', name: 'Services', load: () => import('./services.js') },
   { path: 'change', name: 'Change', load: () => import('./change.js') },
   { path: 'join', name: 'Join', load: () => import('./join.js') },
+  { path: 'deletion', load: () => import('./delivery.js') },
   { path: 'activity', name: 'Activity', load: () => import('./activity.js') },
 ];
 

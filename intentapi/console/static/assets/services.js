@@ -1,7 +1,7 @@
 // The page Services: who may call whom.
 
 import { get } from './api.js';
-import { count, failure, fill, h, icon, panel } from './dom.js';
+import { count, failure, fill, h, icon, panel, sentence } from './dom.js';
 import { fleet, onFleetChange } from './fleetstate.js';
 import { drawGraph } from './graph.js';
 import { describePath, intentLink } from './intents.js';
@@ -33,9 +33,10 @@ export async function render({ main, query, signal }) {
   const list = h('ul.calls');
   const members = h('div.members');
   const summary = h('p.summary', { role: 'status' });
+  const note = h('div');
   const edges = h('datalist', { id: 'edges' });
   fill(main, h('h1', 'Services'), summary,
-    h('div.tools.filters', h('label', { for: 'group' }, 'Group'), group, h('label', { for: 'edge' }, 'Edge'), edge, edges), drawing, h('div.below', panel('Calls', list), members));
+    h('div.tools.filters', h('label', { for: 'group' }, 'Group'), group, h('label', { for: 'edge' }, 'Edge'), edge, edges), note, drawing, h('div.below', panel('Calls', list), members));
 
   let shown;
   const load = async () => {
@@ -50,12 +51,14 @@ export async function render({ main, query, signal }) {
       const names = new Map(graph.nodes.map(({ id, name }) => [id, name]));
       summary.textContent = graph.calls.length ? `${count(graph.nodes.length, 'app and outside service', 'apps and outside services')} with ${count(graph.calls.length, 'connection')}` : 'Nobody calls anybody: there are no clients yet.';
       fill(drawing, graph.nodes.length > 0 && !graph.columns ? h('p.notice', 'This is too much for a drawing: choose a group or an edge.') : graph.nodes.length > 0 && [drawGraph(graph), h('p.legend', h('span', '⬡ passes a gateway'), h('span', '┅ can\'t be called'))]);
+      fill(note, graph.note && h('p.notice.warned', icon('warning'), h('span', `${sentence(graph.note)}.`)));
       fill(list, graph.calls.map((call) => callItem(call, names)));
       fill(members, graph.clusterGroups ? panel('Groups of clusters', ...graph.clusterGroups.map(groupItem)) : []);
     } catch (error) {
       if (signal.aborted) return;
       shown = null;
       fill(drawing, failure(error));
+      fill(note);
       fill(list);
       fill(members);
     }
@@ -75,7 +78,7 @@ export async function render({ main, query, signal }) {
   edge.addEventListener('focus', () => fill(edges, [...fleet.clusters.keys()].map((value) => h('option', { value }))), { once: true });
   let revision = fleet.revision;
   onFleetChange(() => {
-    if (fleet.revision === revision) return;
+    if (fleet.revision === revision && !note.firstChild) return; // an edge catches up without a new revision
     revision = fleet.revision;
     load();
   }, signal);

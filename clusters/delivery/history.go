@@ -1,0 +1,47 @@
+package delivery
+
+import (
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// history builds the configuration that clusters got at earlier revisions. It serves one request,
+// and shares the work among the clusters that ask for the same revision.
+type history struct {
+	cache    *snapshot.Cache
+	current  *state.Set
+	path     intent.Path // only the objects of this intent are built; "" for all
+	sets     map[intent.Revision]*state.Set
+	builders map[intent.Revision]func(cluster intent.Path) *snapshot.Snapshot
+}
+
+func (o *Observer) newHistory(set *state.Set, p intent.Path) *history {
+	return &history{
+		cache: o.Snapshots, current: set, path: p,
+		sets: map[intent.Revision]*state.Set{set.Revision(): set}, builders: map[intent.Revision]func(intent.Path) *snapshot.Snapshot{},
+	}
+}
+
+// setAt returns the Set of a revision. It goes back from the nearest later one that it has.
+func (h *history) setAt(revision intent.Revision) *state.Set {
+	revision = min(revision, h.current.Revision())
+	if h.sets[revision] == nil {
+		from := h.current
+		for r, set := range h.sets {
+			if revision < r && r < from.Revision() {
+				from = set
+			}
+		}
+		h.sets[revision], _ = from.AsOf(revision)
+	}
+	return h.sets[revision]
+}
+
+// snapshotAt returns the configuration of a cluster at a revision, or nil if it was not registered.
+func (h *history) snapshotAt(revision intent.Revision, cluster intent.Path) *snapshot.Snapshot {
+	if h.builders[revision] == nil {
+		h.builders[revision] = h.cache.Builder(h.setAt(revision), h.path)
+	}
+	return h.builders[revision](cluster)
+}

@@ -1,0 +1,57 @@
+// The delivery of an intent to each edge, and the page of a deletion.
+
+import { get } from './api.js';
+import { ago, clusterGroup, count, failure, fill, h, panel, sentence } from './dom.js';
+import { badge } from './fleet.js';
+import { describePath } from './intents.js';
+
+/** Shows the status of an intent on each edge. */
+export function deliveryPanel(status) {
+  const link = (cluster) => {
+    const group = status.clusterGroups?.find(({ name }) => name === cluster);
+    return group ? clusterGroup(group, cluster) : h('a', { href: `/ui/edges/${cluster}` }, cluster);
+  };
+  const objects = (list) => h('details.more', h('summary', `${count(list.length, 'object')} still in force`),
+    h('ul', list.map(({ kind, namespace, name }) => h('li', `${kind} ${namespace}/${name}`))));
+  return panel('Delivery', status.message && h('p', status.deleted ? `${sentence(status.message)}.` : status.message),
+    h('ul.delivery', status.clusters.map(({ cluster, state, message, problems, stillInForce }) => h('li',
+      link(cluster), badge(state), (message || problems.length > 0) && h('p.faint', message ?? problems[0].message), stillInForce && objects(stillInForce)))));
+}
+
+/** Returns the URL of the page that follows the deletion of an intent. */
+export const deletionURL = (path) => `/ui/deletion?path=${encodeURIComponent(path)}`;
+
+/** Reports whether edges get the objects of the kind at a path. */
+export const isDelivered = (path) => /^\/v2\/(projects\/[^/]+\/composite-apps|dtc-controllers)\//.test(path);
+
+const pause = 2000; // between two requests, in milliseconds
+
+export async function render({ main, query, signal }) {
+  const path = query.get('path') ?? '';
+  if (!/^\/v2\/(projects|dtc-controllers)\//.test(path)) throw new Error(`${path} is not the path of an intent`);
+  const { noun, name, place } = describePath(path);
+  const content = h('div', { 'aria-live': 'polite' });
+  document.title = `${name} · Meshwright`;
+  fill(main, h('p', h('a', { href: '/ui/change' }, 'Change'), place && h('span.faint', ` / ${place}`)), h('h1', `Deletion of the ${noun} ${name}`), content);
+  let shown;
+  // The state of an edge need not change when it confirms a deletion, so the fleet's events don't tell.
+  const load = async () => {
+    try {
+      const status = await get(`${path}/status`, signal);
+      const text = JSON.stringify({ ...status, revision: 0 });
+      if (text !== shown) {
+        fill(content, h('p.summary', status.deleted ? [`${status.deleted.by ?? 'Somebody'} deleted it `, ago(status.deleted.at), '.'] : 'It exists again.'),
+          status.deleted && status.warnings.map(({ message }) => h('p.notice.warned', `${sentence(message)}.`)), deliveryPanel(status));
+      }
+      shown = text;
+      if (!status.deleted || !status.clusters.length) return;
+    } catch (error) {
+      if (signal.aborted) return;
+      shown = null;
+      fill(content, failure(error));
+      if (error.status < 500) return;
+    }
+    setTimeout(load, pause);
+  };
+  await load();
+}

@@ -1,0 +1,314 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// confirmAll has an istiod take exactly the current configuration of its cluster, and stores that.
+func (s *server) confirmAll(c *clusters.Connection, cluster string) {
+	s.t.Helper()
+	s.acknowledgeAll(c, cluster)
+	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster))
+	c.Confirmed(snap.Summary().XDSHash(), snap.Revision)
+	if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: s.tracker.TakeAcknowledgments()}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// visit has the istiods of some clusters connect, confirm their configuration, and leave.
+func (s *server) visit(names ...string) {
+	s.t.Helper()
+	for _, name := range names {
+		c := s.connect(name, "sotw")
+		s.confirmAll(c, name)
+		c.Close()
+	}
+}
+
+func (s *server) intentStatus(path string) (status response.IntentStatus) {
+	s.t.Helper()
+	parseInto(s.t, s.must(200, "GET", path+"/status", "").body, &status)
+	return status
+}
+
+// inForce returns the state of each cluster in the status of an intent, and the kinds that are still in force there.
+func (s *server) inForce(path string) map[string]string {
+	s.t.Helper()
+	out := map[string]string{}
+	for _, c := range s.intentStatus(path).Clusters {
+		out[c.Cluster] = string(c.State)
+		for _, o := range c.StillInForce {
+			if !strings.Contains(out[c.Cluster], o.Kind) {
+				out[c.Cluster] += " " + o.Kind
+			}
+		}
+	}
+	return out
+}
+
+// TestDeletionStatus deletes each kind of intent while the clusters are away, and lets them return.
+func TestDeletionStatus(t *testing.T) {
+	const (
+		rule, outbound, raw = inboundPath + "/routing-rules/slow", tgPath + "/outbound-intents/pay", tgPath + "/istio-resources/logs"
+		server1, caller     = "acme/edge-1", "acme/edge-2"
+	)
+	for name, test := range map[string]struct {
+		deleted, asked string
+		want           []string
+	}{
+		"an access point":             {accessPath, accessPath, []string{server1}},
+		"a client":                    {clientPath, clientPath, []string{server1, caller}},
+		"a routing rule":              {rule, rule, []string{server1, caller}},
+		"an inbound":                  {inboundPath, inboundPath, []string{server1, caller}},
+		"an outbound":                 {outbound, outbound, []string{caller}},
+		"an Istio resource":           {raw, raw, []string{server1}},
+		"a traffic group":             {tgPath, tgPath, []string{server1, caller}},
+		"a group":                     {groupPath, groupPath, []string{server1, caller}},
+		"a project":                   {groupPath, "/v2/projects/shop", []string{server1, caller}},
+		"a client of a deleted group": {groupPath, clientPath, []string{server1, caller}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := start(t)
+			s.fleet()
+			s.must(201, "PUT", rule, `{"metadata":{"name":"slow"},"spec":{"timeout":"5s"}}`)
+			s.must(201, "PUT", outbound, `{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example.com","port":443,"protocol":"HTTPS"}}`)
+			s.must(201, "PUT", raw, `{"metadata":{"name":"logs"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+				"resource":{"apiVersion":"telemetry.istio.io/v1","kind":"Telemetry","metadata":{"name":"logs"},"spec":{}}}}`)
+			s.visit("edge-1", "edge-2")
+			diff(t, "before", (*response.Deletion)(nil), s.intentStatus(test.asked).Deleted)
+			s.must(204, "DELETE", test.deleted+"?cascade=true", "")
+			deletedAt := s.store.Set().Revision()
+			states := func(state string, names []string) map[string]string {
+				out := map[string]string{}
+				for _, name := range names {
+					out[name] = state
+				}
+				return out
+			}
+			diff(t, "while they are away", states("Disconnected", test.want), s.states(test.asked))
+			first, second := s.connect("edge-1", "sotw"), s.connect("edge-2", "sotw")
+			diff(t, "when they have connected", states("Pending", test.want), s.states(test.asked))
+			s.confirmAll(first, "edge-1")
+			s.confirmAll(second, "edge-2")
+			first.Close()
+			second.Close()
+			s.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},"spec":{"network":"n9","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.9"]}]}}`)
+			got := s.intentStatus(test.asked)
+			diff(t, "when they have confirmed it, left and fallen behind again", response.IntentStatus{
+				Path: intent.Path(test.asked), Revision: deletedAt + 1, Clusters: []response.IntentDelivery{}, Warnings: []response.IntentProblem{},
+				Deleted: &response.Deletion{Revision: deletedAt, At: got.Deleted.At},
+				Message: fmt.Sprintf("it was deleted at revision %s, and is in force on no registered cluster", deletedAt),
+			}, got)
+		})
+	}
+}
+
+// TestDeletionBehindAgent checks that only a good report of the agent ends a deletion.
+func TestDeletionBehindAgent(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	good := intent.AgentReport{Istiods: []intent.Istiod{{Name: "i"}}, Objects: 9, Used: 9}
+	agent := s.connect("edge-1", clusters.AgentProtocol)
+	s.acknowledgeAll(agent, "edge-1")
+	s.agentReports(good)
+	s.must(204, "DELETE", accessPath, "")
+	state := func() string { return s.states(accessPath)["acme/edge-1"] }
+	diff(t, "before it is sent", "Pending", state())
+
+	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
+	policies := s.intentStatus(accessPath).Clusters[0].StillInForce
+	const typeName = "security.istio.io/AuthorizationPolicy"
+	version := snap.XDSResources(resource.AuthorizationPolicy).Version()
+	agent.Sent(typeName, version, snap.Revision)
+	agent.Rejected(typeName, version, "it is held back")
+	diff(t, "while it is held back", "Rejected", state())
+	s.acknowledgeAll(agent, "edge-1")
+	diff(t, "before the report", "Sent", state())
+	s.agentReports(intent.AgentReport{AckError: "no istiod"})
+	diff(t, "without an istiod", "Unverified", state())
+	s.agentReports(good)
+	diff(t, "after a good report", map[string]string{}, s.states(accessPath))
+	s.agentReports(intent.AgentReport{AckError: "no istiod"})
+	diff(t, "after the loss of istiod", map[string]string{}, s.states(accessPath))
+
+	stale := good
+	stale.Surplus, stale.SurplusObjects = 1, []intent.FailedObject{{Kind: policies[0].Kind, Namespace: policies[0].Namespace, Name: policies[0].Name, Message: "a copy"}}
+	s.agentReports(stale)
+	diff(t, "with a stale copy", map[string]string{"acme/edge-1": "Unverified AuthorizationPolicy"}, s.inForce(accessPath))
+	diff(t, "the cluster", "Unverified istiod has 1 surplus object", s.attention()["acme/edge-1"])
+}
+
+// TestDeletionInBundle checks that the installer has to confirm the objects that it has applied.
+func TestDeletionInBundle(t *testing.T) {
+	const raw = tgPath + "/istio-resources/s"
+	s := start(t)
+	s.fleet()
+	s.must(201, "PUT", raw, `{"metadata":{"name":"s"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+		"resource":{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"s"},"spec":{"podSelector":{},"policyTypes":["Ingress"]}}}}`)
+	istiod := s.connect("edge-1", "sotw")
+	s.install("?channel=bundle-only")
+	s.must(204, "DELETE", raw, "")
+	s.confirmAll(istiod, "edge-1")
+	diff(t, "after xDS alone", map[string]string{"acme/edge-1": "Pending NetworkPolicy"}, s.inForce(raw))
+	s.install("?channel=bundle-only")
+	diff(t, "after the installer", map[string]string{}, s.inForce(raw))
+}
+
+// TestIntentLeavesClusters moves an app away from like clusters that are not connected.
+func TestIntentLeavesClusters(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	names := []string{"shop-1", "shop-2", "shop-3", "shop-4", "shop-5"}
+	for _, name := range names {
+		s.must(201, "POST", clustersPath, `{"metadata":{"name":"`+name+`","labels":{"tier":"shop"}},"spec":{"network":"shops"}}`)
+	}
+	place := func(web string) {
+		s.must(200, "PUT", groupPath+"?confirm=true", `{"metadata":{"name":"production"},"spec":{"namespace":"shop","placements":[
+			{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},{"app":"web",`+web+`}],"serviceAccounts":{"web":"web"}}}`)
+	}
+	place(`"selector":{"matchLabels":{"tier":"shop"}}`)
+	s.visit(names...)
+	place(`"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`)
+	s.visit("edge-1", "edge-2")
+	const left = "5 clusters with tier=shop"
+	want := map[string]string{"acme/edge-1": "InSync", "acme/edge-2": "InSync", left: "Disconnected"}
+	diff(t, "after the move", want, s.states(inboundPath))
+	s.must(204, "DELETE", groupPath+"?cascade=true", "")
+	s.visit("edge-1", "edge-2")
+	diff(t, "after a later deletion", map[string]string{left: "Disconnected"}, s.states(inboundPath))
+	s.visit(names[1:]...)
+	diff(t, "when most have returned", map[string]string{"acme/shop-1": "Disconnected"}, s.states(inboundPath))
+
+	s.must(204, "DELETE", clustersPath+"/edge-1", "")
+	diff(t, "a deleted cluster", []response.IntentProblem{{Intent: inboundPath, Message: "it may stay in force on acme/edge-1: a deleted cluster keeps its configuration"}}, s.intentStatus(inboundPath).Warnings)
+}
+
+// TestUnknownDeletion checks that nothing counts as deleted everywhere without evidence.
+func TestUnknownDeletion(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	for _, path := range []string{inboundPath + "/clients/typo", "/v2/projects/typo"} {
+		if detail := s.must(404, "GET", path+"/status", "").member(t, "detail").(string); !strings.Contains(detail, "the history has no deletion of it") {
+			t.Errorf("%s: %s", path, detail)
+		}
+	}
+	s.must(204, "DELETE", accessPath, "")
+	diff(t, "a cluster that has never reported", map[string]string{"acme/edge-1": "NeverSeen"}, s.states(accessPath))
+
+	// The history is not exact before a restore.
+	s.visit("edge-1", "edge-2")
+	backup := s.must(200, "GET", "/v2/backup", "").body
+	s.must(201, "PUT", inboundsPath+"/more", strings.NewReplacer("basket\"}", "more\"}", "8080", "8081").Replace(inboundBody))
+	s.must(200, "POST", s.restorePath(), backup, "Content-Type: application/octet-stream")
+	s.must(204, "DELETE", clientPath, "")
+	diff(t, "after a restore", map[string]string{"acme/edge-1": "Unknown", "acme/edge-2": "Unknown"}, s.states(clientPath))
+	s.visit("edge-1", "edge-2")
+	diff(t, "when they have returned", map[string]string{}, s.states(clientPath))
+}
+
+// TestDeletionOfRolloutOnlyIntent aborts the rollout of a new intent, which the store never had.
+func TestDeletionOfRolloutOnlyIntent(t *testing.T) {
+	const path = clientPath + "/access-points/write"
+	s := start(t)
+	s.fleet()
+	s.must(202, "PUT", path+withStrategy(`{"waves":[{"percent":100}]}`), `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`)
+	s.visit("edge-1", "edge-2")
+	s.must(404, "GET", path+"/status", "")
+	s.must(204, "DELETE", path, "")
+	diff(t, "after its deletion", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, s.inForce(path))
+}
+
+// TestViewsOfOfflineCluster checks that the status and the call graph show what a cluster has confirmed.
+func TestViewsOfOfflineCluster(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	pending := func() *response.PendingChanges {
+		var status response.ClusterStatus
+		parseInto(t, s.must(200, "GET", clustersPath+"/edge-2/status", "").body, &status)
+		return status.Pending
+	}
+	graph := func(query string) (g response.Traffic) {
+		parseInto(t, s.must(200, "GET", "/v2/traffic"+query, "").body, &g)
+		return g
+	}
+	const ofCaller = "?cluster=acme/edge-2"
+	diff(t, "never seen", &response.PendingChanges{Message: "it has confirmed no configuration", Objects: []response.PendingObject{}}, pending())
+	diff(t, "its graph", "these are the calls that acme/edge-2 should have, because it has confirmed no configuration", graph(ofCaller).Note)
+
+	s.visit("edge-1", "edge-2")
+	confirmed, had, objects := s.store.Set().Revision(), graph(ofCaller), s.intentStatus(inboundPath).Clusters[1].Objects
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"}}`)
+	diff(t, "after a change for others", []any{(*response.PendingChanges)(nil), "", ""}, []any{pending(), graph(ofCaller).Note, graph("").Note})
+
+	s.must(204, "DELETE", clientPath+"?cascade=true", "")
+	s.visit("edge-1")
+	want := &response.PendingChanges{ConfirmedRevision: confirmed}
+	for _, o := range objects {
+		want.Objects = append(want.Objects, response.PendingObject{ObjectRef: o, Effect: intent.Deleted})
+	}
+	got := pending()
+	diff(t, "behind", sortedPending(want), sortedPending(got))
+	had.Note = fmt.Sprintf("these are the calls at revision %s, the last one that acme/edge-2 has confirmed: its status lists the pending changes", confirmed)
+	diff(t, "the calls that it has", had, graph(ofCaller))
+	diff(t, "the fleet's graph", "these are the calls that the intents ask for, but they are not confirmed by acme/edge-2: choose one cluster to see the calls that it has", graph("").Note)
+
+	s.visit("edge-2")
+	diff(t, "when it has returned", []any{(*response.PendingChanges)(nil), "", 0}, []any{pending(), graph(ofCaller).Note, len(graph(ofCaller).Calls)})
+}
+
+func sortedPending(p *response.PendingChanges) *response.PendingChanges {
+	slices.SortFunc(p.Objects, func(a, b response.PendingObject) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+	return p
+}
+
+// TestConfirmedByBothChannels checks that an installer without news does not make a cluster look older than it is.
+func TestConfirmedByBothChannels(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.install("?channel=bundle-only")
+	s.must(204, "DELETE", accessPath, "")
+	s.visit("edge-1")
+	confirmed := s.store.Set().Revision()
+	s.must(201, "PUT", tgPath+"/istio-resources/s", `{"metadata":{"name":"s"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+		"resource":{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"s"},"spec":{"podSelector":{},"policyTypes":["Ingress"]}}}}`)
+	var status response.ClusterStatus
+	parseInto(t, s.must(200, "GET", edge1+"/status", "").body, &status)
+	diff(t, "pending", &response.PendingChanges{ConfirmedRevision: confirmed, Objects: []response.PendingObject{
+		{ObjectRef: response.ObjectRef{Kind: "NetworkPolicy", Namespace: "shop", Name: "s"}, Effect: intent.Created},
+	}}, status.Pending)
+}
+
+// TestReplicas checks that one istiod does not speak for another.
+func TestReplicas(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	state := func() []string {
+		return []string{describeState(s.must(200, "GET", edge1+"/status", "").decoded(t).(map[string]any)), s.states(inboundPath)["acme/edge-1"]}
+	}
+	first := s.connect("edge-1", "sotw")
+	s.confirmAll(first, "edge-1")
+	second := s.tracker.Connect(intent.ClusterPath("acme", "edge-1"), response.Peer{Address: "192.0.2.51:1234", Protocol: "sotw"})
+	const behind = "Pending the istiod at 192.0.2.51:1234 is behind the others"
+	diff(t, "a replica that has nothing", []string{behind, "Sent"}, state())
+	s.confirmAll(second, "edge-1")
+	diff(t, "both have everything", []string{"InSync ", "InSync"}, state())
+
+	// The second one keeps an object for make before break.
+	const typeName = "networking.istio.io/ServiceEntry"
+	second.Sent(typeName, "with a removed host", s.store.Set().Revision()+1)
+	second.Acknowledged(typeName, "with a removed host")
+	diff(t, "a replica with a surplus object", []string{behind, "Pending"}, state())
+	second.Close()
+	diff(t, "without it", []string{"InSync ", "InSync"}, state())
+}

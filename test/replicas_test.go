@@ -1,0 +1,116 @@
+package test
+
+import (
+	"fmt"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/test/faults"
+	"github.com/meshwright/meshwright/test/istiod"
+	"github.com/meshwright/meshwright/test/meshwright"
+)
+
+const frontendClient = catalog + "/clients/frontend"
+
+// TestReplicasBehindAgent has two real istiods of different revisions, of which the second one is wrong in
+// one way after the other.
+func TestReplicasBehindAgent(t *testing.T) {
+	t.Parallel()
+	const (
+		theirs = "{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: books, name: theirs}, spec: {egress: [{hosts: [./*]}]}}"
+		stale  = "{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {namespace: shop, name: stale, annotations: {meshwright.io/intents: " + group + "}}, spec: {egress: [{hosts: [./*]}]}}"
+	)
+	first, second := process.FreeAddr(t), process.FreeAddr(t)
+	h, r := startShopAgent(t, "--istiod", "http://"+first+",http://"+second)
+	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: first, Revision: "stable", Objects: []string{theirs}})
+
+	i := istiod.Start(t, istiod.Config{HTTPAddr: second})
+	waitForShopState(t, h, "Rejected", "the cluster has 2 istiods, of which the agent serves only 1")
+	i.Kill()
+
+	i = istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs, stale}})
+	waitForShopState(t, h, "Unverified", "istiod has 1 surplus object")
+	if status := h.Run(t, "", "status", "edge/shop-1"); !strings.Contains(status, "stale   the cluster's API server has a copy") || strings.Contains(status, "theirs") {
+		t.Errorf("the status is\n%s", status)
+	}
+	i.Kill()
+
+	i = istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs}})
+	waitForShopState(t, h, "InSync", "")
+
+	// Behind a plain Service, the agent can't ask each replica.
+	hidden := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), Revision: "canary"})
+	waitForShopState(t, h, "Unverified", "3 istiods are connected to the agent, and --istiod leads to only 2")
+	hidden.Signal(t, syscall.SIGSTOP)
+	h.Run(t, "", "delete", "--cascade", frontendClient)
+	waitForShopState(t, h, "Unverified", "has not acknowledged its AuthorizationPolicy objects")
+	if _, err := h.TryRun(t, "", "wait", "--for=deleted", frontendClient, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "still in force") {
+		t.Errorf("wait: %v", err)
+	}
+	hidden.Kill()
+	h.Run(t, "", "wait", "--for=deleted", frontendClient, "--timeout", "2m")
+	waitForBundle(t, h, i, "edge/shop-1")
+}
+
+// TestReplicasOnSeveralNodes has two real istiods of one cluster on different nodes. One of them hangs
+// while a client is revoked, and the client's own cluster is away. Each node has to say so, also after a restart.
+func TestReplicasOnSeveralNodes(t *testing.T) {
+	t.Parallel()
+	store := faults.Start(t, 3)
+	h := store.Nodes[0]
+	h.Run(t, "", "apply", "-f", exampleFile)
+	istiod.Start(t, istiod.Config{ConfigSource: h.XDSAddr(2)})
+	hanging := istiod.Start(t, istiod.Config{ConfigSource: store.Nodes[1].XDSAddr(2)})
+	caller := &meshwright.Edge{Authority: "shop-2.edge.example", Addrs: []string{h.XDSAddr(1)}}
+	caller.Connect(t)
+	h.Run(t, "", "wait", catalog, "--timeout", "2m")
+	caller.Disconnect()
+	hanging.Signal(t, syscall.SIGSTOP)
+	h.Run(t, "", "delete", "--cascade", frontendClient)
+
+	// agree waits until each node has the same states in the status of the fleet and of the deletion.
+	agree := func(want map[string]response.State) {
+		t.Helper()
+		for n, node := range store.Nodes {
+			wait.Until(t, fmt.Sprint("the status on node ", n), func() error {
+				var fleet response.FleetStatus
+				var deletion response.IntentStatus
+				node.Get(t, "/v2/status?consistency=linearizable", &fleet)
+				node.Get(t, frontendClient+"/status", &deletion)
+				inFleet, inDeletion := map[string]response.State{}, map[string]response.State{}
+				for _, c := range fleet.NeedsAttention {
+					inFleet[c.Cluster] = c.State
+				}
+				for _, c := range deletion.Clusters {
+					inDeletion[c.Cluster] = response.State(strings.Replace(string(c.State), "Sent", "Pending", 1))
+				}
+				if diff := cmp.Diff([]any{want, want}, []any{inFleet, inDeletion}); diff != "" {
+					return fmt.Errorf("(-want +got):\n%s", diff)
+				}
+				return nil
+			})
+		}
+	}
+	behind := map[string]response.State{"edge/shop-1": response.StatePending, "edge/shop-2": response.StateDisconnected}
+	agree(behind)
+	h.Stop(t) // which stores the acknowledgments of the healthy replica
+	h.Launch(t)
+	h.WaitReady(t)
+	agree(behind)
+
+	hanging.Signal(t, syscall.SIGCONT)
+	caller.Connect(t)
+	store.Nodes[2].Run(t, "", "wait", "--for=deleted", frontendClient, "--timeout", "2m")
+	for id := range readConfig(t, hanging) {
+		if strings.Contains(id, "frontend") {
+			t.Errorf("the wait is over, and istiod has %s", id)
+		}
+	}
+	agree(map[string]response.State{})
+}
