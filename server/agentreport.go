@@ -55,18 +55,19 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 	tracker := s.config.Tracker
 	hash, report := in.Version, newAgentReport(in)
 	report.Digest = in.Digest
+	facts := tracker.FindFacts(cluster, in.FactsDigest)
+	askAgain := &agentpb.ReportResponse{NeedsFullReport: true, NeedsFacts: facts == nil}
 	if in.Abridged {
 		known, ok := tracker.FindReport(cluster, in.Digest)
 		if !ok {
-			return &agentpb.ReportResponse{NeedsFullReport: true}, nil
+			return askAgain, nil
 		}
 		hash, report = known.Version, known.Agent
 	}
-	facts := tracker.FindFacts(cluster, in.FactsDigest)
 	switch {
 	case facts != nil || in.FactsDigest == "":
 	case len(in.Facts) == 0:
-		return &agentpb.ReportResponse{NeedsFullReport: true}, nil
+		return askAgain, nil
 	default:
 		if facts, err = intent.DecodeClusterFacts(in.Facts); err != nil { // the report still counts
 			facts = &intent.ClusterFacts{Errors: []string{"the hub refuses the agent's facts: " + field.Clip(err.Error())}}
@@ -77,7 +78,7 @@ func (s *Server) recordReport(cluster intent.Path, in *agentpb.ReportRequest) (o
 		revision = 0 // the number means something else in this store
 	}
 	if !s.recordInstallation(cluster, in, revision) {
-		return &agentpb.ReportResponse{NeedsFullReport: true}, nil
+		return askAgain, nil
 	}
 	tracker.RecordReport(cluster, hash, revision, report)
 	tracker.RecordFacts(cluster, in.FactsDigest, facts)

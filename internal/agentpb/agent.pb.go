@@ -5,14 +5,14 @@
 // port for everything else. A hub is a Meshwright server, or another agent.
 //
 // The stream of an agent has the gRPC metadata meshwright-agent-version. The agent subscribes
-// with one request for the type of SignedCheckpoint. Its initial_resource_versions have the
+// with one request for the type "checkpoint". Its initial_resource_versions have the
 // URL of each type that the agent wants, with the first 8 characters of the version that it
 // has, or "". If the hub has another version of some types, it names them as the resources of
 // a response of the type "list". The agent answers with one request for each, whose
 // initial_resource_versions have the fingerprints of its resources.
 //
 // The hub then sends the differences, one response for each type that has
-// changed, and after them a checkpoint. The agent applies all of them at once or none, and
+// changed, and after them a SignedCheckpoint. The agent applies all of them at once or none, and
 // answers the checkpoint alone: with an ACK when they are on its disk, or with a NACK that
 // says why it keeps its configuration. The hub sends nothing more before it has the answer.
 //
@@ -1623,7 +1623,9 @@ type ReportResponse struct {
 	NeedsFullReport bool `protobuf:"varint,1,opt,name=needs_full_report,json=needsFullReport,proto3" json:"needs_full_report,omitempty"`
 	// The workloads that the agent should observe, a list of intent.Workload as JSON. It is
 	// empty if the agent has that list.
-	Workloads     []byte `protobuf:"bytes,2,opt,name=workloads,proto3" json:"workloads,omitempty"`
+	Workloads []byte `protobuf:"bytes,2,opt,name=workloads,proto3" json:"workloads,omitempty"`
+	// The full report needs the facts. Otherwise the hub has them, and their digest is enough.
+	NeedsFacts    bool `protobuf:"varint,3,opt,name=needs_facts,json=needsFacts,proto3" json:"needs_facts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1670,6 +1672,13 @@ func (x *ReportResponse) GetWorkloads() []byte {
 		return x.Workloads
 	}
 	return nil
+}
+
+func (x *ReportResponse) GetNeedsFacts() bool {
+	if x != nil {
+		return x.NeedsFacts
+	}
+	return false
 }
 
 type Timeline_Ancestor struct {
@@ -1861,10 +1870,12 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\v\n" +
 	"\aDROPPED\x10\x01\x12\f\n" +
-	"\bSHADOWED\x10\x02\"Z\n" +
+	"\bSHADOWED\x10\x02\"{\n" +
 	"\x0eReportResponse\x12*\n" +
 	"\x11needs_full_report\x18\x01 \x01(\bR\x0fneedsFullReport\x12\x1c\n" +
-	"\tworkloads\x18\x02 \x01(\fR\tworkloads2\xf7\x01\n" +
+	"\tworkloads\x18\x02 \x01(\fR\tworkloads\x12\x1f\n" +
+	"\vneeds_facts\x18\x03 \x01(\bR\n" +
+	"needsFacts2\xf7\x01\n" +
 	"\n" +
 	"Enrollment\x12J\n" +
 	"\x04Join\x12 .meshwright.agent.v1.JoinRequest\x1a .meshwright.agent.v1.Credentials\x12L\n" +

@@ -5,14 +5,14 @@
 // port for everything else. A hub is a Meshwright server, or another agent.
 //
 // The stream of an agent has the gRPC metadata meshwright-agent-version. The agent subscribes
-// with one request for the type of SignedCheckpoint. Its initial_resource_versions have the
+// with one request for the type "checkpoint". Its initial_resource_versions have the
 // URL of each type that the agent wants, with the first 8 characters of the version that it
 // has, or "". If the hub has another version of some types, it names them as the resources of
 // a response of the type "list". The agent answers with one request for each, whose
 // initial_resource_versions have the fingerprints of its resources.
 //
 // The hub then sends the differences, one response for each type that has
-// changed, and after them a checkpoint. The agent applies all of them at once or none, and
+// changed, and after them a SignedCheckpoint. The agent applies all of them at once or none, and
 // answers the checkpoint alone: with an ACK when they are on its disk, or with a NACK that
 // says why it keeps its configuration. The hub sends nothing more before it has the answer.
 //

@@ -53,7 +53,9 @@ func (s *reportSender) send(ctx context.Context, report *agentpb.ReportRequest, 
 	}
 	answer, err := s.call(ctx, request)
 	if answer.GetNeedsFullReport() {
-		full.Facts = facts
+		if answer.NeedsFacts {
+			full.Facts = facts
+		}
 		answer, err = s.call(ctx, full)
 	}
 	if err != nil {

@@ -84,6 +84,7 @@ func TestReportDigests(t *testing.T) {
 			o.decodeWorkloads([]byte(testfile.Read(t, o.file)))
 			restart()
 		}, "digests", ""},
+		{"a restart with another report", func() { restart(); report.AckError = "no istiod is connected" }, "digests report", "agent"},
 		{"a hub that fails before it has stored the facts", func() {
 			setFacts(`{"errors":["third"]}`)
 			if err := sender.send(t.Context(), report, linkSince); err != nil {

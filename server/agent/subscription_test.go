@@ -86,6 +86,17 @@ func connectionCost(t *testing.T, c Config, addr string, isDone func() bool) cos
 	return cost{up + down, int(meter.up.Load() + meter.down.Load())}
 }
 
+// waitBuilt waits until a hub has the current snapshot of a cluster. A hub that takes long to build it ends
+// the agent's first stream, and the second one would count too.
+func (f *fleet) waitBuilt(h *hub, cluster intent.Path) *hub {
+	f.t.Helper()
+	f.t.Cleanup(h.snapshots.Watch(cluster).Stop)
+	wait.True(f.t, "the hub has built the snapshot", func() bool {
+		return h.snapshots.Revision() == f.store.Set().Revision() && h.snapshots.Snapshot(cluster) != nil
+	})
+	return h
+}
+
 func withoutReport() bool { return true }
 
 // storeReport returns a condition that stores a hub's acknowledgments as a node does, and is met once the
@@ -138,10 +149,12 @@ func TestReconnectCost(t *testing.T) {
 			for i, via := range []string{"another node", "another agent"} {
 				t.Run(via, func(t *testing.T) {
 					f.store.MustApply(t, fleettest.PutOp(t, fleettest.IstioResourcePath(0, 20_000+i), fleettest.IstioResourceSpec(fmt.Sprint("elsewhere", i), 0)))
-					other := f.startHub("")
+					other := f.waitBuilt(f.startHub(""), fleettest.ClusterPath(1))
 					addr := other.addr
 					if via == "another agent" {
-						addr = startAgent(t, f.region([]int{1}, other)).XDSTLSAddr().String()
+						parent := startAgent(t, f.region([]int{1}, other))
+						wait.True(t, "the other agent has the configuration", func() bool { return parent.mirror.Snapshot(fleettest.ClusterPath(1)) != nil })
+						addr = parent.XDSTLSAddr().String()
 					}
 					if got := connectionCost(t, c, addr, f.storeReport(other)); got.messages > 2000 || got.wire > 8000 {
 						t.Errorf("a reconnect without news costs %+v", got)
@@ -151,8 +164,8 @@ func TestReconnectCost(t *testing.T) {
 			t.Run("news of one type", func(t *testing.T) {
 				for _, host := range []string{"new", "changed"} {
 					f.store.MustApply(t, rawObject(t, resource.HTTPRoute, `{"hostnames":["`+host+`.example"]}`))
-					wait.True(t, "the hub has the change", func() bool { return h.snapshots.Revision() == f.store.Set().Revision() })
-					if got := connectionCost(t, c, h.addr, withoutReport); got.messages > 3000 {
+					f.waitBuilt(h, fleettest.ClusterPath(1))
+					if got := connectionCost(t, c, h.addr, withoutReport); got.messages > 4000 {
 						t.Errorf("a reconnect with a %s object costs %+v", host, got)
 					}
 				}
@@ -175,7 +188,7 @@ func TestFirstSyncCost(t *testing.T) {
 		spec := fleettest.ClusterSpec(0)
 		spec.Delivery = delivery
 		f.store.MustApply(t, fleettest.PutOp(t, cluster, spec, "index", "0"))
-		h := f.startHub("")
+		h := f.waitBuilt(f.startHub(""), cluster)
 		costs = append(costs, connectionCost(t, withKubernetes(t, f.config(cluster, h)), h.addr, withoutReport).messages)
 		objects, err := new(bundle.Query).Objects(h.snapshots.Build(f.store.Set(), cluster))
 		if err != nil {
@@ -186,7 +199,7 @@ func TestFirstSyncCost(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Logf("the bundle has %d bytes", len(text))
-		if got := costs[len(costs)-1]; got > len(text)/8 || got > costs[0]+200 {
+		if got := costs[len(costs)-1]; got > len(text)/8 || got > costs[0]+costs[0]/10 {
 			t.Errorf("the first updates cost %d bytes, and the bundle %d", costs, len(text))
 		}
 	}

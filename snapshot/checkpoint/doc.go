@@ -7,7 +7,7 @@
 package checkpoint
 
 // TypeURL is the type to which an agent subscribes.
-const TypeURL = "type.googleapis.com/meshwright.agent.v1.SignedCheckpoint"
+const TypeURL = "checkpoint"
 
 // ListTypeURL is the type of the response by which a hub asks an agent to list its resources of
 // some types.
