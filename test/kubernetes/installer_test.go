@@ -238,6 +238,9 @@ func TestInstallOnce(t *testing.T) {
 	// The backup is older than that deletion, and does not undo it unasked.
 	node.Run(t, "", "restore", backup, "--store", header.Get("Meshwright-Store"))
 	check(1, "the store has lost writes that the cluster has", "--once", "--channel=all")
+	running := c.startInstaller(t, node, "--channel=all")
+	wait.ForText(t, wait.Limit, "the bundle is held back", func() string { return node.Run(t, "", "status", "edge/shop") })
+	running.Kill()
 	check(0, "created   ServiceEntry shop/bank", "--once", "--channel=all", "--accept-new-source")
 	check(0, "objects are unchanged.\n", "--once", "--channel=all")
 
