@@ -209,3 +209,26 @@ func TestRotation(t *testing.T) {
 	site.stop()
 	h.startSite(late, h.newToken("edge/shop-1")).waitUntilConnected("edge/shop-1")
 }
+
+// TestRestoredAuthority restores a backup into a new store that has an agent authority already.
+// The hub then identifies itself to the agents of both.
+func TestRestoredAuthority(t *testing.T) {
+	t.Parallel()
+	h, backup := startHub(t), filepath.Join(t.TempDir(), "backup")
+	old := h.joinAgent()
+	h.mustRun("", "backup", "-o", backup)
+	h.stop()
+	h.dataDir = t.TempDir()
+	h.start()
+	fresh := t.TempDir()
+	site := h.startSite(fresh, tokenOf(h.mustRun("", "cluster", "add", "edge/shop-2"), ""))
+	site.waitUntilConnected("edge/shop-2")
+	site.stop()
+	store, err := storeID(h.url())
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.mustRun("", "restore", backup, "--store", store, "--confirm")
+	h.startSite(old, "").waitUntilConnected("edge/shop-1")
+	h.startSite(fresh, "").waitUntilConnected("edge/shop-2")
+}
