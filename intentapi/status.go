@@ -112,6 +112,7 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	}
 	object := cmp.Or(r.Set.Get(p), &intent.Object{}) // a project has none
 	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(admission.Warnings(r.Set, p), r.CanRead)}
+	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.RetentionWarnings(r.Context, r.Set, p), r.CanRead)...)
 	for _, o := range r.rolloutsWithin(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}

@@ -32,6 +32,8 @@ const (
 
 	KindRollout Kind = "Rollout" // written by Meshwright only
 	KindKeySet  Kind = "KeySet"  // written by Meshwright only
+
+	KindRetention Kind = "Retention" // written by Meshwright only
 )
 
 // Kinds lists the kinds that users write, parents before children. The agent authority has
@@ -42,7 +44,7 @@ var Kinds = []Kind{
 }
 
 // AllKinds are all kinds, in the order of the records of a Set.
-var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentAuthority, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest)
+var AllKinds = append(slices.Clone(Kinds), KindGeneratorResult, KindAgentAuthority, KindAgent, KindRollout, KindKeySet, KindSharedToken, KindJoinRequest, KindRetention)
 
 // kindDetails has how messages call an object of a kind, and an empty spec.
 var kindDetails = map[Kind]struct {
@@ -68,6 +70,7 @@ var kindDetails = map[Kind]struct {
 	KindJoinRequest:     {"join request", func() Spec { return &JoinRequestSpec{} }},
 	KindRollout:         {"rollout", func() Spec { return &RolloutSpec{} }},
 	KindKeySet:          {"key set", func() Spec { return &KeySetSpec{} }},
+	KindRetention:       {"retention", func() Spec { return &RetentionSpec{} }},
 }
 
 // Noun returns how messages call an object of kind k, such as "inbound intent".

@@ -10,7 +10,7 @@ import (
 // *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *InboundSpec, *ClientSpec, *AccessPointSpec,
 // *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *RoleBindingSpec, *GeneratorSpec,
 // *GeneratorResultSpec, *AgentAuthoritySpec, *AgentSpec, *SharedTokenSpec, *JoinRequestSpec,
-// *RolloutSpec and *KeySetSpec.
+// *RolloutSpec, *KeySetSpec and *RetentionSpec.
 type Spec interface {
 	// normalize replaces alternative spellings and fills in defaults.
 	normalize()

@@ -41,6 +41,7 @@ var pathTemplates = []pathTemplate{
 	{KindJoinRequest, "", segments("v2/join-requests/{provider}/{cluster}/{key}")},
 	{KindRollout, "", segments("v2/rollouts/{rollout}")},
 	{KindKeySet, "", segments("v2/key-sets/{keySet}")},
+	{KindRetention, "", segments("v2/retentions/{retention}")},
 }
 
 func segments(path string) []string { return strings.Split(path, "/") }
@@ -111,6 +112,9 @@ func (p Path) Kind() Kind {
 		}
 		if strings.HasPrefix(string(p), "/v2/shared-tokens/") {
 			return KindSharedToken
+		}
+		if strings.HasPrefix(string(p), "/v2/retentions/") {
+			return KindRetention
 		}
 		return KindRoleBinding
 	case 5:

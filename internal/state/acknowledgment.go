@@ -29,6 +29,17 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 	return out
 }
 
+// HasAcknowledgments reports whether a cluster has ever confirmed anything. For "" it reports whether any has.
+//
+//go:noinline
+func (s *Set) HasAcknowledgments(cluster intent.Path) (has bool) {
+	open(s.acknowledged).Ascend(acknowledgmentKey(cluster, ""), func(_ string, a intent.Acknowledgment) bool {
+		has = cluster == "" || a.Cluster == cluster
+		return false
+	})
+	return has
+}
+
 // AgentReport returns the acknowledgment of type [intent.AgentType], which is zero if there is none.
 func (s *Set) AgentReport(cluster intent.Path) intent.Acknowledgment {
 	return s.Acknowledgment(cluster, intent.AgentType)

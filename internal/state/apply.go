@@ -125,6 +125,7 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	if err != nil {
 		return s, Result{Revision: s.revision}, err
 	}
+	tx.retainRoutes(c)
 	r.Changes = tx.changes()
 	if len(r.Changes) == 0 && tx.next.settings == s.settings {
 		tx = begin(s, c.At) // forget objects that were created and deleted again

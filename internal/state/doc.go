@@ -19,6 +19,9 @@
 // A rollout is a change that only some clusters get so far (rollout.go). The objects of a
 // cluster are therefore generated from [Set.ForCluster].
 //
+// A command that removes routes which other clusters may still use makes a retention for them
+// (removedroutes.go, retention.go).
+//
 // Log entries are encoded commands, and snapshots and backups consist of [Record] values.
 // All members of a store must know the format of both (format.go).
 package state

@@ -53,6 +53,10 @@ const (
 	byScopeLabel      indexClass = "scopelabel"    // key of a label → inbound with that scope
 	byKeySet          indexClass = "keyset"        // jwksUri → inbound
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
+
+	byRetainedPods   indexClass = "retainedpods"   // see [intent.AppPods.Key] → retention
+	byRetainedHost   indexClass = "retainedhost"   // former global host → retention
+	byRetainedServer indexClass = "retainedserver" // each of its servers, and "" if it has any → retention
 )
 
 func indexKey(c indexClass, value string, p intent.Path) string {
@@ -131,6 +135,8 @@ func (s *Set) keysOf(o *intent.Object) []string {
 		addGeneratedKeys(spec, add)
 	case *intent.RolloutSpec:
 		addRolloutKeys(spec, add)
+	case *intent.RetentionSpec:
+		addRetentionKeys(spec, add)
 	case *intent.RoleBindingSpec:
 		for _, subject := range spec.Subjects {
 			add(bySubject, subjectKey(subject))

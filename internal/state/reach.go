@@ -15,13 +15,14 @@ import (
 // after one pass over the placement that all Sets with the same clusters share.
 type Reach struct {
 	set     *Set
+	inbound *intent.Object
 	scope   intent.Scope
 	servers intent.ClusterChoice
 }
 
 // Reach returns the reach of an inbound's service.
 func (s *Set) Reach(inbound *intent.Object) Reach {
-	return Reach{s, s.scopeOf(inbound), s.Placement(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App)}
+	return Reach{s, inbound, s.scopeOf(inbound), s.Placement(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App)}
 }
 
 // scopeOf returns the scope that the inbounds of a service state. Without one, a locality policy or a
@@ -76,10 +77,10 @@ func (r Reach) CanReach(caller, server intent.Path) bool {
 }
 
 // CallersOf returns the clusters from which a client may reach the instance on a cluster. It is the
-// reverse of [Reach.ServersFor].
+// reverse of [Reach.ServersFor], plus the calls that a retention keeps possible.
 func (r Reach) CallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, hasOwn := r.splitCallers(client, server)
-	if hasOwn {
+	if shared = UniteClusters(shared, r.retainedCallers(client, server)); hasOwn {
 		return UniteClusters(shared, []intent.Path{server})
 	}
 	return shared
@@ -89,15 +90,20 @@ func (r Reach) CallersOf(client *intent.Object, server intent.Path) []intent.Pat
 // therefore share it.
 func (r Reach) RemoteCallersOf(client *intent.Object, server intent.Path) []intent.Path {
 	shared, _ := r.splitCallers(client, server)
-	return shared
+	return UniteClusters(shared, r.retainedCallers(client, server))
 }
 
-// splitCallers returns [Reach.CallersOf] as a list that servers share, and whether the server itself is added to it.
+// splitCallers returns [Reach.CallersOf] without the [Reach.retainedCallers]: a list that servers share, and
+// whether the server itself is added to it.
 func (r Reach) splitCallers(client *intent.Object, server intent.Path) (shared []intent.Path, hasOwn bool) {
-	if !contains(r.set.SelectClusters(r.servers), server) {
+	if !contains(r.set.SelectClusters(r.servers), server) && (!r.isRetainedOn(server) || len(r.ServersFor(server)) == 0) {
 		return nil, false
 	}
-	callers := r.set.clientPlacement(client)
+	return r.callersInScope(r.set.clientPlacement(client), server)
+}
+
+// callersInScope is [Reach.splitCallers] for the clusters of a choice, whether or not the service runs on the server.
+func (r Reach) callersInScope(callers intent.ClusterChoice, server intent.Path) (shared []intent.Path, hasOwn bool) {
 	if value, ok := r.scope.ValueOf(r.set.Get(server)); ok {
 		return r.clustersByValue(callers)[value], false
 	}

@@ -118,6 +118,7 @@ func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 	if err := tx.adoptBackup(backup); err != nil {
 		return s, Result{Revision: s.revision}, err
 	}
+	tx.retainRoutes(c)
 	r := Result{Revision: tx.next.revision, Changes: tx.changes()}
 	isIncluded := s.Timeline().Includes(timeline.Point{Timeline: backup.Timeline().ID, Revision: backup.revision})
 	if len(r.Changes) == 0 && isIncluded && s.successor == "" {
@@ -198,6 +199,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 	}
 	tx.keepAgents(backup)
 	tx.keepJoinRequests()
+	tx.keepRetentions()
 	tx.pauseRestoredRollouts()
 	if s.history == (history{}) {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps

@@ -31,7 +31,7 @@ type Set struct {
 	// on any of them at the same time, so all of them share one lock.
 	copying *sync.Mutex
 
-	objects      [19]tree[intent.Path, *intent.Object] // in the order of AllKinds
+	objects      [20]tree[intent.Path, *intent.Object] // in the order of AllKinds
 	index        tree[string, intent.Path]             // see index.go
 	vips         tree[string, intent.VIP]              // by global host
 	acknowledged tree[string, intent.Acknowledgment]   // by cluster and type

@@ -95,8 +95,8 @@ func checkShape(op intent.Op) error {
 	if p != op.Path {
 		return intent.Errorf(intent.Malformed, "the path must be written %s", p)
 	}
-	if kind == intent.KindRollout {
-		return intent.Errorf(intent.Malformed, "a rollout is written by the server only")
+	if kind == intent.KindRollout || kind == intent.KindRetention && op.Method != intent.Delete {
+		return intent.Errorf(intent.Malformed, "a %s is written by the server only", kind.Noun())
 	}
 	switch op.Method {
 	case intent.Delete:

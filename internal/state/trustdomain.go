@@ -41,6 +41,9 @@ func (r Reach) CallerDomains(client *intent.Object, server intent.Path, allowsPa
 		shared, hasOwn = nil, true
 	}
 	domains := r.set.domainsOf(r.set.clientPlacement(client), shared, allowsPatterns)
+	if retained := r.retainedCallers(client, server); len(retained) > 0 {
+		domains.Listed = distinct(slices.Concat(domains.Listed, r.set.describeDomains(r.set.RecordsOf(retained), false).Listed))
+	}
 	domains.HasOwn = hasOwn
 	return domains
 }

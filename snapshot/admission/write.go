@@ -23,7 +23,9 @@ import (
 func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool) ([]string, error) {
 	var paths []intent.Path
 	for _, c := range changes {
-		paths = append(paths, c.Path)
+		if c.Path.Kind() != intent.KindRetention {
+			paths = append(paths, c.Path)
+		}
 	}
 	warnings := newWriteWarnings(next, paths, canRead)
 	isWritten := func(unit intent.Path) bool { // by the change itself; other units are only affected
@@ -51,6 +53,8 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		warnings.add(unitWarnings)
 	}
 	warnings.add(unregisteredDomainWarnings(next, changes))
+	warnings.add(retentionWarnings(next, changes))
+	warnings.add(lostRouteWarnings(old, next, changes, units, clustersOf))
 	slices.Sort(units)
 	skipped := warnings.addFindings(old, next, units, clustersOf)
 	lines := warnings.lines()

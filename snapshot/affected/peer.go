@@ -27,6 +27,8 @@ func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown
 	switch spec := unit.Spec.(type) {
 	case *intent.InboundSpec:
 		return p.peersOfInbounds(false, unit.Path)
+	case *intent.RetentionSpec: // it has few clusters
+		return nil, false
 	case *intent.GroupSpec:
 		// A Sidecar has the hosts of the services that its callers reach.
 		if p.sets[0].HasSidecarScope(spec.Namespace) || p.sets[1].HasSidecarScope(spec.Namespace) {
@@ -77,6 +79,11 @@ func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
 func (p *peerFinder) addPeers(found peerLists, set *state.Set, inbound *intent.Object, wantsCallersOnly bool) {
 	reach, servers := set.Reach(inbound), set.ServerClusters(inbound)
 	clients := slices.Collect(set.List(intent.KindClient, inbound.Path))
+	for _, o := range set.Retentions(inbound) {
+		if r := o.Spec.(*intent.RetentionSpec); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
+			found.add(r.Servers)
+		}
+	}
 	for _, cluster := range p.touched {
 		for _, client := range clients {
 			found.add(reach.CallersOf(client, cluster))

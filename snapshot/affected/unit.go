@@ -27,6 +27,7 @@ func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, t
 	f.addIngressNeighbors(old, next)
 	f.addWaypointGroups(old, next)
 	f.addClaimingResults(old, next)
+	f.addRetentions(old, next)
 	return slices.Sorted(maps.Keys(f.units)), f.touched
 }
 
@@ -60,7 +61,7 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 			if c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
 				f.groups[c.Path] = true
 			}
-		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult:
+		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindRetention:
 			f.units[c.Path] = true
 		case intent.KindGenerator:
 			f.addGenerator(next, c)
@@ -77,6 +78,7 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 		f.addGroup(old, next, group)
 	}
 	f.addRoutedInbounds(old, next)
+	f.addRetainedInbounds(old, next)
 	f.addRelatedUnits(old, next)
 	f.addSidecarGroups(old, next)
 	return f

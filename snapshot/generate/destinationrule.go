@@ -42,25 +42,32 @@ const (
 // must have every subset that a client on any cluster may ask for, or there is no chain
 // for the subset.
 func addDestinationRules(s *plan.Service, out output) {
-	add := func(namespace string, role naming.Role, spec *networking.DestinationRule, subsets []*networking.Subset, origins ...intent.Path) {
-		if spec.Subsets = subsets; len(subsets) > 0 {
-			origins = slices.Concat(origins, s.RoutingRules)
-		}
-		out.add(resource.DestinationRule, namespace, role, spec, origins...)
-	}
 	if s.IsLocal {
-		add(s.Namespace, roleService, podRule(s, s.KubernetesHost), newSubsets(s.Subsets))
+		addRule(s, s.Namespace, roleService, podRule(s, s.KubernetesHost), newSubsets(s.Subsets), nil, out)
 	}
 	if s.Ambient.IsServed() && !s.HasKubernetesHost() { // see addPodEntry
-		add(s.Namespace, roleMain, podRule(s, s.Host), newSubsets(s.Ambient.Subsets))
+		addRule(s, s.Namespace, roleMain, podRule(s, s.Host), newSubsets(s.Ambient.Subsets), nil, out)
 	}
-	for _, e := range slices.Concat(s.Entries, s.IngressEntries) {
+	addEntryRules(s, slices.Concat(s.Entries, s.IngressEntries, s.RetainedEntries), out)
+}
+
+// addEntryRules adds the rules for the hosts of some entries.
+func addEntryRules(s *plan.Service, entries []plan.Entry, out output) {
+	for _, e := range entries {
 		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{}), ExportTo: []string{"."}}
-		add(e.VisibleTo, entryRole(&e), spec, entrySubsets(s, &e), e.Clients...)
+		addRule(s, e.VisibleTo, entryRole(&e), spec, entrySubsets(s, &e), e.Clients, out)
 		if s.Alias() != "" {
-			add(e.VisibleTo, roleKubernetesAlias, aliasRule(s), nil, e.Clients...)
+			addRule(s, e.VisibleTo, roleKubernetesAlias, aliasRule(s), nil, e.Clients, out)
 		}
 	}
+}
+
+// addRule adds a rule with some subsets, which come from the routing rules.
+func addRule(s *plan.Service, namespace string, role naming.Role, spec *networking.DestinationRule, subsets []*networking.Subset, origins []intent.Path, out output) {
+	if spec.Subsets = subsets; len(subsets) > 0 {
+		origins = slices.Concat(origins, s.RoutingRules)
+	}
+	out.add(resource.DestinationRule, namespace, role, spec, origins...)
 }
 
 func newSubsets(subsets []plan.Subset) []*networking.Subset {

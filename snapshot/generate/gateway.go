@@ -20,11 +20,15 @@ func addEastWestGateway(s *plan.Service, out output) {
 	if s.EastWestGateway == nil {
 		return
 	}
+	hosts := []string{s.Host}
+	for _, e := range s.RetainedEntries {
+		hosts = append(hosts, e.Host)
+	}
 	spec := &networking.Gateway{Selector: s.EastWestGateway.Selector}
 	for i, port := range intent.ListenerPorts(plan.TLSPort(s.EastWestGateway), plan.DefaultTLSPort) {
 		spec.Servers = append(spec.Servers, &networking.Server{
 			Port:  &networking.Port{Number: uint32(port), Name: serverPortName("tls", i), Protocol: "TLS"},
-			Hosts: []string{s.Host},
+			Hosts: hosts,
 			Tls:   &networking.ServerTLSSettings{Mode: networking.ServerTLSSettings_AUTO_PASSTHROUGH},
 		})
 	}

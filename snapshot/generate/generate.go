@@ -28,6 +28,9 @@ func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	for _, raw := range u.RawObjects {
 		addRawObject(raw, out)
 	}
+	for _, in := range u.Retained {
+		addRetainedInbound(in, out)
+	}
 	for i := range out.configs {
 		r := &out.configs[i]
 		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {

@@ -44,6 +44,7 @@ func addServiceEntries(s *plan.Service, out output) {
 	default:
 		addEntries(s, s.Entries, out)
 		addEntries(s, s.IngressEntries, out)
+		addEntries(s, s.RetainedEntries, out)
 	}
 }
 
@@ -54,7 +55,7 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 		shared, exportTo := entries[0], []string{}
 		shared.Clients = nil
 		entries = slices.DeleteFunc(slices.Clone(entries), func(e plan.Entry) bool {
-			if e.Namespace != shared.Namespace || e.IsForGateway != shared.IsForGateway {
+			if e.Namespace != shared.Namespace || e.IsForGateway != shared.IsForGateway || e.Host != shared.Host {
 				return false
 			}
 			if shared.Clients = append(shared.Clients, e.Clients...); e.VisibleTo == e.Namespace {
@@ -71,13 +72,17 @@ func addEntries(s *plan.Service, entries []plan.Entry, out output) {
 // one. A ServiceEntry either selects pods or lists endpoints, but istiod joins the endpoints of all
 // those for one host in one namespace.
 func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []string, out output) {
+	if len(e.RetainedPorts) > 0 {
+		extended := *s
+		extended.Ports, s = slices.Concat(s.Ports, e.RetainedPorts), &extended
+	}
 	newSpec := func() *networking.ServiceEntry {
 		spec := newServiceEntry(s, e.Host)
 		if spec.ExportTo = exportTo; e.NeedsDNS() {
 			spec.Resolution = networking.ServiceEntry_DNS // which also takes IP addresses
 		}
 		switch {
-		case e.IsForIngress:
+		case e.IsForIngress, e.IsRetained:
 			spec.Addresses = []string{dummyAddress}
 		case e.IsForGateway && len(e.Clients) == 0 && len(spec.Addresses) > 1:
 			// No app calls the global name from there, and istiod repeats the endpoints
@@ -91,7 +96,7 @@ func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []strin
 		switch selectPods(s, spec); {
 		case e.IsForGateway:
 			renameGatewayPorts(s, spec)
-			role = roleGateway
+			role = entryRole(e)
 		case e.IsForIngress:
 			role = roleFailover + "-" + rolePods
 		case e.Instance != "":
@@ -123,6 +128,8 @@ func renameGatewayPorts(s *plan.Service, spec *networking.ServiceEntry) {
 
 func entryRole(e *plan.Entry) naming.Role {
 	switch {
+	case e.IsRetained:
+		return roleGateway + naming.Role("/"+e.Host)
 	case e.IsForGateway:
 		return roleGateway
 	case e.IsForIngress:

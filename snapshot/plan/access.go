@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -183,7 +185,7 @@ func clientAddresses(p *service, c *Client, out *report) *Addresses {
 		out.problem(c.Path, "ambient pods of the service don't accept it by its cidrs while sidecars of other clusters may call: they do with dataPlane ambient")
 	}
 	for _, in := range p.podInbounds() {
-		a.ExceptHosts = append(a.ExceptHosts, p.set.Host(in))
+		a.ExceptHosts = slices.Concat(a.ExceptHosts, []string{p.set.Host(in)}, retainedHosts(p.set, in))
 	}
 	a.ExceptHosts = sorted.Unique(a.ExceptHosts)
 	return a

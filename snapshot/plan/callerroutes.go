@@ -319,7 +319,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	}
 	isWeighted := p.Locality.Mode == "weighted" && len(servers) > 1
 	switch {
-	case selected.cluster != "" && selected.cluster != otherClusters:
+	case selected.cluster != "" && selected.cluster != intent.OtherClusters:
 		share.Clusters = [][]intent.Path{{intent.ParseClusterName(selected.cluster)}}
 		return []CallShare{share}
 	case !isWeighted:
@@ -328,7 +328,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 	}
 	var weights []int
 	for _, s := range servers {
-		if p.knowsPodPorts() && servers[0].IsLocal() && s.IsLocal() == (selected.cluster == otherClusters) {
+		if p.knowsPodPorts() && servers[0].IsLocal() && s.IsLocal() == (selected.cluster == intent.OtherClusters) {
 			s.Weight = 0 // the other destination has its share
 		}
 		weights = append(weights, s.Weight)

@@ -97,7 +97,7 @@ func reachableDestinations(p *service, caller callerLocation, version *routing.V
 	case local > 0 && remote > 0 && p.Locality.Mode == "weighted" && p.knowsPodPorts():
 		return []Destination{
 			{Host: host, Subset: naming.Subset(version, ""), Weight: local},
-			{Host: host, Subset: naming.Subset(version, otherClusters), Weight: remote},
+			{Host: host, Subset: naming.Subset(version, intent.OtherClusters), Weight: remote},
 		}
 	}
 	return []Destination{{Host: host, Subset: naming.Subset(version, cluster), Weight: 1}}

@@ -2,7 +2,7 @@
 // access rules. Package generate renders that data as Istio and Kubernetes objects.
 //
 // A unit is an intent for which objects are generated: an inbound with everything below it,
-// an outbound, an Istio resource, a group, or the result of an external generator. [Build]
+// an outbound, an Istio resource, a group, the result of an external generator, or a retention. [Build]
 // returns the plan of one unit on one cluster. A plan has no Istio type and no reference to
 // the store, and all decisions are made in it: it also lists the problems, which are the
 // parts of the intents that the cluster can't get.
@@ -21,5 +21,6 @@
 //	waypoint.go    the policies and routes of a waypoint; ambient.go has the rest of ambient mode
 //	access.go      who may call; scope.go says which calls, and pods.go at which ports
 //	targetport.go  ports of the pods that are unknown; openport.go has those that stay open
+//	retention.go   routes that stay for clusters which lack a change; gatewayroutes.go lists a gateway's
 //	jwt.go         the keys of end-user tokens
 package plan

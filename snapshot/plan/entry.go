@@ -26,15 +26,17 @@ import (
 // and exported to the one that sees it. istiod joins the endpoints of a host in one namespace. So if
 // only the gateway's entry selects pods, callers in the service's namespace have theirs in the gateway's.
 type Entry struct {
-	Host         string      // the global name, except for ingress gateways and instances
-	Namespace    string      // of the ServiceEntries
-	VisibleTo    string      // the namespace that sees them, in which the other objects for the host are
-	SelectsPods  bool        // proxies get each pod as an endpoint, not the Kubernetes name
-	IsForGateway bool        // it is for the east-west gateway
-	IsForIngress bool        // it is for ingress gateways, see [findIngressEntries]
-	Instance     intent.Path // the cluster, if the entry belongs to an [Instance]
-	Endpoints    []Endpoint
-	Clients      []intent.Path // that need it
+	Host          string               // the global name, except for ingress gateways and instances
+	Namespace     string               // of the ServiceEntries
+	VisibleTo     string               // the namespace that sees them, in which the other objects for the host are
+	SelectsPods   bool                 // proxies get each pod as an endpoint, not the Kubernetes name
+	IsForGateway  bool                 // it is for the east-west gateway
+	IsForIngress  bool                 // it is for ingress gateways, see [findIngressEntries]
+	IsRetained    bool                 // it is for a former global name
+	RetainedPorts []intent.ServicePort // that only the east-west gateway still knows
+	Instance      intent.Path          // the cluster, if the entry belongs to an [Instance]
+	Endpoints     []Endpoint
+	Clients       []intent.Path // that need it
 
 	TLSMode       string // as in [intent.Management]
 	LoadBalancing *routing.LoadBalancing
@@ -73,12 +75,7 @@ func findEntries(p *service) []Entry {
 	}
 	var out []Entry
 	if p.EastWestGateway != nil {
-		e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
-		e.IsForGateway = true
-		if selectsVersions(p) {
-			e.SelectsPods, e.Namespace = true, p.Namespace
-		}
-		out = append(out, e)
+		out = append(out, newGatewayEntry(p))
 	}
 	for _, c := range p.Callers {
 		switch {
@@ -95,6 +92,16 @@ func findEntries(p *service) []Entry {
 	}
 	slices.SortFunc(out, func(a, b Entry) int { return strings.Compare(a.VisibleTo, b.VisibleTo) })
 	return out
+}
+
+// newGatewayEntry returns the entry of the east-west gateway.
+func newGatewayEntry(p *service) Entry {
+	e := newEntry(p, p.EastWestGateway.Namespace, []Endpoint{p.localEndpoint()})
+	e.IsForGateway, e.RetainedPorts = true, p.retained.ports
+	if selectsVersions(p) {
+		e.SelectsPods, e.Namespace = true, p.Namespace
+	}
+	return e
 }
 
 // findIngressEntries lists the entries by which the ingress gateways of this cluster reach other
@@ -126,7 +133,11 @@ func (p *service) ingressReachesOtherClusters() bool {
 // client with a sidecar, and so on any in scope. Each cluster must expose the service itself: only then
 // do its pods have the policies that admit gateways, and that check the tokens and addresses of their callers.
 func (p *service) hasSpanningIngress() bool {
-	if len(p.servers) < 2 || !p.spec.HasSidecar() || p.needsSimpleTLS() || !p.knowsPodPorts() ||
+	hasPeers := len(p.servers) > 1
+	if p.isFormer {
+		hasPeers = len(p.servers) > 0 && p.reach.Scope() != intent.ScopeDefault
+	}
+	if !hasPeers || !p.spec.HasSidecar() || p.needsSimpleTLS() || !p.knowsPodPorts() ||
 		!slices.ContainsFunc(p.inbounds, func(in *intent.Object) bool { return p.set.ExternalHost(in) != "" }) {
 		return false
 	}

@@ -21,12 +21,18 @@ func planInbound(p *service, out *report) *Inbound {
 	if !p.IsInMesh {
 		return in
 	}
-	in.MutualTLS, in.Ingress = planMutualTLS(p, out), planIngress(p, out)
-	in.Access = planAccess(p, in.Ingress, out)
+	var ingress *Ingress
+	if p.isFormer { // only the ingress gateways of other clusters still call
+		ingress = newIngress(p, out)
+	} else {
+		ingress = planIngress(p, out)
+		in.Ingress = ingress
+	}
+	in.MutualTLS, in.Access = planMutualTLS(p, out), planAccess(p, ingress, out)
 	for i, policy := range in.Access.Policies {
 		in.HasAuditLog = in.HasAuditLog || policy.IsDryRun && logsAudit(p)
 		if policy.Kind == IngressPolicy {
-			in.Access.Policies[i].Origins = in.Ingress.Others
+			in.Access.Policies[i].Origins = ingress.Others
 		}
 	}
 	if p.Ambient.Waypoint.Name != "" && !p.inRootNamespace() {

@@ -20,6 +20,7 @@ type Unit struct {
 	Inbound    *Inbound
 	External   *ExternalService
 	RawObjects []RawObject
+	Retained   []RetainedInbound
 }
 
 // A Source is the intent that gives objects their names and their creation time.
@@ -46,6 +47,8 @@ func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
 		for i := range u.RawObjects {
 			u.RawObjects[i].Owner = set.OwnerOf(unit, u.RawObjects[i].Object)
 		}
+	case *intent.RetentionSpec:
+		u.Retained = planRetention(set, unit, cluster)
 	default:
 		p := newService(set, unit, cluster, out)
 		u.Service, u.Inbound = planService(p, out), planInbound(p.ofInbound(), out)

@@ -39,6 +39,7 @@ type Service struct {
 	Endpoints       []Endpoint        // where their calls can go: this cluster first, then in path order
 	Entries         []Entry           // for the global name
 	IngressEntries  []Entry           // by which ingress gateways reach other clusters, too
+	RetainedEntries []Entry           // by which the east-west gateway still knows former global names
 	Instances       []Instance        // that callers reach by per-cluster names
 	EastWestGateway *intent.Gateway   // through which sidecars on other clusters call it here, or nil
 
@@ -88,11 +89,58 @@ type service struct {
 	rules            []RoutingRule // in the order in which proxies try them
 	statedKeepalive  *routing.TCPKeepalive
 	hasRemoteClients bool // sidecars on other clusters reach the service on this one
+
+	retained retainedNames
+	isFormer bool // the app has left this cluster, and the plan is only for the calls that still arrive
 }
 
 // newService finds the clients and the endpoints of an inbound's service. It leaves out
 // missing parts, such as the address of another cluster's gateway, and reports them.
 func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *service {
+	p := describeService(set, inbound, cluster)
+	spec := p.spec
+	if p.IsLocal {
+		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
+		p.Pods = newPods(p)
+	}
+	switch {
+	case len(set.ServerClusters(inbound)) == 0:
+		out.problem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", spec.App)
+	case len(p.servers) == 0:
+		reportEmptyScope(p, out)
+	case !p.IsInMesh:
+		findIngressGateways(p, out)
+	default:
+		if planAmbient(p, out); p.IsLocal {
+			findEastWestGateway(p, out)
+		}
+		if len(p.Callers) > 0 {
+			findEndpoints(p, out)
+			findNameConflict(p, out)
+			checkHeadless(p, out)
+		} else if p.IsLocal && p.hasSpanningIngress() {
+			findEndpoints(p, nil) // an ingress works without the other clusters
+		}
+	}
+	if !p.needsServerIdentities() {
+		p.Identities = nil
+	}
+	return p
+}
+
+// newFormerService is like newService for a cluster on which a retention keeps the service. The callers on
+// that cluster are not in the plan: they follow the app.
+func newFormerService(set *state.Set, inbound, cluster *intent.Object) *service {
+	p := describeService(set, inbound, cluster)
+	p.IsLocal, p.isFormer, p.Callers, p.Identities = true, true, nil, nil
+	p.overlapping = slices.Collect(set.InboundsWithSamePods(inbound))
+	p.Pods = newPods(p)
+	findEastWestGateway(p, nil)
+	return p
+}
+
+// describeService returns a service with its ports, clients and routing rules.
+func describeService(set *state.Set, inbound, cluster *intent.Object) *service {
 	inbounds := set.InboundsOfService(inbound)
 	spec, reach := intent.ServiceSpec(inbounds), set.Reach(inbound)
 	p := &service{
@@ -125,32 +173,6 @@ func newService(set *state.Set, inbound, cluster *intent.Object, out *report) *s
 	if account := serviceAccountOf(set, inbound.Path.Group(), spec.App); account != "" {
 		p.Identities = identities(trustDomains(set, p.servers), []string{p.Namespace}, account)
 	}
-	if p.IsLocal {
-		p.overlapping = overlappingInbounds(set, inbound, cluster.Path)
-		p.Pods = newPods(p)
-	}
-	switch {
-	case len(set.ServerClusters(inbound)) == 0:
-		out.problem(inbound.Path, "the service runs on no cluster: place app %s in its deployment intent group", spec.App)
-	case len(p.servers) == 0:
-		reportEmptyScope(p, out)
-	case !p.IsInMesh:
-		findIngressGateways(p, out)
-	default:
-		if planAmbient(p, out); p.IsLocal {
-			findEastWestGateway(p, out)
-		}
-		if len(p.Callers) > 0 {
-			findEndpoints(p, out)
-			findNameConflict(p, out)
-			checkHeadless(p, out)
-		} else if p.IsLocal && p.hasSpanningIngress() {
-			findEndpoints(p, nil) // an ingress works without the other clusters
-		}
-	}
-	if !p.needsServerIdentities() {
-		p.Identities = nil
-	}
 	return p
 }
 
@@ -182,7 +204,7 @@ func planRoutes(p *service, out *report) {
 		for i := range p.Entries {
 			planEntry(p, &p.Entries[i], out)
 		}
-		p.IngressEntries = findIngressEntries(p)
+		p.IngressEntries, p.RetainedEntries = findIngressEntries(p), findRetainedEntries(p)
 		for i := range p.IngressEntries {
 			planEntry(p, &p.IngressEntries[i], out)
 		}
@@ -227,7 +249,9 @@ func findEastWestGateway(p *service, out *report) {
 	}
 	if p.EastWestGateway = p.clusterSpec.Gateway(intent.EastWest); p.EastWestGateway == nil {
 		out.problem(p.inbound.Path, "this cluster has no east-west gateway, so clients on other clusters can't reach the service here: add one to the cluster's gateways")
+		return
 	}
+	retainNames(p)
 }
 
 // remoteIngressClusters lists the other clusters whose ingress gateways may call the service on this one.

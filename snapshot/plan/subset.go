@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
@@ -16,10 +17,6 @@ type Subset struct {
 	IsLocal  bool              // it has no gateways
 	IsRemote bool              // its calls go to gateways, and only if all of them fail to pods
 }
-
-// otherClusters stands in a [subsetSelector] for all clusters but that of the caller. No cluster
-// has a name without a slash.
-const otherClusters = "others"
 
 // A subsetSelector selects the instances for a share of a routing rule: those of a version,
 // of a cluster, or of a version on a cluster.
@@ -35,22 +32,10 @@ func (s subsetSelector) name() string { return naming.Subset(s.version, s.cluste
 // once, in the order of the subset names.
 func subsetSelectors(p *service) []subsetSelector {
 	byName := map[string]subsetSelector{}
-	add := func(selector subsetSelector) {
-		if name := selector.name(); name != "" {
-			byName[name] = selector
-		}
-		if selector.cluster == "" && p.Locality.Mode == "weighted" && p.knowsPodPorts() {
-			selector.cluster = otherClusters
+	for _, r := range append(slices.Clip(p.rules), defaultRule) {
+		for _, subset := range r.Spec.Subsets(p.Locality.Mode == "weighted" && p.knowsPodPorts()) {
+			selector := subsetSelector{subset.Version, subset.Cluster}
 			byName[selector.name()] = selector
-		}
-	}
-	add(subsetSelector{})
-	for _, r := range p.rules {
-		for _, s := range r.Spec.Split {
-			add(subsetSelector{s.Version, s.Cluster})
-		}
-		if m := r.Spec.Mirror; m != nil {
-			add(subsetSelector{version: m.Version})
 		}
 	}
 	var out []subsetSelector
@@ -60,9 +45,14 @@ func subsetSelectors(p *service) []subsetSelector {
 	return out
 }
 
-// selectsVersions reports whether any routing rule selects instances by version.
+// gatewaySelectors lists the selectors that clients on any cluster may ask for, also if their cluster lacks a change.
+func gatewaySelectors(p *service) []subsetSelector {
+	return append(subsetSelectors(p), p.retained.subsets...)
+}
+
+// selectsVersions reports whether any of the [gatewaySelectors] selects instances by version.
 func selectsVersions(p *service) bool {
-	return slices.ContainsFunc(subsetSelectors(p), func(selector subsetSelector) bool { return selector.version != nil })
+	return slices.ContainsFunc(gatewaySelectors(p), func(selector subsetSelector) bool { return selector.version != nil })
 }
 
 // serviceSubsets returns the subsets of the Kubernetes name, which select the pods of
@@ -74,7 +64,9 @@ func serviceSubsets(p *service) []Subset {
 		if selector.version != nil {
 			selectors[naming.Subset(selector.version, "")] = subsetSelector{version: selector.version}
 		}
-		if p.HasKubernetesHost() {
+	}
+	if p.HasKubernetesHost() {
+		for _, selector := range gatewaySelectors(p) {
 			selectors[selector.name()] = selector
 		}
 	}
@@ -85,7 +77,7 @@ func serviceSubsets(p *service) []Subset {
 // subset that a client on any cluster may ask for.
 func gatewaySubsets(p *service) []Subset {
 	selectors := map[string]subsetSelector{}
-	for _, selector := range subsetSelectors(p) {
+	for _, selector := range gatewaySelectors(p) {
 		selectors[selector.name()] = selector
 	}
 	return instanceSubsets(selectors)
@@ -126,7 +118,7 @@ func callerSubsets(p *service, e *Entry) []Subset {
 // callerSubset returns the subset of an entry's host for a selector. Only pods are selected by
 // their version: a gateway learns it from the subset's name.
 func callerSubset(p *service, e *Entry, selector subsetSelector) Subset {
-	s := Subset{Name: selector.name(), IsRemote: selector.cluster == otherClusters}
+	s := Subset{Name: selector.name(), IsRemote: selector.cluster == intent.OtherClusters}
 	switch selector.cluster {
 	case p.cluster.Path.ClusterName():
 		s.Version, s.IsLocal = map[string]string{}, true
@@ -134,7 +126,7 @@ func callerSubset(p *service, e *Entry, selector subsetSelector) Subset {
 			maps.Copy(s.Version, selector.version.Labels)
 		}
 		maps.Copy(s.Version, p.Pods.Labels)
-	case "", otherClusters:
+	case "", intent.OtherClusters:
 		if selector.version != nil && e.SelectsPods {
 			s.Version = selector.version.Labels
 		} else if hasLocalEndpoint(e.Endpoints) && !e.SelectsPods {

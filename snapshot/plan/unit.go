@@ -11,8 +11,8 @@ import (
 // UnitKinds are the kinds of intents for which objects are generated: an inbound
 // together with everything below it, an outbound, an Istio resource, and a group,
 // which has the objects that its namespace needs once. The result of an external generator
-// is treated like an intent. After a change, whole units are generated again.
-var UnitKinds = []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult}
+// and a retention are treated like intents. After a change, whole units are generated again.
+var UnitKinds = []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindRetention}
 
 // UnitClusters lists the clusters that get objects of a unit, in path order. Callers must not modify the list.
 func UnitClusters(set *state.Set, unit *intent.Object) []intent.Path {
@@ -25,6 +25,8 @@ func UnitClusters(set *state.Set, unit *intent.Object) []intent.Path {
 		return set.SelectClusters(spec.Clusters)
 	case *intent.GeneratorResultSpec:
 		return []intent.Path{unit.Path.ResultCluster()}
+	case *intent.RetentionSpec:
+		return set.FormerServers(spec)
 	}
 	lists := [][]intent.Path{set.ServerClusters(unit)}
 	for _, in := range set.InboundsOfService(unit) {
@@ -54,6 +56,8 @@ func Concerns(set *state.Set, unit, cluster *intent.Object) bool {
 		return slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool { return p.Choice().Includes(cluster) })
 	case *intent.IstioResourceSpec:
 		return spec.Clusters.Includes(cluster)
+	case *intent.RetentionSpec:
+		return slices.Contains(set.FormerServers(spec), cluster.Path)
 	case *intent.OutboundSpec:
 		return set.IsAppOnCluster(unit.Path.Group(), spec.App, cluster)
 	case *intent.InboundSpec:
@@ -125,6 +129,11 @@ func ClusterUnits(set *state.Set, cluster intent.Path) []intent.Path {
 	}
 	for o := range set.GeneratorResults(cluster) {
 		units = append(units, o.Path)
+	}
+	for p := range set.RetentionsWithServer(cluster) {
+		if Concerns(set, set.Get(p), record) {
+			units = append(units, p)
+		}
 	}
 	return sorted.Unique(units)
 }

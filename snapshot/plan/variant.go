@@ -40,7 +40,8 @@ func (variantOf VariantFunc) Partition(set *state.Set, clusters []intent.Path) (
 	return parts
 }
 
-func ownVariant(cluster *intent.Object) Variant { return Variant{cluster: cluster.Path} }
+// OwnVariant returns a variant that no other cluster has.
+func OwnVariant(cluster *intent.Object) Variant { return Variant{cluster: cluster.Path} }
 
 // maxRelated limits the other intents that a variant covers. A unit with more shares nothing.
 const maxRelated = 64
@@ -60,7 +61,7 @@ func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 	case *intent.InboundSpec:
 		return inboundVariants(set, unit)
 	}
-	return ownVariant
+	return OwnVariant
 }
 
 // ClusterVariants returns the variants of the clusters themselves. Equal clusters have the same units, apps
@@ -70,7 +71,7 @@ func ClusterVariants(set *state.Set) VariantFunc {
 	var byLabels sync.Map // the results of choicesOf
 	return func(cluster *intent.Object) Variant {
 		for range set.GeneratorResults(cluster.Path) {
-			return ownVariant(cluster)
+			return OwnVariant(cluster)
 		}
 		t := newTraits(make(traits, 0, 512), cluster).addGateways(cluster)
 		if set.IsChosenByName(cluster.Path) {
@@ -104,13 +105,13 @@ func choicesOf(set *state.Set, cluster *intent.Object) (t traits) {
 func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
 	namespace := group.Spec.(*intent.GroupSpec).Namespace
 	if !slices.ContainsFunc(group.Spec.(*intent.GroupSpec).Placements, func(p intent.Placement) bool { return !p.Choice().IsSingle() }) {
-		return ownVariant
+		return OwnVariant
 	}
 	if set.HasSidecarScope(namespace) || set.MayUseAmbient() { // Sidecars and waypoints follow from other units
 		variantOf := ClusterVariants(set)
 		return func(cluster *intent.Object) Variant {
 			if ValidateAmbient(set, group, cluster) != nil { // its message names the cluster
-				return ownVariant(cluster)
+				return OwnVariant(cluster)
 			}
 			v := variantOf(cluster)
 			if v.IsShared() && set.HasSidecarScope(namespace) {
@@ -122,7 +123,7 @@ func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
 	var placements placementList
 	for other := range set.GroupsWithNamespace(namespace) {
 		if placements.add(GroupClusters(set, other)); len(placements) > maxRelated {
-			return ownVariant
+			return OwnVariant
 		}
 	}
 	return func(cluster *intent.Object) Variant {
@@ -145,13 +146,13 @@ func scopeValues(set *state.Set, cluster *intent.Object) string {
 
 func outboundVariants(set *state.Set, outbound *intent.Object) VariantFunc {
 	if len(set.OutboundClusters(outbound)) < 2 {
-		return ownVariant
+		return OwnVariant
 	}
 	var placements placementList
 	hasGateway := false
 	for other := range set.OutboundsWithSameHost(outbound) {
 		if placements.add(set.OutboundClusters(other)); len(placements) > maxRelated {
-			return ownVariant
+			return OwnVariant
 		}
 		hasGateway = hasGateway || other.Spec.(*intent.OutboundSpec).EgressGateway
 	}
@@ -179,13 +180,13 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 		clusters = max(clusters, len(set.ClientClusters(client)))
 	}
 	if clusters < 2 {
-		return ownVariant
+		return OwnVariant
 	}
 	related, isComplete := RelatedInbounds(set, inbound)
 	if !isComplete { // the callers may still share their objects
 		var ok bool
 		if related, ok = relatedInbounds(set, inbound, calledWith); !ok {
-			return ownVariant
+			return OwnVariant
 		}
 	}
 	var services []relatedService
@@ -205,6 +206,9 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 		}
 		for o := range set.VirtualServicesOf(in) {
 			placements.add(UnitClusters(set, o))
+		}
+		for _, o := range set.Retentions(in) {
+			placements.add(o.Spec.(*intent.RetentionSpec).Servers)
 		}
 		services = append(services, s)
 	}
@@ -235,7 +239,7 @@ func serviceVariants(services []relatedService, placements placementList, hasAmb
 			t = t.addText(value).addBool(hasValue)
 			if _, runsHere := slices.BinarySearch(s.servers, cluster.Path); runsHere {
 				if s.isUnique || s.isExposed && spec.DNS != nil {
-					return ownVariant(cluster)
+					return OwnVariant(cluster)
 				}
 				serves, namesTrustDomain = true, namesTrustDomain || s.isExposed
 			}

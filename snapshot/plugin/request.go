@@ -78,7 +78,7 @@ func decodePEM(text string) []byte {
 func (w *worker) newRequest(set *state.Set, cluster intent.Path) *generatorpb.GenerateRequest {
 	intents := map[intent.Path]*intent.Object{}
 	for _, path := range plan.ClusterUnits(set, cluster) {
-		if path.Kind() == intent.KindGeneratorResult {
+		if path.Kind() == intent.KindGeneratorResult || path.Kind() == intent.KindRetention {
 			continue
 		}
 		intents[path], intents[path.Group()] = set.Get(path), set.Get(path.Group())

@@ -37,6 +37,7 @@ type comparison struct {
 // newComparison finds the units and clusters that changes between the two Sets of a fleet concern.
 func newComparison(f *fleet, changes []state.Change, known []response.ClusterGroup) *comparison {
 	old, next := f.sets[0], f.sets[1]
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c state.Change) bool { return c.Path.Kind() == intent.KindRetention }) // current callers use none
 	c := &comparison{fleet: f, before: newSurvey(old, f), after: newSurvey(next, f), groups: newClusterGroups(f, known)}
 	f.hasSamePlaces = !slices.ContainsFunc(changes, func(change state.Change) bool { return change.Path.Inbound() == "" })
 	var records []intent.Path

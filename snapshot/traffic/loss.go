@@ -85,7 +85,7 @@ func (l *losses) add(old, next *state.Set, changes []state.Change, counts func(c
 		switch c.Path.Kind() {
 		case intent.KindCluster:
 			touched = append(touched, c.Path)
-		case intent.KindRollout:
+		case intent.KindRollout, intent.KindRetention:
 		default:
 			hasIntents = true
 		}
@@ -119,12 +119,15 @@ func (l *losses) add(old, next *state.Set, changes []state.Change, counts func(c
 }
 
 // emptiedClusters returns the clusters that lose all their units, by one of the affected units that each
-// had. Groups don't count, because a namespace alone configures nothing.
+// had. Groups don't count, because a namespace alone configures nothing. Nor do retentions, which end unasked.
 func (c *inspection) emptiedClusters(units []intent.Path) map[intent.Path][]intent.Path {
 	out, isJudged := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
+	counts := func(unit intent.Path) bool {
+		return unit.Kind() != intent.KindGroup && unit.Kind() != intent.KindRetention
+	}
 	for _, unit := range units {
-		if unit.Kind() == intent.KindGroup {
+		if !counts(unit) {
 			continue
 		}
 		for _, cluster := range withoutClusters(c.clustersOf(c.old, unit), c.clustersOf(c.next, unit)) {
@@ -135,7 +138,7 @@ func (c *inspection) emptiedClusters(units []intent.Path) map[intent.Path][]inte
 				continue
 			}
 			left := plan.ClusterUnits(c.next, cluster)
-			if i := slices.IndexFunc(left, func(p intent.Path) bool { return p.Kind() != intent.KindGroup }); i >= 0 {
+			if i := slices.IndexFunc(left, counts); i >= 0 {
 				remaining = c.next.Get(left[i])
 			} else {
 				out[unit] = append(out[unit], cluster)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/meshwright/meshwright/clusters/retention"
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/internal/lifecycle"
 	"github.com/meshwright/meshwright/raftstore"
@@ -55,6 +56,9 @@ func (n *Node) runComponents(ctx context.Context) error {
 		return fmt.Errorf("--prometheus-url: %w", err)
 	}
 	n.runWhileLeader(ctx, "rollout", rollouts.Run)
+	n.runWhileLeader(ctx, "retention", retention.NewController(retention.Config{
+		Store: n.store, Delivery: n.delivery, Logger: n.componentLogger("retention"), Delay: acknowledgmentInterval,
+	}).Run)
 	n.run(ctx, "snapshot", n.snapshots.Run)
 	n.run(ctx, "xds", n.xds.Run)
 	n.run(ctx, "acknowledgments", n.recordAcknowledgments)

@@ -110,9 +110,9 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 
 // CanRead reports whether the caller may read an object. Nobody may read a rollout as it is
 // stored, with the private keys in its operations: it has routes of its own. A key set has no route: its
-// keys and its failure appear with the inbounds that use it.
+// keys and its failure appear with the inbounds that use it, and so does a retention.
 func (r *Request) CanRead(p intent.Path) bool {
-	return p.Kind() != intent.KindRollout && p.Kind() != intent.KindKeySet && r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
+	return p.Kind() != intent.KindRollout && p.Kind() != intent.KindKeySet && p.Kind() != intent.KindRetention && r.Caller.HasRole(r.Set, r.roleRequirement(http.MethodGet, p))
 }
 
 // CanSee reports whether the caller may see the objects that some intents produce for a

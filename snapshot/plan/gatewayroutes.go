@@ -1,0 +1,42 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// GatewayRoutes names all that callers on other clusters may ask the east-west gateways of a cluster for, to
+// reach the service of an inbound. It includes retained routes. A gateway takes every combination of a name, a
+// port and a subset, so a caller can rely on it as long as the list loses no element.
+func GatewayRoutes(set *state.Set, inbound, cluster *intent.Object) (routes []string) {
+	var p *service
+	if _, isServer := slices.BinarySearch(set.ServerClusters(inbound), cluster.Path); isServer {
+		p = newService(set, inbound, cluster, nil)
+	} else if retentionOn(set, inbound, cluster) != nil {
+		p = newFormerService(set, inbound, cluster)
+	} else {
+		return nil
+	}
+	if p.Ambient.IsGlobal {
+		routes = append(routes, "the Service for ambient clients")
+	}
+	if p.EastWestGateway != nil {
+		routes = append(routes, fmt.Sprint("gateway port ", TLSPort(p.EastWestGateway)))
+		for _, host := range append([]string{p.Host}, p.retained.hosts...) {
+			routes = append(routes, "name "+host)
+		}
+		for _, subset := range gatewaySubsets(p) {
+			routes = append(routes, "subset "+subset.Name)
+		}
+	}
+	if len(routes) == 0 {
+		return nil
+	}
+	for _, port := range slices.Concat(p.Ports, p.retained.ports) {
+		routes = append(routes, fmt.Sprint("port ", port.Port))
+	}
+	return routes
+}
