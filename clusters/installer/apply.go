@@ -67,16 +67,16 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 	if err != nil {
 		return nil, err
 	}
-	if err := i.checkSource(last, b); err != nil {
-		return nil, err
-	}
 	a := &application{Installer: i, bundle: b, record: last, dryRun: dryRun}
 	for _, o := range b.Objects {
 		last.kinds[o.GroupVersionKind().GroupKind()] = true
 		last.namespaces[o.GetNamespace()] = true
 	}
-	surplus, err := a.listApplied(ctx)
+	surplus, err := a.listApplied(ctx) // first: beside an agent, the installer must not even report a hold
 	if err != nil {
+		return nil, err
+	}
+	if err := i.checkSource(last, b); err != nil {
 		return nil, err
 	}
 	last.cluster, last.position, last.etag = i.Cluster, b.Position, b.ETag
@@ -85,6 +85,7 @@ func (i *Installer) apply(ctx context.Context, b *Bundle, dryRun bool) ([]Result
 			return nil, err
 		}
 	}
+	i.forgetObjects(b)
 	a.total = len(b.Objects) + len(surplus)
 	defer func() { i.recordRepairs(a.results) }()
 	a.reportUnreadable()
@@ -125,6 +126,17 @@ func (i *Installer) checkSource(last *record, b *Bundle) error {
 	return nil
 }
 
+// forgetObjects drops the memory of the objects that a bundle lacks, so that their deletion starts no round.
+func (i *Installer) forgetObjects(b *Bundle) {
+	kept := make(map[objectKey]appliedObject, len(b.Objects))
+	for _, o := range b.Objects {
+		if applied, ok := i.applied[keyOf(o)]; ok {
+			kept[keyOf(o)] = applied
+		}
+	}
+	i.applied = kept
+}
+
 // listApplied lists the objects of earlier rounds, and returns those that the bundle lacks.
 func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.Unstructured, err error) {
 	a.listed, a.unreadable = map[objectKey]fingerprint{}, map[schema.GroupKind]error{}
@@ -133,7 +145,6 @@ func (a *application) listApplied(ctx context.Context) (surplus []*unstructured.
 		kind := o.GroupVersionKind()
 		versions[kind.GroupKind()], wanted[keyOf(o)] = kind.Version, true
 	}
-	maps.DeleteFunc(a.applied, func(key objectKey, _ appliedObject) bool { return !wanted[key] })
 	var refusal error
 	visit := func(kind schema.GroupVersionKind, live metav1.Object) {
 		refusal = cmp.Or(refusal, a.checkAgent(live))

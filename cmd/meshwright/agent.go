@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"log/slog"
+	"runtime/debug"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -18,6 +19,9 @@ the istiods, also while no hub can be reached, and after a restart. A hub is a M
 
 The agent joins once, with a token from ` + "`meshwright cluster token PROVIDER/CLUSTER`" + `. It then renews its certificate by
 itself. Each flag can also be set by the environment variable in brackets, or in the YAML file that --config names.`
+
+// agentGCPercent trades CPU for memory: an agent is nearly always idle, and runs on small machines.
+const agentGCPercent = 40
 
 // agentOptions are the flags that are not part of the agent's configuration.
 type agentOptions struct {
@@ -43,6 +47,9 @@ func newAgent(env cli.Environment) *cobra.Command {
 			}
 			if err := o.finish(cmd); err != nil {
 				return cli.Usagef("%w", err)
+			}
+			if env["GOGC"] == "" {
+				debug.SetGCPercent(agentGCPercent)
 			}
 			return agent.Run(cmd.Context(), o.config)
 		},

@@ -78,6 +78,7 @@ var symptoms = []symptom{
 	{section: "An istiod does not use an object", row: "`Dropped`, the istiod has none of the objects", provokedBy: "clusters/istiod TestReasons"},
 	{section: "An istiod does not use an object", row: "`Shadowed`", provokedBy: "test TestUnusedObjects"},
 
+	{section: "An object was repaired", provokedBy: "test/kubernetes TestAgent"},
 	{section: "An installer fails", row: "the cluster does not have this kind", provoke: provokeInstallerFailure("PeerAuthentication", "the cluster does not have this kind")},
 	{section: "An installer fails", row: "a tool has other values in a field", provokedBy: "test/kubernetes TestInstaller"},
 	{section: "An installer fails", row: "the object has fields that change its effect", provokedBy: "test/kubernetes TestAgent"},

@@ -35,9 +35,10 @@ type lastKnownGood struct {
 
 const lastKnownGoodName = "last-known-good"
 
-// fileEncoder is for the files of all clusters, because it takes megabytes.
+// fileEncoder is for the files of all clusters, because it keeps its buffers. Its window is small: the
+// default of 8 MiB would count twice in the heap that the garbage collector allows.
 var fileEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
-	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true))
+	return zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true), zstd.WithWindowSize(256<<10), zstd.WithEncoderLevel(zstd.SpeedFastest))
 })
 
 func openLastKnownGood(dataDir string, cluster intent.Path) (*lastKnownGood, error) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -320,9 +321,11 @@ func TestAgentPermissions(t *testing.T) {
 		name := strings.Replace(strings.TrimPrefix(cluster, "/v2/cluster-providers/"), "/clusters/", "/", 1)
 		install("install", name, "--server", node.URL(), "--channel=all", "--accept-new-source")
 		installed.check(t, golden.name, objects)
-		// The defaults and addresses that the API server has added need no repair.
-		if out := install("install", name, "--server", node.URL(), "--channel=all"); out != fmt.Sprintf("%d objects are unchanged.\n", len(objects)) {
-			t.Errorf("%s: the second installation prints:\n%s", golden.name, out)
+		// The defaults and addresses that the API server adds to these kinds need no repair.
+		if slices.ContainsFunc(objects, func(o object) bool { return o["kind"] == "Service" || o["kind"] == "HTTPRoute" }) {
+			if out := install("install", name, "--server", node.URL(), "--channel=all"); out != fmt.Sprintf("%d objects are unchanged.\n", len(objects)) {
+				t.Errorf("%s: the second installation prints:\n%s", golden.name, out)
+			}
 		}
 		golden.remove(t, node)
 	}

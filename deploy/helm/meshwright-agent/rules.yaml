@@ -45,6 +45,13 @@ groups:
           summary: "The agent of {{ $labels.cluster }} holds an update back."
           description: "The hub's store is another one or has lost writes, or the update can't be verified or stored. No write reaches the cluster, not even a revocation."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-agent-holds-an-update-back
+      - alert: MeshwrightAgentRepairs
+        expr: increase(meshwright_agent_repairs_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The agent {{ $labels.instance }} has repaired objects that somebody changed in the cluster."
+          description: "`meshwright status` of the cluster lists the objects, and the tools that changed them."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/troubleshooting.md#an-object-was-repaired
       - alert: MeshwrightAgentRefusesFile
         # The agent reads the file when it starts, so the count says nothing later.
         expr: meshwright_agent_refused_files_total > 0 and time() - process_start_time_seconds < 3600

@@ -9,6 +9,7 @@ tests:
       - { series: 'meshwright_agent_revision{instance="a", cluster="edge/shop-1"}', values: 7x120 }
       - { series: 'meshwright_agent_held_back{instance="a", cluster="edge/shop-1"}', values: 0x30 1x2 0x90 }
       - { series: 'meshwright_agent_refused_files_total{instance="a"}', values: 0x120 }
+      - { series: 'meshwright_agent_repairs_total{instance="a"}', values: 3x120 }
       - { series: 'process_start_time_seconds{instance="a"}', values: 0x120 }
       - { series: 'meshwright_agent_certificate_expiration_timestamp_seconds{instance="a"}', values: 5184000x120 }
     promql_expr_test:
@@ -22,6 +23,7 @@ tests:
       - { series: 'meshwright_agent_connected{instance="a", cluster="edge/shop-1"}', values: 0x120 }
       - { series: 'meshwright_agent_held_back{instance="b", cluster="edge/shop-2"}', values: 1x120 }
       - { series: 'meshwright_agent_refused_files_total{instance="a"}', values: 1x120 }
+      - { series: 'meshwright_agent_repairs_total{instance="b"}', values: 0x60 1x60 }
       - { series: 'process_start_time_seconds{instance="a"}', values: 3600x120 }
       - { series: 'meshwright_agent_certificate_expiration_timestamp_seconds{instance="a"}', values: 266400x120 }
       - { series: 'meshwright_agent_certificate_expiration_timestamp_seconds{instance="c"}', values: 0x120 }
@@ -35,6 +37,7 @@ tests:
           - { labels: '{alertname="MeshwrightAgentNotReady", instance="a"}', value: 1 }
           - { labels: '{alertname="MeshwrightAgentNotReady", instance="c"}', value: 1 }
           - { labels: '{alertname="MeshwrightAgentRefusesFile", instance="a"}', value: 1 }
+          - { labels: '{alertname="MeshwrightAgentRepairs", instance="b"}', value: 1 }
     alert_rule_test:
       - alertname: MeshwrightAgentCertificateExpires
         eval_time: 2h
