@@ -3,7 +3,7 @@
 //
 // A hub is a whole node with its Raft log, and is driven through its REST API. An agent has its real
 // files. Only the istiods are stand-ins: they acknowledge every response, and keep its objects. No
-// agent has Kubernetes rights.
+// agent has Kubernetes rights. Outages of up to an hour pass while all programs run, and days while all are stopped.
 //
 // The model in model_test.go knows only the requests of the admin. oracle_test.go compares it with the
 // objects of the istiods:

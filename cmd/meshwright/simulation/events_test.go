@@ -124,11 +124,13 @@ func (w *world) submit(title string, next intents, strategy string) bool {
 	if strategy != "" && (a.status == http.StatusConflict || a.status == http.StatusUnprocessableEntity) {
 		return false
 	}
-	if w.notef("%s: %s", title, wr); a.require().status == http.StatusAccepted {
+	w.notef("%s: %s", title, wr)
+	if a.require().status == http.StatusAccepted {
 		var r response.Rollout
 		a.decode(&r)
 		h.rollout = rollout{name: r.Name, write: wr}
-		if w.count("outcome: a rollout starts"); len(wr.remove) > 0 {
+		w.count("outcome: a rollout starts")
+		if len(wr.remove) > 0 {
 			w.count("outcome: a rollout revokes")
 		}
 	} else {
@@ -360,7 +362,8 @@ func (w *world) replaceHub(b backup) bool {
 
 func (w *world) startEmptyHub() *hub {
 	old := w.hub()
-	if old.stop(); old.hasGroup {
+	old.stop()
+	if old.hasGroup {
 		w.files = old.intents
 	}
 	h := w.newHub(w.newDir())
@@ -411,7 +414,8 @@ func (w *world) returnLostHub() bool {
 	h.start()
 	w.route()
 	for _, e := range w.edges {
-		if w.links.HangUp(e.name); w.mustFollow(e) {
+		w.links.HangUp(e.name)
+		if w.mustFollow(e) {
 			w.count("outcome: a lost hub returns to an edge that has left it")
 		}
 	}

@@ -75,7 +75,8 @@ func (w *world) observe() []status {
 		start, statuses = time.Now(), make([]status, len(w.edges))
 		w.followRollout()
 		for i, e := range w.edges {
-			if h.send("GET", e.path()+"/status", nil).decode(&statuses[i]); statuses[i].State != response.StateInSync {
+			h.send("GET", e.path()+"/status", nil).decode(&statuses[i])
+			if statuses[i].State != response.StateInSync {
 				continue
 			}
 			if a := h.send("GET", e.path()+"/bundle?channel=xds", nil, "If-None-Match", e.bundle.etag); a.status != http.StatusNotModified {
@@ -116,8 +117,11 @@ func (w *world) followRollout() {
 	if r.Phase == waves.Succeeded {
 		w.count("outcome: a rollout succeeds")
 		h.intents = h.intents.with(h.rollout.write)
-	} else if w.count("outcome: a rollout is rolled back"); !h.rollout.mayFail {
-		failf("%s: %s", needlessFailure, r.Reason)
+	} else {
+		w.count("outcome: a rollout is rolled back")
+		if !h.rollout.mayFail {
+			failf("%s: %s", needlessFailure, r.Reason)
+		}
 	}
 	h.rollout = rollout{}
 }

@@ -96,7 +96,8 @@ func (w *world) newDir() string {
 // found starts a hub with intents, and lets all edges join.
 func (w *world) found() {
 	edges := 2
-	if w.services = 3; w.random.IntN(5) == 0 {
+	w.services = 3
+	if w.random.IntN(5) == 0 {
 		w.services = maxServices
 	} else if w.random.IntN(4) == 0 {
 		edges = maxEdges
@@ -160,7 +161,8 @@ func (w *world) heal() {
 		h.start()
 	}
 	for _, e := range w.edges {
-		if e.cutAt = (time.Time{}); !e.isKnownTo(&h.store) {
+		e.cutAt = time.Time{}
+		if !e.isKnownTo(&h.store) {
 			w.notef("%s joins with a new token", e.name)
 			w.join(e)
 		} else if e.agent == nil {
