@@ -60,7 +60,11 @@ func (t *Tracker) reportAll() MemberReport {
 func (c *Connection) isBehind(stored map[string]intent.Acknowledgment) bool {
 	for name, a := range stored {
 		own := c.typeState(name)
-		if own == nil || own.acknowledged.Version != a.Version && (own.acknowledged.Revision <= a.Revision || own.sent.Version == a.Version) {
+		if own == nil {
+			return true
+		}
+		isOlder := own.acknowledged.Version != a.Version && own.acknowledged.Revision <= a.Revision
+		if isAwaited := own.sent.Version == a.Version && own.sent.Revision > own.acknowledged.Revision; isOlder || isAwaited {
 			return true
 		}
 	}

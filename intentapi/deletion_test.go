@@ -149,6 +149,38 @@ func TestDeletionBehindAgent(t *testing.T) {
 	diff(t, "the cluster", "Unverified istiod has 1 surplus object", s.attention()["acme/edge-1"])
 }
 
+// TestUndoneGrant grants and revokes access before the cluster has answered. Its last acknowledgment is
+// then of the current version, and proves nothing.
+func TestUndoneGrant(t *testing.T) {
+	const path = clientPath + "/access-points/write"
+	for _, protocol := range []string{"sotw", clusters.AgentProtocol} {
+		t.Run(protocol, func(t *testing.T) {
+			s := start(t)
+			s.fleet()
+			c := s.connect("edge-1", protocol)
+			confirm := func() {
+				if s.acknowledgeAll(c, "edge-1"); protocol == clusters.AgentProtocol {
+					s.agentReports(intent.AgentReport{})
+				}
+			}
+			send := func() {
+				snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "edge-1"))
+				c.Sent("security.istio.io/AuthorizationPolicy", snap.XDSResources(resource.AuthorizationPolicy).Version(), snap.Revision)
+			}
+			confirm()
+			s.must(201, "PUT", path, `{"metadata":{"name":"write"},"spec":{"action":"ALLOW","url":["/basket/*"],"access":["PUT"]}}`)
+			send()
+			s.must(204, "DELETE", path, "")
+			if protocol != clusters.AgentProtocol { // an agent gets nothing before it has answered
+				send()
+			}
+			diff(t, "without an answer", "Sent", s.states(path)["acme/edge-1"])
+			confirm()
+			diff(t, "with one", "", s.states(path)["acme/edge-1"])
+		})
+	}
+}
+
 // TestDeletionInBundle checks that the installer has to confirm the objects that it has applied.
 func TestDeletionInBundle(t *testing.T) {
 	const raw = tgPath + "/istio-resources/s"

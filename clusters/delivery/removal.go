@@ -175,7 +175,7 @@ func (e *evidence) removalState(o formerObject, isReportCurrent bool, since inte
 		}
 	}
 	if o.Type.IsXDS() && e.usesXDS() && e.xdsRevision() <= o.revision {
-		if state, reason := e.xdsRemovalState(o.Resource, isReportCurrent, since); state != response.StateInSync {
+		if state, reason := e.xdsRemovalState(o, isReportCurrent, since); state != response.StateInSync {
 			return state, reason
 		}
 	}
@@ -191,7 +191,7 @@ func (e *evidence) removalState(o formerObject, isReportCurrent bool, since inte
 }
 
 // xdsRemovalState is removalState for the cluster's istiods, which have not confirmed a later snapshot.
-func (e *evidence) xdsRemovalState(o *resource.Resource, isReportCurrent bool, since intent.Revision) (response.State, string) {
+func (e *evidence) xdsRemovalState(o formerObject, isReportCurrent bool, since intent.Revision) (response.State, string) {
 	switch {
 	case e.xds.Connectivity == response.Disconnected:
 		return response.StateDisconnected, "the cluster is disconnected, and has not confirmed the removal"
@@ -200,7 +200,10 @@ func (e *evidence) xdsRemovalState(o *resource.Resource, isReportCurrent bool, s
 	case e.xds.Connectivity == response.NeverSeen:
 		return response.StateNeverSeen, "the cluster has never reported, and may have applied a bundle"
 	}
-	state, reason := e.xdsStateOfObject(o, isReportCurrent, since)
+	state, reason := e.xdsStateOfObject(o.Resource, isReportCurrent, since)
+	if state == response.StateInSync && e.isViaAgent() && !isReportCurrent && e.agent.Revision <= o.revision {
+		return response.StateSent, "the agent has not reported on istiod yet" // its report is from before the object
+	}
 	if state == response.StateInSync && e.agent != nil && e.agent.Surplus > len(e.agent.SurplusObjects) {
 		return response.StateUnverified, explainSurplus(e.agent.Surplus) + ", of which the store knows only the first ones"
 	}

@@ -60,7 +60,7 @@ func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagg
 		for _, w := range wanted {
 			var own *response.VersionAt
 			if i := indexOfType(c.Types, w.typeName); i >= 0 {
-				own = c.Types[i].Acknowledged
+				own = settledVersion(c.Types[i])
 			} else if !w.hasObjects {
 				continue // its release may lack the kind
 			}
@@ -77,6 +77,15 @@ func applyLaggingReplicas(xds *response.XDSStatus, wanted []wantedVersion) (lagg
 		}
 	}
 	return lagging
+}
+
+// settledVersion returns the version that one istiod has, or nil if nobody knows. After a change that
+// was undone, its last acknowledgment is of the wanted version although it may have the one in between.
+func settledVersion(t response.TypeStatus) *response.VersionAt {
+	if a := t.Acknowledged; a != nil && t.Sent != nil && t.Sent.Version == a.Version && t.Sent.Revision > a.Revision {
+		return nil
+	}
+	return t.Acknowledged
 }
 
 func indexOfType(types []response.TypeStatus, name string) int {
