@@ -11,7 +11,8 @@
 //   - Nobody gains access without a write that grants it.
 //   - No service loses its policies or a client unasked, so no edge is emptied unasked.
 //   - Each write reaches each connected edge. Only an edge that is ahead of its hub may wait for an admin.
-//   - A cluster that the hub calls InSync has exactly the objects of its bundle, and the model's access.
+//   - A cluster that the hub calls InSync has exactly the objects of its bundle, and the model's access. One that an app
+//     has left may keep the app's policies for absent callers, but only the current ones.
 //
 // A seed fixes the events of a history and their times. It does not fix the order of goroutines or the
 // jitter of retries, so a failure that depends on these may need several runs. A failure prints its

@@ -337,7 +337,7 @@ func (w *world) restoreBackup(b backup) {
 	w.notef("restore the backup of %s to %s", w.age(b.at), h.name)
 	id := h.send("HEAD", "/v2/backup", nil).require().header.Get("Meshwright-Store")
 	h.send("POST", "/v2/backup?confirm=true&store="+id, b.data).require()
-	b.authorities |= h.authorities
+	b.authorities, b.served = b.authorities|h.authorities, b.served.union(h.served)
 	h.store = b.store
 	h.branch()
 }

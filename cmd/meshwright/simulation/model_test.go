@@ -43,6 +43,15 @@ func (rs rules) without(others rules) rules {
 // A placement says for each app whether it runs on each edge.
 type placement [len(apps)][maxEdges]bool
 
+func (p placement) union(other placement) placement {
+	for app := range p {
+		for edge := range p[app] {
+			p[app][edge] = p[app][edge] || other[app][edge]
+		}
+	}
+	return p
+}
+
 // intents is the content of a store.
 type intents struct {
 	rules     rules
@@ -58,6 +67,25 @@ func (in intents) rulesOn(edge int) rules {
 		}
 	}
 	return out
+}
+
+// allows reports whether an edge may enforce some rules. An edge that has run an app may keep its services for
+// absent callers, but each only with its current rules.
+func (in intents) allows(edge int, enforced rules, served placement) bool {
+	wanted := in.rulesOn(edge)
+	for r := range in.rules {
+		if served[r.service%len(apps)][edge] && enforced[rule{service: r.service}] {
+			wanted[r] = true
+		}
+	}
+	return maps.Equal(enforced, wanted)
+}
+
+// retentionChanges returns the changes that need no write: an edge that has run an app, and no longer does, may
+// get or lose the app's current rules at any time.
+func (in intents) retentionChanges(served placement) []change {
+	retained := intents{in.rules, in.placement.union(served)}
+	return slices.Concat(changesBetween(in, retained), changesBetween(retained, in))
 }
 
 // A write is one transaction.
@@ -158,6 +186,9 @@ type store struct {
 	now      *moment
 	origin   *moment // the last restore or recovery; origins form a tree of their own
 
+	served   placement // has each edge that has ever run an app
+	retained []change  // the retentionChanges of the last moment, which may coincide with the next write
+
 	// These decide which certificates the hub must accept.
 	authorities  uint64    // has a bit for each agent authority
 	registeredAt time.Time // of the clusters
@@ -184,7 +215,14 @@ func (s *store) advance(changes ...change) {
 	if v := s.versions(); len(v) == 2 {
 		changes = slices.Concat(changes, changesBetween(v[0], v[1]), changesBetween(v[1], v[0]))
 	}
-	s.now = &moment{s.now, changes}
+	changes, s.retained = slices.Concat(changes, s.retained), nil
+	for _, v := range s.versions() {
+		s.served = s.served.union(v.placement)
+	}
+	for _, v := range s.versions() {
+		s.retained = append(s.retained, v.retentionChanges(s.served)...)
+	}
+	s.now = &moment{s.now, append(changes, s.retained...)}
 }
 
 // branch records that the store goes on from a backup, or from the disk of a follower.

@@ -172,7 +172,7 @@ func (w *world) checkEqual(e *edge) {
 		names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return has[name] == e.bundle.objects[name] })
 		failf("%s: %s differs from its bundle in %q", unequal, e.name, names)
 	}
-	if !slices.ContainsFunc(w.hub().versions(), func(v intents) bool { return maps.Equal(enforced, v.rulesOn(e.index)) }) {
+	if !slices.ContainsFunc(w.hub().versions(), func(v intents) bool { return v.allows(e.index, enforced, w.hub().served) }) {
 		failf("%s: %s has the rules %s, and the intents say %s", unequal, e.name, enforced, w.hub().intents.rulesOn(e.index))
 	}
 }
