@@ -96,6 +96,9 @@ func (s *Snapshot) ObjectsOf(p intent.Path) []*resource.Resource {
 			take(made.owner, other)
 		}
 	}
+	for unit, made := range s.unitsBelow(intent.RetentionsPath) {
+		take(unit, made)
+	}
 	return out
 }
 

@@ -52,9 +52,12 @@ func (p AppPods) Key() string {
 	return string(p.Group) + " " + p.App + " " + p.Namespace + " " + p.AppLabel
 }
 
+// RetentionsPath is the collection of all retentions. It has no route.
+const RetentionsPath Path = "/v2/retentions"
+
 // RetentionPath returns the path of the retention that the write of a revision makes for some pods.
 // One write may make another for each rollout.
 func RetentionPath(revision Revision, r *RetentionSpec) Path {
 	sum := sha256.Sum256([]byte(r.Pods.Key() + " " + string(r.Rollout)))
-	return Path("/v2/retentions/" + revision.String() + "-" + hex.EncodeToString(sum[:8]))
+	return RetentionsPath + Path("/"+revision.String()+"-"+hex.EncodeToString(sum[:8]))
 }

@@ -153,7 +153,7 @@ func appsOn(group *intent.GroupSpec, cluster *intent.Object) map[string]bool {
 // anything below it.
 func UnitsOfIntent(set *state.Set, cluster, of intent.Path) []intent.Path {
 	var units []intent.Path
-	for _, unit := range UnitsAt(set, of) {
+	for _, unit := range unitsWithObjectsOf(set, of) {
 		if Concerns(set, unit, set.Get(cluster)) {
 			units = append(units, unit.Path, OwnerOf(set, unit, set.Get(cluster)))
 		}
@@ -165,10 +165,21 @@ func UnitsOfIntent(set *state.Set, cluster, of intent.Path) []intent.Path {
 // in path order.
 func ClustersOf(set *state.Set, p intent.Path) []intent.Path {
 	var clusters []intent.Path
-	for _, unit := range UnitsAt(set, p) {
+	for _, unit := range unitsWithObjectsOf(set, p) {
 		clusters = append(clusters, UnitClusters(set, unit)...)
 	}
 	return sorted.Unique(clusters)
+}
+
+// unitsWithObjectsOf returns the [UnitsAt] a path and their retentions, which have their policies on former servers.
+func unitsWithObjectsOf(set *state.Set, p intent.Path) []*intent.Object {
+	units := UnitsAt(set, p)
+	for _, unit := range units {
+		if unit.Kind() == intent.KindInbound {
+			units = append(units, set.Retentions(unit)...)
+		}
+	}
+	return units
 }
 
 // UnitOf returns the inbound that p is or is below, else p itself.

@@ -147,7 +147,16 @@ func TestRoutesStayForOfflineCaller(t *testing.T) {
 	expect("the write", waits, split("v2", ""))
 	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
 	expect("the move", []string{"inbound intent t/catalog: gateways keep the routes to the instances on edge/a" + limit}, placeOn("b"))
+	await("a", host, "sa/batch", "sa/till", "version-v1", "version-v2")
+	istiods["a"].disconnect()
+	n.writeAcknowledgments(t.Context())
 	mustCall(t, n, 204, "DELETE", inboundURL+"/clients/batch", "")
+	var revocation response.IntentStatus
+	mustGet(t, n, inboundURL+"/clients/batch/status", &revocation)
+	if !slices.ContainsFunc(revocation.Clusters, func(d response.IntentDelivery) bool { return d.Cluster == "edge/a" && len(d.StillInForce) == 1 }) {
+		t.Errorf("the status of the revocation does not say that the former server lacks it: %+v", revocation.Clusters)
+	}
+	istiods["a"] = followCluster(t, n, "a")
 	await("a", host, "sa/till", "version-v1", "version-v2")
 	await("b", host, "sa/till", "version-v1", "version-v2")
 	for _, path := range []string{inboundURL, "/v2/cluster-providers/edge/clusters/c"} {
