@@ -15,7 +15,8 @@ import (
 )
 
 const agentLong = `Run an agent in a member cluster, beside its istiods. It gets the cluster's configuration from a hub, and serves it to
-the istiods, also while no hub can be reached, and after a restart. A hub is a Meshwright server, or another agent.
+the istiods, also while no hub can be reached, and after a restart. It applies the objects that xDS can't deliver to
+the cluster's API server, and repairs them. A hub is a Meshwright server, or another agent.
 
 The agent joins once, with a token from ` + "`meshwright cluster token PROVIDER/CLUSTER`" + `. It then renews its certificate by
 itself. Each flag can also be set by the environment variable in brackets, or in the YAML file that --config names.`

@@ -29,8 +29,8 @@ import (
 const installLong = `Apply a cluster's bundle to its API server, and keep it reconciled. The command waits for changes, and
 reports the state of each object to the server. ` + "`meshwright status PROVIDER/CLUSTER`" + ` shows that.
 
-It repairs and deletes only objects that it has created. An object that was there before loses the fields that the command has set.
-It changes nothing in a cluster whose agent applies the objects.`
+It repairs and deletes only objects that it has created. An object that was there before loses the fields that
+the command has set. The command changes nothing in a cluster whose agent applies the objects.`
 
 // installOptions are the flags of install.
 type installOptions struct {
