@@ -59,7 +59,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	out.Pending = e.pendingChanges(o.newHistory(set, ""), snap, canRead)
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)
-	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), e.clockWarnings(), snap.Warnings(set), o.describeRetentions(ctx, set, "", cluster)), canReadOne)
+	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(set), o.describeRetentions(ctx, set, "", cluster)), canReadOne)
 	return out
 }
 

@@ -7,6 +7,6 @@
 //	needs.go     the workloads, gateways and peers that the intents give a cluster
 //	istio.go     the checks of Istio's settings, and of the nodes
 //	workload.go  the checks of services and clients; gateway.go has those of gateways
-//	roots.go     the comparison of root certificates between clusters
+//	roots.go     the comparison of root certificates between clusters; clock.go has that of clocks
 //	faults.go    the errors of a whole fleet, with a cache
 package doctor

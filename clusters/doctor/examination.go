@@ -26,6 +26,7 @@ const (
 	checkRootCA            = "RootCA"
 	checkNetwork           = "Network"
 	checkLocality          = "Locality"
+	checkClock             = "Clock"
 	checkGateway           = "Gateway"
 	checkGatewayAddress    = "GatewayAddress"
 	checkInjection         = "Injection"
@@ -41,6 +42,7 @@ const (
 func Examine(set *state.Set, cluster intent.Path, now time.Time, canRead func(intent.Path) bool) []response.ClusterFinding {
 	e := newIntentCache().examine(set, cluster)
 	e.compareRoots(now, canRead)
+	e.compareClocks()
 	return e.findings
 }
 

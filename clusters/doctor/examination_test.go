@@ -89,6 +89,7 @@ type facts struct {
 	mesh                     *intent.MeshFacts
 	k                        *intent.KubernetesFacts
 	gateway, service, caller *intent.WorkloadFacts
+	clockSkew                time.Duration
 	clientAge                time.Duration
 }
 
@@ -138,6 +139,8 @@ func TestFindings(t *testing.T) {
 		{"another cluster domain", nil, func(f *facts) { f.k.Istiods[0].ClusterDomain = "shop.internal" }},
 		{"no dual stack", func(i *intents) { i.server.IPFamilies = []intent.IPFamily{intent.IPv4, intent.IPv6} }, func(f *facts) { f.mesh.DualStack = true }},
 		{"another network", nil, func(f *facts) { f.k.Network = "" }},
+		{"a clock that is ahead", nil, func(f *facts) { f.clockSkew = 5 * time.Minute }},
+		{"a clock that is a little behind", nil, func(f *facts) { f.clockSkew = -4 * time.Minute }},
 		{"a node without labels", nil, func(f *facts) { f.k.Localities = append(f.k.Localities, intent.Locality{}) }},
 
 		{"another trust domain", nil, func(f *facts) { f.mesh.TrustDomain = "a.example" }},
@@ -223,7 +226,9 @@ func TestFindings(t *testing.T) {
 		}
 		c.facts(f)
 		now := fleettest.Epoch
-		acknowledge(t, m, append(report(server, f.server, now), report(client, f.client, now.Add(-f.clientAge))...)...)
+		own := report(server, f.server, now)
+		own[0].Agent.ClockSkewSeconds = int64(f.clockSkew.Seconds())
+		acknowledge(t, m, append(own, report(client, f.client, now.Add(-f.clientAge))...)...)
 		fmt.Fprintf(&out, "# %s\n", c.name)
 		faults := (&doctor.FaultCache{}).Faults(m.Set(), now)
 		for _, cluster := range []intent.Path{server, client} {

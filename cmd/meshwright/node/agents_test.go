@@ -276,7 +276,7 @@ func TestAgentReport(t *testing.T) {
 	}
 	mustStop(t, n)
 	n = start(t, c)
-	waitForStatus(t, n, clusterURL, "its agent's clock is 90 days behind the hub's")
+	waitForStatus(t, n, clusterURL, "The agent's clock is 90 days behind the hub's")
 	var status struct{ Agent *intent.AgentReport }
 	mustGet(t, n, clusterURL+"/status", &status)
 	want := &intent.AgentReport{

@@ -1,0 +1,33 @@
+package doctor
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// maxClockSkew is the skew from which a cluster's clock is a finding.
+const maxClockSkew = 5 * time.Minute
+
+// compareClocks warns if the agent's clock is off. The agent's link does not depend on it, but
+// the certificates of the mesh do.
+func (e *examination) compareClocks() {
+	report := e.set.AgentReport(e.cluster).Agent
+	if report == nil {
+		return
+	}
+	skew, direction := time.Duration(report.ClockSkewSeconds)*time.Second, "ahead of"
+	if skew < 0 {
+		skew, direction = skew.Abs(), "behind"
+	}
+	if skew < maxClockSkew {
+		return
+	}
+	amount := fmt.Sprintf("%.0f minutes", skew.Minutes())
+	if skew >= 48*time.Hour {
+		amount = fmt.Sprintf("%.0f days", skew.Hours()/24)
+	}
+	e.add(response.LevelWarning, checkClock, e.cluster, "Set the time on the cluster's nodes.",
+		"The agent's clock is %s %s the hub's, so proxies here and in other clusters may refuse each other's certificates.", amount, direction)
+}
