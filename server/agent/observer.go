@@ -16,7 +16,8 @@ import (
 )
 
 // The observer pauses for so many times the duration of a reading, within two limits. A small
-// cluster so shows a change within seconds, and a large one is not kept busy.
+// cluster so shows a change within seconds, and a large one is not kept busy. Of the last two
+// readings the shorter one counts, because a single slow one says nothing about the cluster's size.
 const (
 	observerIdleFactor = 50
 	minObserverPause   = 3 * time.Second
@@ -58,6 +59,7 @@ func (a *Agent) startObserver(ctx context.Context) error {
 }
 
 func (o *observer) run(ctx context.Context, reader *facts.Reader) error {
+	var previous, last time.Duration // of the readings
 	for {
 		o.mu.Lock()
 		workloads := o.workloads
@@ -73,11 +75,12 @@ func (o *observer) run(ctx context.Context, reader *facts.Reader) error {
 		o.mu.Lock()
 		o.facts, o.factsDigest = text, agentpb.Digest(text)
 		o.mu.Unlock()
+		previous, last = last, time.Since(start)
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-o.changed:
-		case <-time.After(min(max(minObserverPause, observerIdleFactor*time.Since(start)), maxObserverPause)):
+		case <-time.After(min(max(minObserverPause, observerIdleFactor*min(previous, last)), maxObserverPause)):
 		}
 	}
 }
