@@ -52,7 +52,7 @@ func istiodFault(finding, value string) fault {
 // gatewayFault installs the east-west gateway with a wrong value. An external IP stands for the load balancer.
 func gatewayFault(finding, value string) fault {
 	const upgrade = "helm upgrade eastwestgateway $ISTIO/manifests/charts/gateway --namespace istio-system --values gateway-values.yaml " +
-		"--set service.externalIPs={192.0.2.10}"
+		"--set imagePullPolicy=IfNotPresent,service.externalIPs={192.0.2.10}"
 	return fault{finding, upgrade + " --set " + value, upgrade}
 }
 
@@ -69,7 +69,8 @@ func (s *site) breakPrerequisites(t *testing.T) {
 		helm get values eastwestgateway --namespace istio-system -o yaml >gateway-values.yaml &&
 		kubectl -n istio-system get secret cacerts -o yaml >cacerts.yaml`)
 	s.shell.Save(t, "catalog.yaml", catalogApp)
-	s.shell.Exec(t, gatewayFault("", "").mend+" && kubectl label --overwrite namespace shop istio-injection=enabled && kubectl apply -f catalog.yaml")
+	s.Await(t, "kubectl label --overwrite namespace shop istio-injection=enabled") // the agent creates it
+	s.shell.Exec(t, gatewayFault("", "").mend+" && kubectl apply -f catalog.yaml")
 	s.shell.Exec(t, `sed 's|"/items"|"/first"|; s|^  network: shop-2|&\n  trustDomain: shop-2.example|' deploy/example/fleet.yaml | meshwright apply -f -`)
 	s.awaitFindings(t, "Unknown RootCA")
 	s.reportCallerRoot(t)
