@@ -205,7 +205,7 @@ test-pods: build build-istiod install-kubernetes install-containerd ## Run the i
 	$(PACK) -name localhost/pause:1 -o $(BIN)/pause.tar $(BIN)/pause
 	cd test && go build -o $(BIN)/idleproxy ./pods/idleproxy
 	$(PACK) -name registry.example/istio/proxyv2:1.31.0 -o $(BIN)/idleproxy.tar $(BIN)/idleproxy
-	$(PACK) -name registry.example/istio/pilot:1.31.0 -o $(BIN)/istiod.tar $(BIN)/istiod
+	$(PACK) -name registry.example/istio/pilot:1.31.0 -workdir / -o $(BIN)/istiod.tar $(BIN)/istiod # it reads ./etc/cacerts
 	cd test && $(GOTEST_VERBOSE) -count=1 -timeout=40m ./pods
 
 .PHONY: test-flux

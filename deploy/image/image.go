@@ -23,9 +23,9 @@ const (
 	dataDir = "/var/lib/meshwright"
 )
 
-// newImage returns the image of a Go program. Its working directory is the data directory,
+// newImage returns the image of a Go program. Meshwright's working directory is the data directory,
 // so the default of --data-dir is on a volume that is mounted there.
-func newImage(program string) (v1.Image, error) {
+func newImage(program, workDir string) (v1.Image, error) {
 	architecture, err := readArchitecture(program)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func newImage(program string) (v1.Image, error) {
 		OS: "linux", Architecture: architecture, RootFS: v1.RootFS{Type: "layers"},
 		Config: v1.Config{
 			User: fmt.Sprintf("%d:%[1]d", userID), Env: []string{"PATH=/usr/local/bin"},
-			WorkingDir: dataDir, Entrypoint: []string{path},
+			WorkingDir: workDir, Entrypoint: []string{path},
 		},
 	})
 	if err != nil {

@@ -16,12 +16,13 @@ import (
 func main() {
 	name := flag.String("name", "", "The `name` of the image, as REGISTRY/REPOSITORY:TAG.")
 	output := flag.String("o", "image.tar", "The `file` to write.")
+	workDir := flag.String("workdir", dataDir, "The working `directory` of the program.")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: image -name REGISTRY/REPOSITORY:TAG [-o FILE] PROGRAM")
+		fmt.Fprintln(os.Stderr, "usage: image -name REGISTRY/REPOSITORY:TAG [-o FILE] [-workdir DIRECTORY] PROGRAM")
 		os.Exit(2)
 	}
-	digest, err := pack(flag.Arg(0), *name, *output)
+	digest, err := pack(flag.Arg(0), *name, *workDir, *output)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "image:", err)
 		os.Exit(1)
@@ -30,12 +31,12 @@ func main() {
 }
 
 // pack writes the archive of a program's image, and returns the digest of the image.
-func pack(program, name, output string) (digest string, err error) {
+func pack(program, name, workDir, output string) (digest string, err error) {
 	ref, err := parseReference(name)
 	if err != nil {
 		return "", err
 	}
-	image, err := newImage(program)
+	image, err := newImage(program, workDir)
 	if err != nil {
 		return "", err
 	}

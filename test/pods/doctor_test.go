@@ -68,6 +68,7 @@ func (s *site) breakPrerequisites(t *testing.T) {
 	s.shell.Exec(t, `helm get values istiod --namespace istio-system -o yaml >istiod-values.yaml &&
 		helm get values eastwestgateway --namespace istio-system -o yaml >gateway-values.yaml &&
 		kubectl -n istio-system get secret cacerts -o yaml >cacerts.yaml`)
+	s.Run(t, "! kubectl -n istio-system get secret istio-ca-secret") // istiod uses the fleet's CA, and has made none
 	s.shell.Save(t, "catalog.yaml", catalogApp)
 	s.Await(t, "kubectl label --overwrite namespace shop istio-injection=enabled") // the agent creates it
 	s.shell.Exec(t, gatewayFault("", "").mend+" && kubectl apply -f catalog.yaml")
