@@ -61,9 +61,13 @@ spec:
 			t.Errorf("%s: number of new objects (-want +got):\n%s", test.kind, diff)
 		}
 		h.Delete(t, test.path)
-		if diff := cmp.Diff(start, readVersions(t, h, istiods)); diff != "" {
-			t.Errorf("%s: versions before its creation and after its deletion (-before +after):\n%s", test.kind, diff)
-		}
+		// A gateway keeps the subsets of a deleted rule until the callers' cluster has confirmed the deletion.
+		wait.Until(t, "the versions from before the creation of the "+test.kind, func() error {
+			if diff := cmp.Diff(start, readVersions(t, h, istiods)); diff != "" {
+				return fmt.Errorf("(-before +after):\n%s", diff)
+			}
+			return nil
+		})
 	}
 }
 
