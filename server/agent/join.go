@@ -151,7 +151,7 @@ func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 		return err
 	}
 	return j.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
-		defer j.upstream.abandon(conn) // the next connection shows the new certificate, or leads to another hub
+		defer j.upstream.abandon(conn) // has no effect after reconnect
 		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: request})
 		if err != nil {
 			return err
@@ -163,6 +163,7 @@ func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 		if err := j.identity.store(id); err != nil {
 			return err
 		}
+		j.upstream.reconnect(conn)
 		j.log.Info("the agent has joined", "cluster", id.cluster.ClusterName(), "certificateNotAfter", id.certificate.NotAfter)
 		return nil
 	})

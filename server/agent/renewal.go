@@ -150,7 +150,7 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 			return err
 		}
 		if isRefused {
-			r.upstream.abandon(conn)
+			r.upstream.reconnect(conn)
 		}
 		r.log.Info("the agent's certificate is renewed", "notAfter", id.certificate.NotAfter)
 		return nil

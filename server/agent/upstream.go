@@ -174,6 +174,16 @@ func (u *upstream) abandon(conn *grpc.ClientConn) {
 	}
 }
 
+// reconnect makes the next connection a new one to the same hub, which has just issued a certificate.
+// The next hub may be the one that has refused the agent, and would refuse it again.
+func (u *upstream) reconnect(conn *grpc.ClientConn) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.conn == conn {
+		u.conn = nil
+	}
+}
+
 // close closes the current connection.
 func (u *upstream) close() {
 	u.mu.Lock()

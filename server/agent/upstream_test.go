@@ -34,9 +34,8 @@ func TestFailover(t *testing.T) {
 	f.waitInSync(r, f.startHub(hubs[1].addr))
 }
 
-// TestReportAfterJoin checks that reports go to the hub that serves the agent, although a join goes on
-// to the next hub, which is down.
-func TestReportAfterJoin(t *testing.T) {
+// TestJoinKeepsHub checks that an agent shows a new certificate to the hub that has issued it.
+func TestJoinKeepsHub(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	cluster, h := fleettest.ClusterPath(1), f.startHub("")
@@ -46,6 +45,29 @@ func TestReportAfterJoin(t *testing.T) {
 	token := f.newToken(cluster)
 	testfile.Write(t, c.TokenFile, token)
 	wait.True(t, "the agent has joined", func() bool { return a.identity.current.Load().tokenHash == hashToken(token) })
+	a.identity.replacing.Lock() // waits for the end of the join
+	defer a.identity.replacing.Unlock()
+	conn, err := a.upstream.connection()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.upstream.release(conn)
+	if got, want := conn.Target(), "passthrough:///"+h.addr; got != want {
+		t.Errorf("the agent goes on with %s, want %s", got, want)
+	}
+}
+
+// TestReportAfterRefusedJoin checks that reports go to the hub that serves the agent, although a refused
+// join goes on to the next hub, which is down.
+func TestReportAfterRefusedJoin(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	cluster, h := fleettest.ClusterPath(1), f.startHub("")
+	c := f.config(cluster, h)
+	c.Hubs, c.TokenFile = append(c.Hubs, process.FreeAddr(t)), filepath.Join(t.TempDir(), "token")
+	a := f.startInSync(c, h)
+	testfile.Write(t, c.TokenFile, "no-token")
+	wait.True(t, "the hub has refused the token", func() bool { return a.joiner.lastFailure() != nil })
 	putRoutes(t, f, "after", 1, 1)
 	hash := h.snapshots.Build(f.store.Set(), cluster).Summary().XDSHash()
 	wait.True(t, "the hub has a report on the change", func() bool {

@@ -59,7 +59,9 @@ func (w *world) newEdge(index int) *edge {
 	c.Network = new(e.machine.Of("localhost"))
 	c.Network.Dial = func(ctx context.Context, _ string) (net.Conn, error) {
 		addrs := *e.hubAddrs.Load()
-		return w.links.Of(e.name).Dial(ctx, addrs[int(e.dialCount.Add(1))%len(addrs)])
+		// A hub is skipped now and then. Otherwise calls that alternate would each always get the same hub.
+		n := int(e.dialCount.Add(1))
+		return w.links.Of(e.name).Dial(ctx, addrs[(n+n/7)%len(addrs)])
 	}
 	return e
 }
