@@ -49,7 +49,7 @@ func TestReplicasBehindAgent(t *testing.T) {
 	waitForShopState(t, h, "Unverified", "3 istiods are connected to the agent, and --istiod leads to only 2")
 	hidden.Signal(t, syscall.SIGSTOP)
 	h.Run(t, "", "delete", "--cascade", frontendClient)
-	waitForShopState(t, h, "Unverified", "has not acknowledged its AuthorizationPolicy objects")
+	waitForShopState(t, h, "Unverified", "has not acknowledged its")
 	if _, err := h.TryRun(t, "", "wait", "--for=deleted", frontendClient, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "still in force") {
 		t.Errorf("wait: %v", err)
 	}

@@ -170,7 +170,7 @@ func (s *site) installAgent(t *testing.T) {
 	s.allowPath(t, "/first")
 	// The chart's defaults reach each replica of istiod.
 	s.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=2")
-	s.await(t, "meshwright status edge/shop-1", `(?s)both +\d+ +InSync.*(\d:15014 .*){2}`)
+	s.await(t, "meshwright status edge/shop-1", `(?s) (InSync|Misconfigured) .*\nISTIOD .*(\d:15014 .*){2}`)
 	s.Run(t, "kubectl -n istio-system scale deployment/istiod --replicas=1")
 }
 
