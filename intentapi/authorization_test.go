@@ -532,6 +532,14 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 		path += "?fieldManager=test&force=true"
 	case template == "/v2/transactions":
 		body = tx(op("DELETE", accessPath)) // the example needs an admin
+	case strings.HasSuffix(template, "/{cluster}/add"):
+		body = "{}" // the example describes a new cluster
+	case strings.HasPrefix(template, "/v2/join-requests/"):
+		request := intent.Path(path[:strings.LastIndex(path, "/")])
+		ops := []intent.Op{s.store.Set().Replace(request, &intent.JoinRequestSpec{ExpiresAt: time.Now().Add(time.Hour)})}
+		if _, err := s.store.Propose(s.t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: ops}); err != nil {
+			s.t.Fatal(err)
+		}
 	case template == "/v2/agent-authority":
 		body = agentAuthorityBody(s.t, newAgentAuthority(s.t))
 	case template == "/v2/backup":
