@@ -47,14 +47,15 @@ func TestReplicasBehindAgent(t *testing.T) {
 	// Behind a plain Service, the agent can't ask each replica.
 	hidden := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), Revision: "canary"})
 	waitForShopState(t, h, "Unverified", "3 istiods are connected to the agent, and --istiod leads to only 2")
+	const accessPoint = frontendClient + "/access-points/read-items" // has objects on shop-1 alone
 	hidden.Signal(t, syscall.SIGSTOP)
-	h.Run(t, "", "delete", "--cascade", frontendClient)
+	h.Run(t, "", "delete", accessPoint)
 	waitForShopState(t, h, "Unverified", "has not acknowledged its")
-	if _, err := h.TryRun(t, "", "wait", "--for=deleted", frontendClient, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "still in force") {
+	if _, err := h.TryRun(t, "", "wait", "--for=deleted", accessPoint, "--timeout", "1s"); err == nil || !strings.Contains(err.Error(), "still in force") {
 		t.Errorf("wait: %v", err)
 	}
 	hidden.Kill()
-	h.Run(t, "", "wait", "--for=deleted", frontendClient, "--timeout", "2m")
+	h.Run(t, "", "wait", "--for=deleted", accessPoint, "--timeout", "2m")
 	waitForBundle(t, h, i, "edge/shop-1")
 }
 
