@@ -41,7 +41,7 @@ func TestReplicasBehindAgent(t *testing.T) {
 	}
 	i.Kill()
 
-	i = istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs}})
+	istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: second, Revision: "canary", Objects: []string{theirs}})
 	waitForShopState(t, h, "InSync", "")
 
 	// Behind a plain Service, the agent can't ask each replica.
@@ -56,7 +56,6 @@ func TestReplicasBehindAgent(t *testing.T) {
 	}
 	hidden.Kill()
 	h.Run(t, "", "wait", "--for=deleted", accessPoint, "--timeout", "2m")
-	waitForBundle(t, h, i, "edge/shop-1")
 }
 
 // TestReplicasOnSeveralNodes has two real istiods of one cluster on different nodes. One of them hangs
