@@ -410,8 +410,8 @@ func deleteAll(t *testing.T, d *fleettest.FleetBuilder, roll fleettest.Dice) {
 			records++
 		}
 	}
-	if records != 1 {
-		t.Errorf("the empty store has %d records apart from its history, want only its header", records)
+	if want := 1 + full.Len(intent.KindCluster); records != want {
+		t.Errorf("the empty store has %d records apart from its history, want %d: its header, and a tombstone for each cluster", records, want)
 	}
 	for o := range full.List(intent.KindInbound, "") {
 		if vip := empty.VIP(full.Host(o)); vip != (intent.VIP{}) {

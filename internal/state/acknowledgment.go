@@ -34,8 +34,9 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 //go:noinline
 func (s *Set) HasAcknowledgments(cluster intent.Path) (has bool) {
 	open(s.acknowledged).Ascend(acknowledgmentKey(cluster, ""), func(_ string, a intent.Acknowledgment) bool {
-		has = cluster == "" || a.Cluster == cluster
-		return false
+		isOfCluster := cluster == "" || a.Cluster == cluster
+		has = isOfCluster && a.Type != deletionType
+		return isOfCluster && !has
 	})
 	return has
 }
