@@ -78,8 +78,10 @@ func TestDiagnosis(t *testing.T) {
 		}, "Unknown: Unknown/RootCA", "InSync ", "InSync"},
 		{"all is well", func() { s.reportFacts("edge-2", healthyFacts) }, "OK:", "InSync ", "InSync"},
 		{"a warning", func() { s.reportFacts("edge-1", strings.Replace(healthyFacts, `"n1"`, `"n9"`, 1)) }, "Warning: Warning/Network", "InSync ", "InSync"},
-		{"errors", func() { s.reportFacts("edge-1", broken) },
-			"Error: Error/DNSCapture Error/TrustDomain Error/Service Warning/GatewayAddress", "Misconfigured `meshwright doctor` finds errors: DNSCapture, TrustDomain, Service", "InSync"},
+		{
+			"errors", func() { s.reportFacts("edge-1", broken) },
+			"Error: Error/DNSCapture Error/TrustDomain Error/Service Warning/GatewayAddress", "Misconfigured `meshwright doctor` finds errors: DNSCapture, TrustDomain, Service", "InSync",
+		},
 		{"a peer with another root", func() {
 			s.reportFacts("edge-1", healthyFacts)
 			s.reportFacts("edge-2", strings.Replace(healthyFacts, "fleet", "own", 1))

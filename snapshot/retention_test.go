@@ -207,7 +207,8 @@ func TestRetainedRoutes(t *testing.T) {
 		},
 		"a move to the caller and another version": {
 			[]intent.Op{o.place([]int{1}, []int{1}), o.split("v2")},
-			[]string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]", "c1 takes [] from [cluster]"}, keeps("subset version-v1"),
+			[]string{"c0 takes [svc0:80 svc0:80/version-v1 svc0:80/version-v2] from [c1]", "c1 takes [] from [cluster]"},
+			keeps("subset version-v1"),
 		},
 		"a move by a label": {
 			[]intent.Op{
@@ -217,7 +218,8 @@ func TestRetainedRoutes(t *testing.T) {
 				}}),
 				fleettest.PutOp(t, fleettest.ClusterPath(0), o.cluster(0).Object.Spec),
 			},
-			[]string{unchanged, moved}, keeps("the instances on edge/c0"),
+			[]string{unchanged, moved},
+			keeps("the instances on edge/c0"),
 		},
 		"a caller that has confirmed nothing": {[]intent.Op{o.place([]int{0}, []int{3}), o.split("v2")}, []string{"c0 takes [svc0:80 svc0:80/version-v2] from [c3]"}, nil},
 
@@ -228,16 +230,19 @@ func TestRetainedRoutes(t *testing.T) {
 		"a raw policy that the former server lacks": {[]intent.Op{move, o.deny(2)}, []string{moved}, breaks("its routes for them")},
 		"another port of the pods": {
 			[]intent.Op{o.inbound(func(s *intent.InboundSpec) { s.Port, s.TargetPort = 81, 8081 })},
-			[]string{"c0 takes [svc0:81 svc0:81/version-v1] from [c1]"}, breaks("the routes to port 80"),
+			[]string{"c0 takes [svc0:81 svc0:81/version-v1] from [c1]"},
+			breaks("the routes to port 80"),
 		},
 		"a narrower scope": {[]intent.Op{o.inbound(func(s *intent.InboundSpec) { s.Scope = intent.ScopeZone })}, []string{"c0 takes [] from []"}, breaks("its routes for them")},
 		"a name that an outbound takes": {
 			[]intent.Op{rename, fleettest.PutOp(t, outboundPath(0, 0), &intent.OutboundSpec{App: "client", ExternalServiceName: "svc0.shop.mesh.internal", Port: 80, Protocol: "HTTP"})},
-			[]string{"c0 takes [new:80 new:80/version-v1] from [c1]"}, breaks("the routes to name svc0.shop.mesh.internal"),
+			[]string{"c0 takes [new:80 new:80/version-v1] from [c1]"},
+			breaks("the routes to name svc0.shop.mesh.internal"),
 		},
 		"another port of the gateway": {
 			[]intent.Op{o.cluster(0, func(s *intent.ClusterSpec) { s.Gateways[0].Ports = &intent.GatewayPorts{TLS: 16443} })},
-			[]string{unchanged}, breaks("the routes to gateway port 15443"),
+			[]string{unchanged},
+			breaks("the routes to gateway port 15443"),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
