@@ -56,7 +56,7 @@ type Config struct {
 
 	// Kubernetes is the client configuration for the API server of the agent's own cluster. If
 	// it is nil, the agent has no permissions there, and only relays.
-	Kubernetes *rest.Config
+	Kubernetes *rest.Config `json:"-"`
 	// Namespace is the agent's own namespace in that cluster.
 	Namespace string
 	// ForceConflicts overrules other tools also in objects that the agent has not created.
