@@ -154,7 +154,8 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 			t.Fatalf("the proxy of %s has exited:\n%s", p.Name, p.agent.Logs())
 		}
 		if err != nil {
-			err = fmt.Errorf("%w\n%s", err, p.logTail())
+			missing, _ := p.get(15000, "init_dump") // It is empty until Envoy runs.
+			err = fmt.Errorf("%w\nEnvoy waits for %s\n%s", err, missing, p.logTail())
 		}
 		return err
 	})
