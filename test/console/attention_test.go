@@ -7,8 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/test/istiod"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -101,6 +103,13 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	connectEdge(t, node.XDSAddr(1), "shop-1.edge.example")
 	disconnect := connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
 	node.Run(t, "", "wait", catalog)
+	wait.Until(t, "the edge to confirm its whole configuration", func() error {
+		var status response.ClusterStatus
+		if node.Get(t, "/v2/cluster-providers/edge/clusters/shop-2/status", &status); status.Pending != nil || status.Lag.Types > 0 {
+			return fmt.Errorf("it is %s", status.State)
+		}
+		return nil
+	})
 	disconnect()
 
 	p := newPage(t, browser(t), 1400, 900)
@@ -110,6 +119,13 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	p.see("is still in force on these clusters")
 	p.see("the cluster is disconnected")
 	p.checkAccessibility("a deletion")
+	wait.Until(t, "the store to have the edge's confirmation", func() error {
+		var status response.ClusterStatus
+		if node.Get(t, "/v2/cluster-providers/edge/clusters/shop-2/status", &status); status.Pending == nil || status.Pending.ConfirmedRevision == 0 {
+			return fmt.Errorf("its pending changes are %+v", status.Pending)
+		}
+		return nil
+	})
 	p.click("edge/shop-2")
 	p.see("the last one that the edge has confirmed")
 	p.see("Pending changes")

@@ -127,7 +127,10 @@ func TestRollout(t *testing.T) {
 	p.see("can now call catalog.shop.mesh.internal:8080")
 	p.click("Restore")
 	p.see("Rollout 2")
-	node.Run(t, "", "diff", "--from", "1") // fails if anything differs
+	wait.Until(t, "the gateway to drop the other port, after which nothing differs", func() error {
+		_, err := node.TryRun(t, "", "diff", "--from", "1")
+		return err
+	})
 }
 
 // TestConfirmation checks that a change which opens pods says so, and is stored once it is confirmed.

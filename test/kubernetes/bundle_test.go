@@ -1,12 +1,14 @@
 package kubernetes
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -32,17 +34,30 @@ func TestKubectl(t *testing.T) {
 	for _, golden := range goldenCases(t) {
 		golden.store(t, node)
 		cluster := golden.clusters[0]
-		objects := readBundle(t, node, cluster)
-		if c.createNamespaces(t, objects) {
-			c.Kubectl(t, readYAML(t, node, cluster+"/bundle?kinds=Namespace"), "apply", "--server-side", "-f", "-")
-		}
-		c.deleteServices(t, objects)
-		if text := readYAML(t, node, cluster+"/bundle?kinds=-Namespace"); !strings.HasPrefix(text, "#") { // kubectl refuses an empty bundle
-			c.Kubectl(t, text, "apply", "--server-side", "--prune", "--applyset=bundles.meshwright.io/mesh", "-f", "-")
-			installed.check(t, golden.name, objects)
-			if cluster == istiodCluster {
-				checkSameConfiguration(t, golden.name, overXDS, fromCluster)
+		applied, objects := "", readBundle(t, node, cluster)
+		isEmpty := func() bool { return strings.HasPrefix(applied, "#") } // kubectl refuses an empty bundle
+		// If a case removes routes, its bundle changes again when the istiod has confirmed that.
+		wait.Every(t, 100*time.Millisecond, 2*time.Minute, "both istiods to have the same configuration: "+golden.name, func() error {
+			if text := readYAML(t, node, cluster+"/bundle?kinds=-Namespace"); text != applied {
+				applied, objects = text, readBundle(t, node, cluster)
+				if c.createNamespaces(t, objects) {
+					c.Kubectl(t, readYAML(t, node, cluster+"/bundle?kinds=Namespace"), "apply", "--server-side", "-f", "-")
+				}
+				if c.deleteServices(t, objects); !isEmpty() {
+					c.Kubectl(t, text, "apply", "--server-side", "--prune", "--applyset=bundles.meshwright.io/mesh", "-f", "-")
+				}
+				return errors.New("the bundle is new")
 			}
+			if isEmpty() || cluster != istiodCluster {
+				return nil
+			}
+			if diff := cmp.Diff(configurationOf(t, overXDS), configurationOf(t, fromCluster)); diff != "" {
+				return fmt.Errorf("their objects differ (-xDS +API server):\n%s", diff)
+			}
+			return nil
+		})
+		if !isEmpty() {
+			installed.check(t, golden.name, objects)
 		}
 		golden.remove(t, node)
 	}
@@ -91,18 +106,6 @@ func runDocumented(t *testing.T, node *meshwright.Node, c *Cluster) {
 	for _, cluster := range []string{"shop-1", "shop-2"} {
 		node.Delete(t, "/v2/cluster-providers/edge/clusters/"+cluster)
 	}
-}
-
-// checkSameConfiguration waits until an istiod that reads an API server has the same
-// objects as one that gets them over xDS.
-func checkSameConfiguration(t *testing.T, name string, overXDS, fromCluster *istiod.Istiod) {
-	t.Helper()
-	wait.Until(t, "both istiods to have the same configuration: "+name, func() error {
-		if diff := cmp.Diff(configurationOf(t, overXDS), configurationOf(t, fromCluster)); diff != "" {
-			return fmt.Errorf("their objects differ (-xDS +API server):\n%s", diff)
-		}
-		return nil
-	})
 }
 
 // configurationOf returns the objects of an istiod, without kubectl's additions, and

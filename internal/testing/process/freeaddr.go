@@ -12,7 +12,7 @@ import (
 // call, in any process, returns it before the test ends.
 func FreeAddr(t testing.TB) string {
 	t.Helper()
-	const first, count = 10_000, 20_000
+	const first, count = 10_100, 20_000 // Browsers refuse some ports up to 10080.
 	for range 1000 {
 		port := first + rand.IntN(count)
 		// The port stays unused for a while, so a socket at its counterpart above the range stands for it.
