@@ -65,7 +65,7 @@ type Config struct {
 	// Logger takes the log. It is no flag.
 	Logger *slog.Logger
 	// Network opens the connections. It is no flag, and nil means TCP.
-	Network *network.Network
+	Network *network.Network `json:"-"`
 
 	// Tests set these.
 	now            func() time.Time
