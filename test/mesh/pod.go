@@ -147,19 +147,36 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		"PROXY_CONFIG="+toJSON(t, merged(c.proxy, map[string]any{"binaryPath": runDir + "/bin/envoy", "concurrency": 1})))
 	// Envoy opens /dev/stdout for its access log, which only the pipe's owner may do.
 	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain+"\n")
-	p.agent = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...)
+	var restarts int
+	var startedAt time.Time
+	start := func() { p.agent, startedAt = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...), time.Now() }
+	start()
 	poll(t, "the proxy of "+p.Name, func() error {
 		_, err := p.get(15021, "healthz/ready")
-		if err != nil && p.agent.HasExited() {
-			t.Fatalf("the proxy of %s has exited:\n%s", p.Name, p.agent.Logs())
+		if err == nil {
+			return nil
 		}
-		if err != nil {
-			missing, _ := p.get(15000, "init_dump") // It is empty until Envoy runs.
-			err = fmt.Errorf("%w\nEnvoy waits for %s\n%s", err, missing, p.logTail())
+		missing, _ := p.get(15000, "init_dump") // It is empty until Envoy runs.
+		err = fmt.Errorf("%w\nEnvoy waits for %s\n%s", err, missing, p.logTail())
+		switch hasExited := p.agent.HasExited(); {
+		case restarts < maxRestarts && (hasExited || time.Since(startedAt) > startupTimeout):
+			t.Logf("the proxy of %s is restarted: %v", p.Name, err)
+			p.agent.Kill()
+			restarts++
+			start()
+		case hasExited:
+			t.Fatalf("the proxy of %s has exited:\n%s", p.Name, p.agent.Logs())
 		}
 		return err
 	})
 }
+
+// Envoy sometimes crashes or hangs during its start, while parallel tests change its configuration. A
+// kubelet restarts such a container, and so does startProxy. A proxy that has become ready is never restarted.
+const (
+	maxRestarts    = 2
+	startupTimeout = 30 * time.Second
+)
 
 func (p *Pod) path() string { return "/api/v1/namespaces/" + p.Namespace + "/pods/" + p.Name }
 
