@@ -479,6 +479,12 @@ func TestClusterStates(t *testing.T) {
 			s.agentReports(used)
 			c.Sent(resource.Types[resource.AuthorizationPolicy].GroupKind(), "undone", s.store.Set().Revision())
 		}, 0, "Pending " + awaited, "InSync"},
+		"an agent that has returned, and was sent nothing yet": {func(s *server) {
+			c := agent(s)
+			s.agentReports(used)
+			c.Close()
+			s.connect("edge-1", clusters.AgentProtocol)
+		}, 0, "Pending " + awaited, "InSync"},
 		"an agent that left without an istiod": {func(s *server) {
 			c := agent(s)
 			s.agentReports(intent.AgentReport{AckError: noIstiod})

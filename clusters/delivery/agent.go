@@ -63,7 +63,8 @@ func (e *evidence) mayHaveChangedSinceReport() bool {
 		isUnanswered := func(t response.TypeStatus) bool {
 			return t.Sent != nil && (t.Acknowledged == nil || t.Acknowledged.Version != t.Sent.Version)
 		}
-		if c.Protocol == clusters.AgentProtocol && slices.ContainsFunc(c.Types, isUnanswered) {
+		// A new connection has no types yet. The last one may have ended before the answer to an update.
+		if c.Protocol == clusters.AgentProtocol && (len(c.Types) == 0 || slices.ContainsFunc(c.Types, isUnanswered)) {
 			return true
 		}
 	}
