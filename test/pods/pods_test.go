@@ -1,6 +1,7 @@
 package pods
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -8,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -251,7 +253,13 @@ func (s *site) cutOffMember(t *testing.T) {
 	s.Await(t, "rules=$(iptables-save -t nat); [[ $rules != *'meshwright/meshwright:rest -> "+address+":'* ]]")
 	s.Run(t, "rules=$(iptables-save -t nat); [[ $rules = *'meshwright/meshwright-xds:xds-tls -> "+address+":'* ]]")
 	for range 30 {
-		if err := s.writer.write(); err != nil {
+		err := s.writer.write()
+		// The kernel may still send a connection to a pod that the upgrade has replaced. The member that
+		// is cut off has a route, so this hides no write that goes to it.
+		for retries := 0; errors.Is(err, syscall.EHOSTUNREACH) && retries < 3; retries++ {
+			err = s.writer.write()
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
