@@ -2,6 +2,7 @@ package agent
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -57,20 +58,20 @@ func TestOrderOfChannels(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				in := &installation{changed: make(chan struct{}), desired: test.desired, istiods: acknowledged(test.istiod)}
-				isDone := false
+				var isDone atomic.Bool
 				go func() {
 					test.step(in, t)
-					isDone = true
+					isDone.Store(true)
 				}()
 				synctest.Wait()
 				if test.release != nil {
-					if isDone {
+					if isDone.Load() {
 						t.Fatal("the step has not waited")
 					}
 					test.release(t, in)
 					synctest.Wait()
 				}
-				if !isDone {
+				if !isDone.Load() {
 					t.Error("the step still waits")
 				}
 			})
