@@ -315,7 +315,17 @@ func startWithAccess(t *testing.T, configure ...func(*intentapi.Config, *raftsto
 	} {
 		root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+"#"+name+`"}]}}`)
 	}
+	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["shop.example"]`)
+	root.grant("bank", `"namespaces":["bank"],"hostSuffixes":["bank.example"]`)
 	return s, issuer
+}
+
+// grant writes a project that has all clusters, and some more members in its spec.
+func (s *server) grant(project, members string) {
+	s.t.Helper()
+	if r := s.do("PUT", "/v2/projects/"+project, `{"metadata":{"name":"`+project+`"},"spec":{"clusters":["*"],`+members+`}}`); r.status/100 != 2 {
+		s.t.Fatalf("grant %s: status %d: %s", project, r.status, r.body)
+	}
 }
 
 // callers are the callers that startWithAccess gives a role, and others without one.

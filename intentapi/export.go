@@ -117,8 +117,12 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 }
 
 // canExport reports whether the caller may read an object. The result of a generator has no path
-// of its own for clients: it goes with its generator.
+// of its own for clients: it goes with its generator. Only admins export the grants of a project, so that
+// its editors can apply their own export.
 func (r *request) canExport(p intent.Path) bool {
+	if p.Kind() == intent.KindProject {
+		return r.Caller.HasRole(r.Set, intent.RoleRequirement{Roles: []intent.Role{intent.Admin}})
+	}
 	if p.Kind() == intent.KindGeneratorResult {
 		p = p.Parent()
 	}

@@ -24,9 +24,13 @@ func acceptImplied(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	return impliedResponse(body), nil
+}
+
+func impliedResponse(body map[string]any) *rest.Response {
 	return &rest.Response{Status: http.StatusCreated, Body: impliedResource{
 		Metadata: body["metadata"], Warnings: []string{"nothing was stored: Meshwright needs no object for this. It exists as long as something below it does"},
-	}}, nil
+	}}
 }
 
 // getImplied returns a resource that needs no object if there is anything below it.

@@ -101,6 +101,10 @@ func (r *request) writeObject(method intent.Method, p intent.Path, isCollection 
 	if err != nil {
 		return nil, err
 	}
+	return r.writeBody(method, p, isCollection, body)
+}
+
+func (r *request) writeBody(method intent.Method, p intent.Path, isCollection bool, body any) (*rest.Response, error) {
 	if !isCollection {
 		codec.RestoreKey(r.Set, p, body)
 		if u, err := r.newGroupUpdate(method, string(p), body); u != nil || err != nil {

@@ -195,7 +195,7 @@ func TestOpenAPIExamples(t *testing.T) {
 		"JoinTokenRequest":     clustersPath + "/edge-1/join-tokens",
 		"AddClusterRequest":    clustersPath + "/edge-8/add",
 		"SharedTokenRequest":   "/v2/shared-tokens",
-		"ImpliedResource":      "/v2/projects",
+		"ImpliedResource":      "/v2/cluster-providers",
 		"ClusterLabel":         clustersPath + "/edge-1/labels",
 		"AppIntent":            groupPath + "/generic-placement-intents/placement/app-intents",
 	} {

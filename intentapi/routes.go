@@ -26,7 +26,6 @@ var appIntentsTemplate = intent.KindGroup.Template() + "/generic-placement-inten
 // impliedTemplates are the collections of EMCO whose resources need no object, each with
 // the suffix of a resource's path.
 var impliedTemplates = [][2]string{
-	{"/v2/projects", "/{project}"},
 	{"/v2/cluster-providers", "/{provider}"},
 	{"/v2/projects/{project}/composite-apps", "/{compositeApp}/{version}"},
 	{intent.KindLogicalCloud.Template() + "/cluster-references", "/{clusterReference}"},
@@ -120,18 +119,23 @@ func routes() []route {
 	}
 	for _, k := range intent.Kinds {
 		item, collection := k.Template(), rest.CollectionTemplate(k)
+		create, get, remove := createObject, getObject, deleteObject
+		if k == intent.KindProject {
+			create, get, remove = createProject, getProject, deleteProject
+		}
 		all = append(all,
 			route{rest.Route{Method: "GET", Template: collection, Kind: k}, listObjects},
-			route{rest.Route{Method: "POST", Template: collection, Kind: k, WithFile: k == intent.KindCluster}, createObject},
-			route{rest.Route{Method: "GET", Template: item, Kind: k}, getObject},
+			route{rest.Route{Method: "POST", Template: collection, Kind: k, WithFile: k == intent.KindCluster}, create},
+			route{rest.Route{Method: "GET", Template: item, Kind: k}, get},
 			route{rest.Route{Method: "PUT", Template: item, Kind: k}, putObject},
 			route{rest.Route{Method: "PATCH", Template: item, Kind: k}, applyFields},
-			route{rest.Route{Method: "DELETE", Template: item, Kind: k}, deleteObject},
+			route{rest.Route{Method: "DELETE", Template: item, Kind: k}, remove},
 			route{rest.Route{Method: "GET", Template: item + "/history", Kind: k}, getHistory},
 			route{rest.Route{Method: "POST", Template: item + "/rollback", Kind: k}, rollBackObject},
 		)
 		switch k {
 		case intent.KindRoleBinding, intent.KindLogicalCloud: // are delivered to no cluster
+		case intent.KindProject: // has the status of its intents, above
 		case intent.KindCluster:
 			all = append(all, route{rest.Route{Method: "GET", Template: item + "/status", Kind: k}, getClusterStatus})
 		default:

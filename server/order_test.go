@@ -257,7 +257,7 @@ func TestMakeBeforeBreakWithIntents(t *testing.T) {
 	if t.Failed() {
 		return
 	}
-	others := []intent.Kind{intent.KindIstioResource, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}
+	others := []intent.Kind{intent.KindIstioResource, intent.KindProject, intent.KindRoleBinding, intent.KindGenerator, intent.KindLogicalCloud}
 	for _, kind := range intent.Kinds {
 		if !slices.Contains(others, kind) && accepted[kind] == 0 {
 			t.Errorf("no %s was ever written", kind)

@@ -20,6 +20,7 @@ const (
 	KindRoutingRule   Kind = "RoutingRule"
 	KindOutbound      Kind = "OutboundIntent"
 	KindIstioResource Kind = "IstioResource"
+	KindProject       Kind = "Project"
 	KindRoleBinding   Kind = "RoleBinding"
 
 	KindGenerator       Kind = "Generator"
@@ -40,7 +41,7 @@ const (
 // a path of its own.
 var Kinds = []Kind{
 	KindCluster, KindLogicalCloud, KindGroup, KindTrafficGroup, KindInbound, KindClient,
-	KindAccessPoint, KindRoutingRule, KindOutbound, KindIstioResource, KindRoleBinding, KindGenerator,
+	KindAccessPoint, KindRoutingRule, KindOutbound, KindIstioResource, KindProject, KindRoleBinding, KindGenerator,
 }
 
 // AllKinds are all kinds, in the order of the records of a Set.
@@ -61,6 +62,7 @@ var kindDetails = map[Kind]struct {
 	KindRoutingRule:     {"routing rule", func() Spec { return &RoutingRuleSpec{} }},
 	KindOutbound:        {"outbound intent", func() Spec { return &OutboundSpec{} }},
 	KindIstioResource:   {"Istio resource", func() Spec { return &IstioResourceSpec{} }},
+	KindProject:         {"project", func() Spec { return &ProjectSpec{} }},
 	KindRoleBinding:     {"role binding", func() Spec { return &RoleBindingSpec{} }},
 	KindGenerator:       {"generator", func() Spec { return &GeneratorSpec{} }},
 	KindGeneratorResult: {"generator result", func() Spec { return &GeneratorResultSpec{} }},

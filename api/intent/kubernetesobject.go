@@ -3,6 +3,7 @@ package intent
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -63,13 +64,18 @@ var (
 	kindRE       = regexp.MustCompile(`^[A-Z][A-Za-z0-9]{0,62}$`)
 )
 
+func checkKind(kind string) string {
+	if !kindRE.MatchString(kind) {
+		return fmt.Sprintf("%q is not a kind such as VirtualService", field.Clip(kind))
+	}
+	return ""
+}
+
 func (o *KubernetesObject) validate(v *field.Violations) {
 	if !apiVersionRE.MatchString(o.APIVersion) {
 		v.In("apiVersion").Add("%q is not an API version such as networking.istio.io/v1", field.Clip(o.APIVersion))
 	}
-	if !kindRE.MatchString(o.Kind) {
-		v.In("kind").Add("%q is not a kind such as VirtualService", field.Clip(o.Kind))
-	}
+	v.In("kind").Check(checkKind(o.Kind))
 	var members map[string]json.RawMessage
 	if len(o.Spec) > 0 && json.Unmarshal(o.Spec, &members) != nil {
 		v.In("spec").Add("must be a JSON object")

@@ -8,7 +8,7 @@ import (
 
 // Spec is the part of an object that depends on its kind: one of *ClusterSpec,
 // *LogicalCloudSpec, *GroupSpec, *TrafficGroupSpec, *InboundSpec, *ClientSpec, *AccessPointSpec,
-// *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *RoleBindingSpec, *GeneratorSpec,
+// *RoutingRuleSpec, *OutboundSpec, *IstioResourceSpec, *ProjectSpec, *RoleBindingSpec, *GeneratorSpec,
 // *GeneratorResultSpec, *AgentAuthoritySpec, *AgentSpec, *SharedTokenSpec, *JoinRequestSpec,
 // *RolloutSpec, *KeySetSpec and *RetentionSpec.
 type Spec interface {

@@ -32,6 +32,7 @@ var pathTemplates = []pathTemplate{
 	{KindRoutingRule, KindInbound, segments(groupTemplate + "/traffic-group-intents/{tg}/inbound-intents/{inbound}/routing-rules/{rule}")},
 	{KindOutbound, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/outbound-intents/{outbound}")},
 	{KindIstioResource, KindTrafficGroup, segments(groupTemplate + "/traffic-group-intents/{tg}/istio-resources/{name}")},
+	{KindProject, "", segments("v2/projects/{project}")},
 	{KindRoleBinding, "", segments("v2/role-bindings/{binding}")},
 	{KindGenerator, "", segments("v2/dtc-controllers/{generator}")},
 	{KindGeneratorResult, KindGenerator, segments("v2/dtc-controllers/{generator}/cluster-providers/{provider}/clusters/{cluster}")},
@@ -101,6 +102,9 @@ func (p Path) Kind() Kind {
 	case 2:
 		return KindAgentAuthority
 	case 3:
+		if strings.HasPrefix(string(p), "/v2/projects/") {
+			return KindProject
+		}
 		if strings.HasPrefix(string(p), "/v2/dtc-controllers/") {
 			return KindGenerator
 		}
@@ -155,6 +159,12 @@ func (p Path) Kind() Kind {
 // IsWithin reports whether p is root or below it. Every path is within "".
 func (p Path) IsWithin(root Path) bool {
 	return p == root || root == "" || strings.HasPrefix(string(p), string(root)+"/")
+}
+
+// IsDeletedWith reports whether p is root, or goes with it in a cascading deletion. A project
+// is not the parent of the objects within it.
+func (p Path) IsDeletedWith(root Path) bool {
+	return p == root || p.IsWithin(root) && root.Kind() != KindProject
 }
 
 // Name returns the last segment.

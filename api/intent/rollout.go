@@ -39,5 +39,5 @@ func RolloutPath(start Revision) Path { return Path("/v2/rollouts/" + start.Stri
 
 // Writes reports whether the rollout writes or deletes the object at a path.
 func (r *RolloutSpec) Writes(p Path) bool {
-	return slices.ContainsFunc(r.Ops, func(op Op) bool { return op.Path == p || op.Cascade && p.IsWithin(op.Path) })
+	return slices.ContainsFunc(r.Ops, func(op Op) bool { return op.Path == p || op.Cascade && p.IsDeletedWith(op.Path) })
 }

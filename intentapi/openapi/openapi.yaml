@@ -61,7 +61,7 @@ tags:
     description: >-
       Resources that only EMCO has, so that its clients and files work unchanged. Labels and app intents are parts of
       clusters and groups: a write changes those, and a change of those shows here.
-  - { name: access, description: 'Roles, and the audit.' }
+  - { name: access, description: 'Projects, roles, and the audit.' }
   - { name: generators, description: 'External generators, which give clusters objects of their own.' }
   - { name: store, description: 'The store and the fleet as a whole.' }
   - { name: node, description: One node of the store. }
@@ -608,6 +608,10 @@ components:
                   retries: { attempts: 3, perTryTimeout: 2s }
     Lease:
       value: { holder: deployer-7c9f, duration: 15s }
+    Project:
+      value:
+        metadata: { name: games }
+        spec: { clusterSelector: { matchLabels: { tier: edge } }, namespaces: [games], hostSuffixes: [games.example] }
     RoleBinding:
       value:
         metadata: { name: shop-team }
@@ -1760,6 +1764,39 @@ components:
               description: >-
                 After this time, the generator is asked again although nothing has changed, because its answer may depend
                 on other things. From 10s to 24h, by default 10m.
+    Project:
+      type: object
+      required: [metadata, spec]
+      additionalProperties: false
+      description: >-
+        The grants of a project. An editor who may not edit all projects can write only intents whose generated objects stay
+        within them, and none without this object. Admins and editors of all projects need none.
+      properties:
+        metadata: { $ref: '#/components/schemas/Metadata' }
+        warnings: { $ref: '#/components/schemas/Warnings' }
+        spec:
+          type: object
+          additionalProperties: false
+          properties:
+            clusters: { type: array, items: { type: string }, description: 'The clusters that may get its objects, as provider/cluster, or `*` for all. At most 10,000.' }
+            clusterSelector: { $ref: '#/components/schemas/Selector' }
+            namespaces: { type: array, items: { type: string }, description: 'The namespaces that it may configure, with the host names of their services.' }
+            hostSuffixes: { type: array, items: { type: string }, description: 'The other hosts that it may define, route or expose. `games.example` grants this host and all below it.' }
+            resourceKinds: { type: array, items: { type: string }, description: 'The kinds of its Istio resources, such as AuthorizationPolicy.' }
+            credentialNames: { type: array, items: { type: string }, description: 'The Secrets in the clusters that it may name.' }
+            jwksHosts: { type: array, items: { type: string }, description: 'The hosts from which the keys of its token issuers may be fetched.' }
+            clientProjects: { type: array, items: { type: string }, description: 'The other projects whose clients may name the groups of this project.' }
+            quota:
+              type: object
+              additionalProperties: false
+              description: 'The project''s share of the store. A limit that is left out has its default.'
+              properties:
+                objects: { type: integer, description: 'The objects that its intents generate.' }
+                bytes: { type: integer, description: 'The size of these objects.' }
+                rollouts: { type: integer, description: 'Its rollouts that have not ended.' }
+                watches: { type: integer, description: 'Its open watches on one node.' }
+                addresses: { type: integer, description: 'The virtual addresses of its hosts.' }
+                historyBytes: { type: integer, description: 'The size of its entries in the history.' }
     RoleBinding:
       type: object
       required: [metadata, spec]

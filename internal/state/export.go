@@ -15,11 +15,11 @@ func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
 	return &state
 }
 
-// Exported yields the objects that another store needs to generate the same: clusters and
+// Exported yields the objects that another store needs to generate the same: clusters, projects and
 // logical clouds, then each group with all that is below it, then the rest. Parents come before their children.
 func (s *Set) Exported() iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
-		for _, k := range []intent.Kind{intent.KindCluster, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentAuthority} {
+		for _, k := range []intent.Kind{intent.KindCluster, intent.KindProject, intent.KindLogicalCloud, intent.KindGroup, intent.KindRoleBinding, intent.KindGenerator, intent.KindAgentAuthority} {
 			for top := range s.List(k, "") {
 				if !yield(top) {
 					return

@@ -74,7 +74,7 @@ func (s *Set) overlapWith(rollout *intent.Object, ops []intent.Op) Overlap {
 
 // covers reports whether an operation decides on the object at a path.
 func covers(op intent.Op, p intent.Path) bool {
-	return op.Path == p || op.Method == intent.Delete && p.IsWithin(op.Path)
+	return op.Path == p || op.Method == intent.Delete && p.IsDeletedWith(op.Path)
 }
 
 // hasContent reports whether the object of an operation exists with the same content, whoever

@@ -31,7 +31,7 @@ type Set struct {
 	// on any of them at the same time, so all of them share one lock.
 	copying *sync.Mutex
 
-	objects      [20]tree[intent.Path, *intent.Object] // in the order of AllKinds
+	objects      [21]tree[intent.Path, *intent.Object] // in the order of AllKinds
 	index        tree[string, intent.Path]             // see index.go
 	vips         tree[string, intent.VIP]              // by global host
 	acknowledged tree[string, intent.Acknowledgment]   // by cluster and type
@@ -126,7 +126,7 @@ func (s *Set) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*in
 func (s *Set) Children(p intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
 		for _, k := range intent.AllKinds {
-			if depthOf(k) <= depthOf(p.Kind()) || p.Kind() == intent.KindCluster || k == intent.KindCluster {
+			if depthOf(k) <= depthOf(p.Kind()) || p.Kind() == intent.KindCluster || p.Kind() == intent.KindProject || k == intent.KindCluster {
 				continue
 			}
 			for o := range s.List(k, p) {

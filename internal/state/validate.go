@@ -3,7 +3,6 @@ package state
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -73,7 +72,7 @@ func (a affectedObjects) attribute(err error, ops []intent.Op, p intent.Path) er
 // object at a path.
 func lastOpOn(ops []intent.Op, p intent.Path) int {
 	for i, op := range slices.Backward(ops) {
-		if op.Path == p || op.Cascade && strings.HasPrefix(string(p), string(op.Path)+"/") {
+		if op.Path == p || op.Cascade && p.IsDeletedWith(op.Path) {
 			return i
 		}
 	}

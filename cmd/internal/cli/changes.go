@@ -30,7 +30,7 @@ func EffectName(e intent.Effect) string { return effectNames[e] }
 
 // IsDelivered reports whether clusters get objects of a kind, so that its objects have a delivery status.
 func IsDelivered(kind intent.Kind) bool {
-	return kind != intent.KindCluster && kind != intent.KindRoleBinding && kind != intent.KindLogicalCloud
+	return kind != intent.KindCluster && kind != intent.KindProject && kind != intent.KindRoleBinding && kind != intent.KindLogicalCloud
 }
 
 // ChangeReport prints the effects of a command: a line for each object as soon as it is

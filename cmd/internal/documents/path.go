@@ -17,8 +17,8 @@ func RESTPath(s string) string {
 	return "/v2/" + s
 }
 
-// StatusPath is the path of an object or of a project, which has a status but no object. The kind of
-// a project is "".
+// StatusPath is the path of an object or of a project. The status of a project is that of its intents
+// and not of its grants, so its kind is "".
 func StatusPath(s string) (intent.Path, intent.Kind, error) {
 	if p := intent.Path(RESTPath(s)); p == p.Project() {
 		return p, "", nil

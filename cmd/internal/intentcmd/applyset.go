@@ -46,7 +46,7 @@ func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []
 			stays = append(stays, path)
 			continue
 		}
-		if below := slices.IndexFunc(stays, func(p intent.Path) bool { return p.IsWithin(path) }); below >= 0 {
+		if below := slices.IndexFunc(stays, func(p intent.Path) bool { return p.IsDeletedWith(path) }); below >= 0 {
 			fmt.Fprintf(a.report.Stderr, "kept %s: below it is %s, which does not go\n", path, stays[below])
 			stays = append(stays, path)
 			continue

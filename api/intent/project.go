@@ -1,0 +1,92 @@
+package intent
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// AllClusters, in the clusters of a project, grants every cluster, including future ones.
+const AllClusters = "*"
+
+// ProjectSpec has the grants of a project. They limit its tenants, the editors who may not edit
+// all projects. A project is not the parent of its groups, which exist with or without it.
+type ProjectSpec struct {
+	Clusters        []string  `json:"clusters,omitempty" max:"10000"` // provider/cluster, or AllClusters
+	ClusterSelector *Selector `json:"clusterSelector,omitempty"`      // grants clusters in addition to those
+	Namespaces      []string  `json:"namespaces,omitempty"`
+	HostSuffixes    []string  `json:"hostSuffixes,omitempty"`    // each grants a host and all below it
+	ResourceKinds   []string  `json:"resourceKinds,omitempty"`   // of its Istio resources
+	CredentialNames []string  `json:"credentialNames,omitempty"` // of Secrets that exist in the clusters
+	JWKSHosts       []string  `json:"jwksHosts,omitempty"`
+	ClientProjects  []string  `json:"clientProjects,omitempty"` // whose clients may name the groups of this project
+	Quota           Quota     `json:"quota,omitzero"`
+}
+
+// Quota limits a project's share of the store. Zero stands for the default.
+type Quota struct {
+	Objects      int `json:"objects,omitempty"`
+	Bytes        int `json:"bytes,omitempty"`
+	Rollouts     int `json:"rollouts,omitempty"`
+	Watches      int `json:"watches,omitempty"`
+	Addresses    int `json:"addresses,omitempty"`
+	HistoryBytes int `json:"historyBytes,omitempty"`
+}
+
+// ProjectPath returns the path of a project.
+func ProjectPath(name string) Path { return Path("/v2/projects/" + name) }
+
+func (p *ProjectSpec) normalize() {
+	for _, hosts := range [][]string{p.HostSuffixes, p.JWKSHosts} {
+		for i, host := range hosts {
+			hosts[i] = strings.ToLower(host)
+		}
+	}
+}
+
+func (p *ProjectSpec) validate(v *field.Violations) {
+	checkEach := func(name string, list []string, check func(string) string) {
+		for i, s := range list {
+			v.In(name).At(i).Check(check(s))
+		}
+	}
+	checkEach("clusters", p.Clusters, func(s string) string {
+		if s == AllClusters {
+			return ""
+		}
+		return field.CheckClusterName(s)
+	})
+	p.ClusterSelector.validate(v.In("clusterSelector"))
+	checkEach("namespaces", p.Namespaces, field.CheckDNSLabel)
+	checkEach("hostSuffixes", p.HostSuffixes, field.CheckHost)
+	checkEach("resourceKinds", p.ResourceKinds, checkKind)
+	checkEach("credentialNames", p.CredentialNames, field.CheckDNSName)
+	checkEach("jwksHosts", p.JWKSHosts, field.CheckHostOrIP)
+	checkEach("clientProjects", p.ClientProjects, field.CheckName)
+	p.Quota.validate(v.In("quota"))
+}
+
+func (q Quota) validate(v *field.Violations) {
+	check := func(name string, limit int) {
+		if limit < 0 {
+			v.In(name).Add("must not be negative: leave it out for the default")
+		}
+	}
+	check("objects", q.Objects)
+	check("bytes", q.Bytes)
+	check("rollouts", q.Rollouts)
+	check("watches", q.Watches)
+	check("addresses", q.Addresses)
+	check("historyBytes", q.HistoryBytes)
+}
+
+// GrantsCluster reports whether the project names a cluster or selects it by label.
+func (p *ProjectSpec) GrantsCluster(cluster *Object) bool {
+	return p.ClusterSelector.Matches(cluster.Metadata.Labels) || slices.Contains(p.Clusters, AllClusters) || slices.Contains(p.Clusters, cluster.Path.ClusterName())
+}
+
+// GrantsHost reports whether a host is one of the project's suffixes, or below one.
+func (p *ProjectSpec) GrantsHost(host string) bool {
+	return slices.ContainsFunc(p.HostSuffixes, func(suffix string) bool { return host == suffix || strings.HasSuffix(host, "."+suffix) })
+}
