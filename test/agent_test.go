@@ -14,12 +14,12 @@ import (
 	"github.com/meshwright/meshwright/test/meshwright"
 )
 
-// hubFlags returns the flags of a hub, and of the agents that use it.
-func hubFlags(t testing.TB) (hub, agent []string) {
+// hubFlags returns the flags of a hub that serves agents.
+func hubFlags(t testing.TB) []string {
 	t.Helper()
 	authority := accesstest.NewAuthority(t)
 	cert, key := authority.ServerFiles()
-	return []string{"--xds-cert", cert, "--xds-key", key}, []string{"--hub-ca", authority.CAFile}
+	return []string{"--xds-cert", cert, "--xds-key", key}
 }
 
 // hubAddr returns the address of a hub by the name in its certificate.
@@ -31,12 +31,12 @@ func hubAddr(h *meshwright.Node) string {
 // agent then gets only the changes that it has missed.
 func TestAgentWithoutHub(t *testing.T) {
 	t.Parallel()
-	hub, agent := hubFlags(t)
+	hub := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
 	path, body := counterResource(t, 1)
 	h.Put(t, path, body)
-	r := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"))...)
+	r := meshwright.NewAgent(t, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"))
 	r.Launch(t)
 	r.WaitReady(t)
 	r.Stop(t)
@@ -68,7 +68,7 @@ func TestAgentWithoutHub(t *testing.T) {
 // an object.
 func TestAgentFailover(t *testing.T) {
 	t.Parallel()
-	hub, agent := hubFlags(t)
+	hub := hubFlags(t)
 	var hubs []*meshwright.Node
 	var raft, addrs []string
 	for range 3 {
@@ -85,7 +85,7 @@ func TestAgentFailover(t *testing.T) {
 	hubs[0].Run(t, "", "apply", "-f", exampleFile)
 	path, body := counterResource(t, 1)
 	hubs[0].Put(t, path, body)
-	r := meshwright.NewAgent(t, append(agent, "--hub", strings.Join(addrs, ","), "--join-token", hubs[0].JoinToken(t, "edge/shop-1"))...)
+	r := meshwright.NewAgent(t, "--hub", strings.Join(addrs, ","), "--join-token", hubs[0].JoinToken(t, "edge/shop-1"))
 	r.Launch(t)
 	r.WaitReady(t)
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})
@@ -132,7 +132,7 @@ func TestAgentFailover(t *testing.T) {
 // in its own cluster. istiod acknowledges both, and the agent finds out that it uses neither.
 func TestUnusedObjects(t *testing.T) {
 	t.Parallel()
-	hub, agent := hubFlags(t)
+	hub := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
 	put := func(manifest string) (path string) {
@@ -149,7 +149,7 @@ func TestUnusedObjects(t *testing.T) {
 	shadowed := put("{apiVersion: networking.istio.io/v1, kind: Sidecar, metadata: {name: own}, spec: {workloadSelector: {labels: {a: b}}, egress: [{hosts: [./*]}]}}")
 
 	debugAddr := process.FreeAddr(t)
-	r := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"), "--istiod", "http://"+debugAddr)...)
+	r := meshwright.NewAgent(t, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1"), "--istiod", "http://"+debugAddr)
 	r.Launch(t)
 	r.WaitReady(t)
 	istiod.Start(t, istiod.Config{

@@ -59,7 +59,7 @@ func startPods(b *testing.B) *kubernetes.Cluster {
 }
 
 func measureAgent(b *testing.B, delivery string) {
-	hub, agent := hubFlags(b)
+	hub := hubFlags(b)
 	h, cluster := meshwright.Start(b, hub...), startPods(b)
 	h.Run(b, strings.Replace(testfile.Read(b, exampleFile), "network: shop-1", "network: shop-1\n  delivery: "+delivery, 1), "apply", "-f", "-")
 	var documents strings.Builder
@@ -74,8 +74,8 @@ spec: {hosts: [route-%[1]d.example], http: [{route: [{destination: {host: one.ex
 	h.Run(b, documents.String(), "apply", "-f", "-")
 	link := newCountingProxy(b, h.TLSAddr())
 	debugAddr := process.FreeAddr(b)
-	r := meshwright.NewAgent(b, append(agent, "--hub", link.addr, "--join-token", h.JoinToken(b, "edge/shop-1"),
-		"--kubeconfig", cluster.Kubeconfig, "--istiod", "http://"+debugAddr)...)
+	r := meshwright.NewAgent(b, "--hub", link.addr, "--join-token", h.JoinToken(b, "edge/shop-1"),
+		"--kubeconfig", cluster.Kubeconfig, "--istiod", "http://"+debugAddr)
 	r.Launch(b)
 	r.WaitReady(b)
 	istiod.Start(b, istiod.Config{ConfigSource: r.XDSAddr(), HTTPAddr: debugAddr})

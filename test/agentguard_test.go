@@ -21,15 +21,15 @@ import (
 // configuration, also when an older backup is restored, until an admin accepts.
 func TestAgentKeepsConfiguration(t *testing.T) {
 	t.Parallel()
-	hub, agent := hubFlags(t)
+	hub := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
 	regionAddr, token := process.FreeAddr(t), testfile.Temp(t, h.JoinToken(t, "edge/shop-1"))
-	region := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(h), "--join-token-file", token,
-		"--xds-tls-addr", regionAddr, "--xds-cert", hub[1], "--xds-key", hub[3])...)
+	region := meshwright.NewAgent(t, "--hub", hubAddr(h), "--join-token-file", token,
+		"--xds-tls-addr", regionAddr, "--xds-cert", hub[1], "--xds-key", hub[3])
 	region.Launch(t)
 	region.WaitReady(t)
-	r := meshwright.NewAgent(t, append(agent, "--hub", strings.Replace(regionAddr, "127.0.0.1", "localhost", 1), "--join-token", h.JoinToken(t, "edge/shop-1"))...)
+	r := meshwright.NewAgent(t, "--hub", strings.Replace(regionAddr, "127.0.0.1", "localhost", 1), "--hub-clusters", "edge/shop-1", "--join-token", h.JoinToken(t, "edge/shop-1"))
 	r.Launch(t)
 	r.WaitReady(t)
 	i := istiod.Start(t, istiod.Config{ConfigSource: r.XDSAddr()})

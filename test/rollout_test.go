@@ -33,7 +33,7 @@ const (
 )
 
 func startRolloutFleet(t *testing.T) *rolloutFleet {
-	hub, agent := hubFlags(t)
+	hub := hubFlags(t)
 	f := &rolloutFleet{Store: faults.Start(t, 3, func(_ testing.TB, n *meshwright.Node) { n.AddFlags(hub...) })}
 	f.node = f.Nodes[0]
 	for i := range 20 {
@@ -47,7 +47,7 @@ func startRolloutFleet(t *testing.T) *rolloutFleet {
 	}
 	f.node.Put(t, group, "{metadata: {name: prod}, spec: {namespace: shop, placements: [{app: catalog, clusters: ["+edge1+"]}, {app: frontend, clusters: ["+edge2+"], selector: {matchLabels: {simulated: 'yes'}}}]}}")
 	debugAddr := process.FreeAddr(t)
-	r := meshwright.NewAgent(t, append(agent, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)...)
+	r := meshwright.NewAgent(t, "--hub", hubAddr(f.Nodes[1])+","+hubAddr(f.Nodes[2]), "--join-token", f.node.JoinToken(t, "edge/shop-2"), "--istiod", "http://"+debugAddr)
 	r.Launch(t)
 	r.WaitReady(t)
 	f.istiods = map[string]*istiod.Istiod{

@@ -17,10 +17,10 @@ const noIstiod = "no istiod is connected to the agent"
 // startShopAgent starts a hub with the example, and an agent for its cluster shop-1.
 func startShopAgent(t *testing.T, flags ...string) (*meshwright.Node, *meshwright.Agent) {
 	t.Helper()
-	hub, agent := hubFlags(t)
+	hub := hubFlags(t)
 	h := meshwright.Start(t, hub...)
 	h.Run(t, "", "apply", "-f", exampleFile)
-	r := meshwright.NewAgent(t, append(append(agent, "--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1")), flags...)...)
+	r := meshwright.NewAgent(t, append([]string{"--hub", hubAddr(h), "--join-token", h.JoinToken(t, "edge/shop-1")}, flags...)...)
 	r.Launch(t)
 	r.WaitReady(t)
 	return h, r

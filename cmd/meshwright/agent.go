@@ -70,7 +70,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	list := func(value *[]string, name, usage string) { flags.StringSliceVar(value, name, *value, usage) }
 
 	list(&c.Hubs, "hub", "The `addresses` of the hubs, separated by commas: --xds-tls-addr of servers, or of other agents.")
-	text(&c.HubCA, "hub-ca", "PEM `file` of the CA of hubs that are agents. The agent reads it again when it changes. Servers need none: the join token identifies them.")
+	list(&c.HubClusters, "hub-clusters", "The `clusters` (PROVIDER/CLUSTER) whose agents may be hubs of this one, separated by commas. Servers need no entry.")
 	text(&c.Token, "join-token", "The `token` for the first certificate. Other users of this machine can read command lines, so prefer the variable or --join-token-file.")
 	text(&c.TokenFile, "join-token-file", "The `file` that holds the join token. The agent joins again when it has a new one.")
 	text(&c.DataDir, "data-dir", "The `directory` of the certificate and the last configuration.")

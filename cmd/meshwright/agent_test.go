@@ -185,21 +185,6 @@ func TestJoinTokenFileIsReadAgain(t *testing.T) {
 	}
 }
 
-// TestHubCAIsReadAgain starts an agent that needs --hub-ca, because its token has no pin, and
-// replaces that file. A file that can't be used changes nothing.
-func TestHubCAIsReadAgain(t *testing.T) {
-	t.Parallel()
-	h, file := startHub(t), accesstest.NewAuthority(t).CAFile
-	token, _, _ := strings.Cut(h.newToken("edge/shop-1"), ":")
-	r := h.startAgent(t.TempDir(), nil, "--hub-ca", file, "--join-token", token)
-	waitForPage(t, r.url+"/readyz", "certificate signed by unknown authority")
-
-	replaceFile(t, file, "half a file")
-	r.waitForLog("the changed certificate files can't be used: the old ones stay in use", "holds no PEM certificate")
-	replaceFile(t, file, testfile.Read(t, h.authority.CAFile))
-	r.waitUntilConnected("edge/shop-1")
-}
-
 // TestUnwritableDirectoryKeepsToken checks that an agent which can't store a certificate exits
 // before it uses up its token.
 func TestUnwritableDirectoryKeepsToken(t *testing.T) {

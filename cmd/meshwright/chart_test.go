@@ -154,7 +154,7 @@ func TestAgentChart(t *testing.T) {
 		"plaintext": `{ hubs: ["hub.example:15012"], joinToken: token, storage: { persistent: false } }`,
 		"TLS": `
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
-hubCA: hub
+hubClusters: [edge/region]
 certificate: agent
 clusters: [edge/shop-2, edge/shop-3]
 settings: { log-level: debug }`,
@@ -165,7 +165,7 @@ settings: { log-level: debug }`,
 			if err = errors.Join(err, config.Validate()); err != nil {
 				t.Fatalf("the agent refuses its flags: %v", err)
 			}
-			for _, path := range []string{config.DataDir, config.HubCA, config.TokenFile, config.XDSCert, config.XDSKey, config.Istiods.TokenFile} {
+			for _, path := range []string{config.DataDir, config.TokenFile, config.XDSCert, config.XDSKey, config.Istiods.TokenFile} {
 				if path != "" && !mounts(pod, path) {
 					t.Errorf("%s is on no volume", path)
 				}

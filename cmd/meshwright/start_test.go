@@ -143,7 +143,7 @@ func TestFailedStart(t *testing.T) {
 		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure"},
 		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
 		{"agent --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
-		{"agent --hub-ca text", 2, "--hub-ca: text holds no PEM certificate"},
+		{"agent --hub-clusters region", 2, `--hub-clusters: "region" is not the name of a cluster`},
 		{"agent --clusters shop-2", 2, `--clusters: "shop-2" is not the name of a cluster, provider/cluster`},
 		{"agent --istiod istiod", 2, `--istiod: "istiod" is not the URL of a monitoring port, such as http://istiod.istio-system:15014`},
 		{"agent --log-level loud", 2, `--log-level "loud": must be debug, info, warn or error`},

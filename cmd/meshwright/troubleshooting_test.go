@@ -302,8 +302,8 @@ func provokeRevokedToken(t *testing.T) {
 func provokeFailingJoin(t *testing.T) {
 	h := startHub(t)
 	for reason, flags := range map[string][]string{
-		"connection refused":                        {"--hub", "127.0.0.1:1", "--hub-ca", h.authority.CAFile},
-		"does not look like a TLS handshake":        {"--hub", h.node.XDSAddr(), "--hub-ca", h.authority.CAFile},
+		"connection refused":                        {"--hub", "127.0.0.1:1"},
+		"does not look like a TLS handshake":        {"--hub", h.node.XDSAddr()},
 		"the hub does not have the agent authority": {"--hub", startHub(t).addr},
 	} {
 		p := startProcess(t, t.TempDir(), nil, append([]string{"agent", "--http-addr", "127.0.0.1:0", "--join-token", h.newToken("edge/shop-1")}, flags...)...)

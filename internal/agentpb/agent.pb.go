@@ -361,9 +361,15 @@ type Credentials struct {
 	// The certificate (X.509, DER). Its only name is the SPIFFE ID of the cluster.
 	Certificate []byte `protobuf:"bytes,2,opt,name=certificate,proto3" json:"certificate,omitempty"`
 	// The authorities that issue the certificates of agents and sign checkpoints (X.509, DER).
-	Authorities   [][]byte `protobuf:"bytes,3,rep,name=authorities,proto3" json:"authorities,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Authorities [][]byte `protobuf:"bytes,3,rep,name=authorities,proto3" json:"authorities,omitempty"`
+	// Signatures of the concatenated authorities, one with each of their keys that the store has. An
+	// agent that passes the answer on therefore can't add an authority.
+	AuthoritySignatures [][]byte `protobuf:"bytes,4,rep,name=authority_signatures,json=authoritySignatures,proto3" json:"authority_signatures,omitempty"`
+	// Certificates for the same key from the earlier authorities (X.509, DER). An agent shows them to
+	// agents behind it that were away during a rotation.
+	AlternateCertificates [][]byte `protobuf:"bytes,5,rep,name=alternate_certificates,json=alternateCertificates,proto3" json:"alternate_certificates,omitempty"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *Credentials) Reset() {
@@ -413,6 +419,20 @@ func (x *Credentials) GetCertificate() []byte {
 func (x *Credentials) GetAuthorities() [][]byte {
 	if x != nil {
 		return x.Authorities
+	}
+	return nil
+}
+
+func (x *Credentials) GetAuthoritySignatures() [][]byte {
+	if x != nil {
+		return x.AuthoritySignatures
+	}
+	return nil
+}
+
+func (x *Credentials) GetAlternateCertificates() [][]byte {
+	if x != nil {
+		return x.AlternateCertificates
 	}
 	return nil
 }
@@ -1748,11 +1768,13 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x0eHubInfoRequest\"H\n" +
 	"\aHubInfo\x12\x1b\n" +
 	"\tunix_time\x18\x01 \x01(\x03R\bunixTime\x12 \n" +
-	"\vauthorities\x18\x02 \x03(\tR\vauthorities\"k\n" +
+	"\vauthorities\x18\x02 \x03(\tR\vauthorities\"\xd5\x01\n" +
 	"\vCredentials\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12 \n" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
-	"\vauthorities\x18\x03 \x03(\fR\vauthorities\"\xa2\x04\n" +
+	"\vauthorities\x18\x03 \x03(\fR\vauthorities\x121\n" +
+	"\x14authority_signatures\x18\x04 \x03(\fR\x13authoritySignatures\x125\n" +
+	"\x16alternate_certificates\x18\x05 \x03(\fR\x15alternateCertificates\"\xa2\x04\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +

@@ -70,10 +70,7 @@ func Start(ctx context.Context, c Config) (*Agent, error) {
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	identity := &identityFile{path: c.identityPath()}
 	metrics := newMetrics(registry, identity)
-	upstream, err := newUpstream(c, identity, trafficMeter{metrics.traffic})
-	if err != nil {
-		return nil, err
-	}
+	upstream := newUpstream(c, identity, trafficMeter{metrics.traffic})
 	clock := upstream.trust.clock
 	ctx, cancel := context.WithCancel(ctx)
 	a := &Agent{

@@ -64,7 +64,7 @@ func BenchmarkAgents(b *testing.B) {
 	}
 	before := memory()
 	cmd := exec.CommandContext(b.Context(), os.Args[0])
-	cmd.Env = append(os.Environ(), fleetVariable+"="+strings.Join([]string{dir, h.addr, f.servers.CAFile}, " "))
+	cmd.Env = append(os.Environ(), fleetVariable+"="+dir+" "+h.addr)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -92,7 +92,7 @@ func BenchmarkAgents(b *testing.B) {
 }
 
 // fleetVariable makes the test's program run many agents instead of the tests: its value is
-// the directory with their data, the hub, and the file of its authority.
+// the directory with their data, and the hub.
 const fleetVariable = "AGENT_TEST_FLEET"
 
 // simulateAgents runs an agent without servers for each directory. It writes a line whenever
@@ -110,11 +110,8 @@ func simulateAgents(settings string) {
 			panic(err)
 		}
 		c := DefaultConfig()
-		c.Hubs, c.HubCA = []string{fields[1]}, fields[2]
-		up, err := newUpstream(c, identity, trafficMeter{m.traffic})
-		if err != nil {
-			panic(err)
-		}
+		c.Hubs = fields[1:]
+		up := newUpstream(c, identity, trafficMeter{m.traffic})
 		cluster := identity.current.Load().cluster
 		file, err := openLastKnownGood(dir, cluster)
 		if err != nil {

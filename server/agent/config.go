@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -24,9 +25,8 @@ type Config struct {
 	// Hubs has the host:port of each hub: the TLS port for xDS of a server, or of another
 	// agent.
 	Hubs []string
-	// HubCA issues the certificates of hubs that are agents. Servers identify themselves by the
-	// agent authority.
-	HubCA string
+	// HubClusters has the clusters whose agents may be hubs, provider/cluster.
+	HubClusters []string
 	// Token is a join token. The agent exchanges it for a certificate, unless it has done so
 	// already.
 	Token string
@@ -116,10 +116,8 @@ func (c Config) Validate() error {
 	} else if len(c.XDSAddrs) == 0 {
 		return errors.New("--xds-addr must name an address, unless there is an --xds-cert")
 	}
-	for _, name := range c.Clusters {
-		if intent.ParseClusterName(name) == "" {
-			return fmt.Errorf("--clusters: %q is not the name of a cluster, provider/cluster", name)
-		}
+	if err := cmp.Or(checkClusterNames("--hub-clusters", c.HubClusters), checkClusterNames("--clusters", c.Clusters)); err != nil {
+		return err
 	}
 	if len(c.Clusters) > maxClusters {
 		return fmt.Errorf("--clusters has %d clusters, and an agent can serve %d: start another one", len(c.Clusters), maxClusters)
@@ -136,11 +134,6 @@ func (c Config) Validate() error {
 // CheckFiles reads every file that a valid configuration names. The error names the flag of
 // the first one that can't be used.
 func (c Config) CheckFiles() error {
-	if c.HubCA != "" {
-		if _, err := access.ReadCAFile(c.HubCA); err != nil {
-			return fmt.Errorf("--hub-ca: %w", err)
-		}
-	}
 	if c.XDSCert != "" {
 		if _, err := tls.LoadX509KeyPair(c.XDSCert, c.XDSKey); err != nil {
 			return fmt.Errorf("--xds-cert and --xds-key: %w", err)
@@ -170,6 +163,15 @@ func (c Config) readToken() (string, error) {
 		return "", fmt.Errorf("--join-token-file: %w", err)
 	}
 	return token, nil
+}
+
+func checkClusterNames(setting string, names []string) error {
+	for _, name := range names {
+		if intent.ParseClusterName(name) == "" {
+			return fmt.Errorf("%s: %q is not the name of a cluster, provider/cluster", setting, name)
+		}
+	}
+	return nil
 }
 
 func checkAddr(setting, addr string) error {

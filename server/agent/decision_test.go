@@ -66,7 +66,7 @@ func (f *fleet) withStore(store *fleettest.MemoryStore) *fleet {
 func (f *fleet) newToken(cluster intent.Path) string {
 	token, hash := access.NewJoinToken(cluster)
 	f.store.MustApply(f.t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
-	return token
+	return f.authority.Pin(token)
 }
 
 // TestWritesAreNeverHeld revokes the only client of 12 services, and then deletes everything while

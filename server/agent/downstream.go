@@ -58,7 +58,8 @@ func (d *downstream) listen(store *servedClusters) error {
 
 // authority returns the agent authority of the hub, without its key.
 func (d *downstream) authority() *access.Authority {
-	return &access.Authority{Certificates: d.agent.identity.current.Load().authorities}
+	id := d.agent.identity.current.Load()
+	return &access.Authority{Certificates: id.authorities, Delegates: id.delegates}
 }
 
 // Terms implements [server.CheckpointSource]: the hub's terms also hold for the agents

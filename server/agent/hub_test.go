@@ -138,7 +138,7 @@ func (f *fleet) startHub(addr string) *hub {
 func (f *fleet) config(cluster intent.Path, hubs ...*hub) Config {
 	f.t.Helper()
 	c := DefaultConfig()
-	c.DataDir, c.HubCA, c.Logger = f.t.TempDir(), f.servers.CAFile, slog.New(slog.DiscardHandler)
+	c.DataDir, c.HubClusters, c.Logger = f.t.TempDir(), []string{fleettest.ClusterPath(0).ClusterName()}, slog.New(slog.DiscardHandler)
 	c.XDSAddrs, c.HTTPAddr = []string{"127.0.0.1:0"}, "127.0.0.1:0"
 	for _, h := range hubs {
 		c.Hubs = append(c.Hubs, h.addr)

@@ -46,7 +46,7 @@ func (j *joiner) enroll(ctx context.Context) error {
 		if token == "" || j.canKeepCluster(token) {
 			break
 		}
-		if access.PinOf(token) == "" && j.config.HubCA == "" {
+		if access.PinOf(token) == "" {
 			return errNoPin
 		}
 		if _, _, err := j.identity.nextKey(); err != nil { // no attempt can succeed with such a disk
@@ -156,7 +156,7 @@ func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 		if err != nil {
 			return err
 		}
-		id, err := newIdentity(credentials, key, hashToken(token))
+		id, err := newIdentity(credentials, key, hashToken(token), j.upstream.trust.fingerprints())
 		if err != nil {
 			return err
 		}

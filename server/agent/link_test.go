@@ -49,10 +49,7 @@ func TestOlderAgent(t *testing.T) {
 	if err := identity.load(); err != nil {
 		t.Fatal(err)
 	}
-	up, err := newUpstream(c, identity, trafficMeter{newMetrics(prometheus.NewRegistry(), identity).traffic})
-	if err != nil {
-		t.Fatal(err)
-	}
+	up := newUpstream(c, identity, trafficMeter{newMetrics(prometheus.NewRegistry(), identity).traffic})
 	defer up.close()
 	conn, err := up.connection()
 	if err != nil {

@@ -139,7 +139,7 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 		if err != nil {
 			return err
 		}
-		id, err := newIdentity(credentials, key, old.tokenHash)
+		id, err := newIdentity(credentials, key, old.tokenHash, r.upstream.trust.fingerprints())
 		if err != nil {
 			return err
 		}

@@ -56,10 +56,7 @@ func TestReportDigests(t *testing.T) {
 	var sender *reportSender
 	restart := func() {
 		c.Hubs = []string{h.addr}
-		up, err := newUpstream(c, identity, trafficMeter{newMetrics(prometheus.NewRegistry(), identity).traffic})
-		if err != nil {
-			t.Fatal(err)
-		}
+		up := newUpstream(c, identity, trafficMeter{newMetrics(prometheus.NewRegistry(), identity).traffic})
 		t.Cleanup(up.close)
 		up.options = append(up.options, grpc.WithUnaryInterceptor(describe))
 		sender = &reportSender{upstream: up, observer: o}

@@ -8,18 +8,18 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 )
 
 var errUnknownHub = errors.New("the hub does not have the agent authority of the agent's certificate or join token: " +
-	"if its store is new, restore a backup or give the agent a new token; if it is an agent, give --hub-ca")
+	"if its store is new, restore a backup or give the agent a new token; if it is an agent, it may not have renewed its certificate yet")
 
-// hubTrust authenticates hubs. A node proves that it has the key of an agent authority, which
-// depends neither on its own certificate nor on a clock. An agent has no such key, and shows a
-// certificate of the CA in --hub-ca.
+// hubTrust authenticates hubs. A node proves that it has the key of an agent authority, and an agent
+// shows its own certificate from one. Neither proof depends on --xds-cert or on a clock.
 type hubTrust struct {
 	identity *identityFile
-	hubCA    *access.CertificateReloader
+	clusters []string // whose agents may be hubs
 	clock    *hubClock
 	pin      atomic.Value // string: of the join token, until a hub has accepted or refused that
 }
@@ -35,12 +35,12 @@ func (t *hubTrust) fingerprints() (out []string) {
 	return out
 }
 
-// tlsConfig returns the configuration for a connection to a host.
-func (t *hubTrust) tlsConfig(host string) *tls.Config {
+// tlsConfig returns the configuration for a connection to a hub.
+func (t *hubTrust) tlsConfig() *tls.Config {
 	c := &tls.Config{
 		MinVersion: tls.VersionTLS13, GetClientCertificate: t.identity.clientCertificate,
 		InsecureSkipVerify: true, // VerifyConnection takes its place
-		VerifyConnection:   func(s tls.ConnectionState) error { return t.verify(host, s.PeerCertificates) },
+		VerifyConnection:   func(s tls.ConnectionState) error { return t.verify(s.PeerCertificates) },
 	}
 	for _, fingerprint := range t.fingerprints() {
 		c.NextProtos = append(c.NextProtos, access.AuthorityProtocol(fingerprint))
@@ -49,20 +49,32 @@ func (t *hubTrust) tlsConfig(host string) *tls.Config {
 }
 
 // verify checks the certificates of a hub. TLS checks that the hub has the key of the first one.
-func (t *hubTrust) verify(host string, chain []*x509.Certificate) error {
-	if slices.Contains(t.fingerprints(), access.KeyFingerprint(chain[0].RawSubjectPublicKeyInfo)) {
+func (t *hubTrust) verify(chain []*x509.Certificate) error {
+	trusted, leaf := t.fingerprints(), chain[0]
+	if isPinned(leaf, trusted) {
 		return nil
 	}
-	roots := t.hubCA.CurrentConfig().RootCAs
-	if roots == nil { // the system's CAs would make the pin worthless
+	if len(chain) != 2 || !isPinned(chain[1], trusted) || !isIssuer(chain[1], leaf) || len(leaf.URIs) != 1 {
 		return errUnknownHub
 	}
-	intermediates := x509.NewCertPool()
-	for _, c := range chain[1:] {
-		intermediates.AddCert(c)
+	// Each agent has such a certificate, also that of a stolen box.
+	name := leaf.URIs[0].String()
+	if !slices.ContainsFunc(t.clusters, func(c string) bool { return access.AgentName(intent.ParseClusterName(c)) == name }) {
+		return fmt.Errorf("the hub is the agent %s: name its cluster in --hub-clusters", name)
 	}
-	if _, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: roots, Intermediates: intermediates, CurrentTime: t.clock.now()}); err != nil {
-		return fmt.Errorf("the hub has neither the agent authority nor a certificate of --hub-ca: %w", err)
+	// The start of the agent's own certificate is a time that has certainly passed.
+	if id := t.identity.current.Load(); id != nil && leaf.NotAfter.Before(id.certificate.NotBefore) {
+		return fmt.Errorf("the hub is the agent %s, whose certificate has expired: approve it, or give it a new join token", name)
 	}
 	return nil
+}
+
+// isPinned reports whether the key of a certificate has one of some fingerprints.
+func isPinned(c *x509.Certificate, fingerprints []string) bool {
+	return slices.Contains(fingerprints, access.KeyFingerprint(c.RawSubjectPublicKeyInfo))
+}
+
+// isIssuer reports whether the key of an authority has signed a certificate.
+func isIssuer(authority, c *x509.Certificate) bool {
+	return authority.CheckSignature(c.SignatureAlgorithm, c.RawTBSCertificate, c.Signature) == nil
 }

@@ -16,7 +16,6 @@ import (
 	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/status"
 
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/backoff"
 	"github.com/meshwright/meshwright/server"
 )
@@ -49,15 +48,11 @@ type upstream struct {
 	failures int                         // since a hub last served the agent
 }
 
-func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upstream, error) {
-	hubCA, err := access.NewCertificateReloader(access.CertificateConfig{ServerCAFile: c.HubCA, Logger: c.Logger})
-	if err != nil {
-		return nil, fmt.Errorf("--hub-ca: %w", err)
-	}
+func newUpstream(c Config, identity *identityFile, traffic stats.Handler) *upstream {
 	hubs := slices.Clone(c.Hubs)
 	rand.Shuffle(len(hubs), func(i, j int) { hubs[i], hubs[j] = hubs[j], hubs[i] })
 	u := &upstream{
-		hubs: hubs, trust: &hubTrust{identity: identity, hubCA: hubCA, clock: &hubClock{local: c.now}}, initialTimeout: c.connectTimeout,
+		hubs: hubs, trust: &hubTrust{identity: identity, clusters: c.HubClusters, clock: &hubClock{local: c.now}}, initialTimeout: c.connectTimeout,
 		users: map[*grpc.ClientConn]int{}, links: map[string]*grpc.ClientConn{},
 		options: []grpc.DialOption{
 			grpc.WithDefaultCallOptions(grpc.UseCompressor(server.Compressor), grpc.MaxCallRecvMsgSize(maxMessageSize)),
@@ -68,7 +63,7 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) (*upst
 	if c.Network != nil { // only gRPC's own dialer uses HTTPS_PROXY
 		u.options = append(u.options, grpc.WithContextDialer(c.Network.Dial))
 	}
-	return u, nil
+	return u
 }
 
 // connectTimeout returns the time that a new connection may take. The caller holds mu.
@@ -88,10 +83,8 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.conn == nil {
-		host, _ := access.ParseHost(u.hubs[u.next]) // Config.Validate has checked it
-		tlsConfig := u.trust.tlsConfig(host)
 		conn, err := grpc.NewClient("passthrough:///"+u.hubs[u.next], append([]grpc.DialOption{
-			grpc.WithTransportCredentials(credentials.NewTLS(tlsConfig)),
+			grpc.WithTransportCredentials(credentials.NewTLS(u.trust.tlsConfig())),
 			grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: u.connectTimeout(), Backoff: grpcbackoff.DefaultConfig}),
 			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: max(10*time.Second, u.connectTimeout())}),
 		}, u.options...)...)

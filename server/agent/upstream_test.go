@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
@@ -208,9 +207,7 @@ func TestSlowLink(t *testing.T) {
 	h, cluster := f.startHub(""), fleettest.ClusterPath(1)
 	c := f.config(cluster, &hub{addr: startSlowLink(t, h.addr, 3*time.Second/speedup)})
 	c.connectTimeout /= speedup
-	token, hash := access.NewJoinToken(cluster)
-	f.store.MustApply(t, f.store.Set().PutAgent(cluster, intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: hash, ExpiresAt: time.Now().Add(time.Hour)}}}))
-	c.Token = token
+	c.Token = f.newToken(cluster)
 	testfile.Remove(t, c.identityPath())
 	r := f.startInSync(c, h)
 	wait.True(t, "the timeouts are short again", func() bool {

@@ -145,7 +145,7 @@ func TestCapacityRegion(t *testing.T) {
 		}
 		cert, key := h.authority.ServerFiles("localhost")
 		p.fleet.Addrs = []string{process.FreeAddr(r)}
-		agent := meshwright.NewAgent(r, "--hub", strings.Replace(h.node.TLSAddr(), "127.0.0.1", "localhost", 1), "--hub-ca", h.authority.CAFile,
+		agent := meshwright.NewAgent(r, "--hub", strings.Replace(h.node.TLSAddr(), "127.0.0.1", "localhost", 1),
 			"--join-token", h.node.JoinToken(r, names[0]), "--clusters", strings.Join(names, ","), "--xds-tls-addr", p.fleet.Addrs[0], "--xds-cert", cert, "--xds-key", key)
 		agent.Launch(r)
 		agent.WaitReady(r)

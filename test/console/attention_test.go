@@ -53,7 +53,7 @@ func TestUnverifiedEdge(t *testing.T) {
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	connectEdge(t, node.XDSAddr(1), "shop-2.edge.example")
-	meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--hub-ca", authority.CAFile, "--join-token", node.JoinToken(t, "edge/shop-1")).Launch(t)
+	meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", node.JoinToken(t, "edge/shop-1")).Launch(t)
 
 	p := newPage(t, browser(t), 1400, 900)
 	p.open(node.URL())
@@ -77,7 +77,7 @@ func TestMisconfiguredEdge(t *testing.T) {
 	node := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
 	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
 	debugAddr := process.FreeAddr(t)
-	agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--hub-ca", authority.CAFile, "--join-token", node.JoinToken(t, "edge/shop-1"), "--istiod", "http://"+debugAddr)
+	agent := meshwright.NewAgent(t, "--hub", node.TLSAddr(), "--join-token", node.JoinToken(t, "edge/shop-1"), "--istiod", "http://"+debugAddr)
 	agent.Launch(t)
 	agent.WaitReady(t)
 	istiod.Start(t, istiod.Config{ConfigSource: agent.XDSAddr(), HTTPAddr: debugAddr, MeshConfig: "defaultConfig: {}"})

@@ -23,7 +23,7 @@ func startHub(t testing.TB) (node *meshwright.Node, agentFlags []string) {
 	authority := accesstest.NewAuthority(t)
 	cert, key := authority.ServerFiles()
 	node = meshwright.Start(t, "--xds-cert", cert, "--xds-key", key)
-	return node, []string{"--hub-ca", authority.CAFile, "--hub", strings.Replace(node.TLSAddr(), "127.0.0.1", "localhost", 1)}
+	return node, []string{"--hub", strings.Replace(node.TLSAddr(), "127.0.0.1", "localhost", 1)}
 }
 
 // installAgentChart installs the agent's chart, and returns a kubeconfig with the permissions of

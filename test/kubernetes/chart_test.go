@@ -59,7 +59,7 @@ volumeMounts: [{ name: backup, mountPath: /backup }]`, `ConfigMap/meshwright Net
 			Service/meshwright-agent Service/meshwright-agent-istiods ServiceAccount/meshwright-agent`},
 		{`
 hubs: ["hub-1.example:15012", "hub-2.example:15012"]
-hubCA: hub
+hubClusters: [edge/region]
 certificate: agent
 clusters: [edge/shop-2]
 permissions: all

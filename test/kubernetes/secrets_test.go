@@ -37,7 +37,7 @@ func TestSecretsBehindAgent(t *testing.T) {
 
 	// A new agent has no Secrets of its own.
 	meshwright.NewAgent(t, slices.Concat(own, []string{
-		"--join-token", node.JoinToken(t, "edge/shop"), "--hub-ca", authority.CAFile, "--hub", strings.Replace(parentAddr, "127.0.0.1", "localhost", 1),
+		"--join-token", node.JoinToken(t, "edge/shop"), "--hub-clusters", "edge/shop-region", "--hub", strings.Replace(parentAddr, "127.0.0.1", "localhost", 1),
 	})...).Launch(t)
 	added, body := serviceEntry(t, "bank", "bank.example")
 	node.Put(t, added, body)

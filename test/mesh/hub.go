@@ -31,7 +31,7 @@ func NewReplicated(t testing.TB) *Mesh {
 	for _, node := range m.nodes {
 		node.WaitReady(t)
 	}
-	m.Hub, m.agentFlags = m.nodes[0], []string{"--hub", strings.Join(tlsAddrs, ","), "--hub-ca", authority.CAFile}
+	m.Hub, m.agentFlags = m.nodes[0], []string{"--hub", strings.Join(tlsAddrs, ",")}
 	return m
 }
 

@@ -148,7 +148,7 @@ func (s *site) reportCallerRoot(t *testing.T) {
 		kubectl create clusterrolebinding reader --clusterrole=reader --user=reader
 		sed 's|user: { token|user: { as: reader, token|' kubeconfig.yaml >reader.yaml`)
 	s.shell.Exec(t, "meshwright cluster token edge/shop-2 >shop-2.token")
-	agent := exec.CommandContext(t.Context(), filepath.Join(s.repository, "bin", "meshwright"), "agent", "--hub", "xds.meshwright.example:15012", "--hub-ca", "ca.crt",
+	agent := exec.CommandContext(t.Context(), filepath.Join(s.repository, "bin", "meshwright"), "agent", "--hub", "xds.meshwright.example:15012",
 		"--join-token-file", "shop-2.token", "--kubeconfig", s.file("reader.yaml"), "--data-dir", t.TempDir(), "--xds-addr", "127.0.0.1:0", "--http-addr", "127.0.0.1:0")
 	agent.Dir = s.shell.Dir
 	if err := agent.Start(); err != nil {

@@ -149,7 +149,7 @@ func TestAgentProgram(t *testing.T) {
 	n := start(t, c)
 	putCluster(t, n)
 	rc := agent.DefaultConfig()
-	rc.Hubs, rc.HubCA, rc.DataDir, rc.Token = []string{n.XDSTLSAddr()}, servers.CAFile, t.TempDir(), joinToken(t, n)
+	rc.Hubs, rc.DataDir, rc.Token = []string{n.XDSTLSAddr()}, t.TempDir(), joinToken(t, n)
 	rc.XDSAddrs, rc.HTTPAddr, rc.Logger = []string{"127.0.0.1:0"}, "127.0.0.1:0", slog.New(slog.DiscardHandler)
 	for range 2 {
 		r, err := agent.Start(t.Context(), rc)

@@ -52,7 +52,7 @@ func (w *world) newEdge(index int) *edge {
 	e := &edge{world: w, index: index, name: edgeNames[index], config: agent.DefaultConfig(), machine: memorynetwork.New(0, 1), istiod: newIstiod(index)}
 	e.asked = map[change]bool{}
 	c := &e.config
-	c.Hubs, c.HubCA, c.DataDir, c.Logger = []string{hubName + ":15012"}, w.certFile, w.newDir(), slog.New(slog.DiscardHandler)
+	c.Hubs, c.DataDir, c.Logger = []string{hubName + ":15012"}, w.newDir(), slog.New(slog.DiscardHandler)
 	if w.logOutput != io.Discard {
 		c.Logger = slog.New(slog.NewJSONHandler(w.logOutput, nil)).With("agent", e.name)
 	}

@@ -16,7 +16,7 @@ const maxServices = 12
 
 // setup is the part of a world that all histories share.
 type setup struct {
-	certFile, keyFile string // of all hubs; the certificate is its own authority
+	certFile, keyFile string // of all hubs
 	logOutput         io.Writer
 	counts            map[string]int // of events and outcomes
 }

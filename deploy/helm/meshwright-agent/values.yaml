@@ -1,8 +1,8 @@
 # The hubs, as host:port: the `xds-tls-addr` of Meshwright's nodes, or of other agents. The agent
 # uses one of them, and fails over to the next.
 hubs: []
-# Secret with ca.crt, the CA of hubs that are agents. Nodes need none: the join token identifies them.
-hubCA: ""
+# The clusters, as provider/cluster, whose agents may be hubs of this one. Nodes need no entry.
+hubClusters: []
 
 # Secret whose key `token` holds a join token. The script of `meshwright cluster add` creates it.
 # The agent joins again when it has a new token.

@@ -12,7 +12,7 @@
 {{- /* The agent is insecure because the NetworkPolicy restricts access to its ports. */}}
 {{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" true }}
 {{- if .Values.joinToken }}{{ $_ := set $s "join-token-file" "/etc/meshwright/join/token" }}{{ end }}
-{{- if .Values.hubCA }}{{ $_ := set $s "hub-ca" "/etc/meshwright/hub/ca.crt" }}{{ end }}
+{{- with .Values.hubClusters }}{{ $_ := set $s "hub-clusters" . }}{{ end }}
 {{- if .Values.certificate }}
 {{- $_ := merge $s (dict "xds-tls-addr" ":15012" "xds-cert" "/etc/meshwright/certificate/tls.crt" "xds-key" "/etc/meshwright/certificate/tls.key") }}
 {{- else }}

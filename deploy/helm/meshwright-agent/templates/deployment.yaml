@@ -53,9 +53,6 @@ spec:
             {{- if .Values.joinToken }}
             - { name: join, mountPath: /etc/meshwright/join, readOnly: true }
             {{- end }}
-            {{- if .Values.hubCA }}
-            - { name: hub, mountPath: /etc/meshwright/hub, readOnly: true }
-            {{- end }}
             {{- if .Values.certificate }}
             - { name: certificate, mountPath: /etc/meshwright/certificate, readOnly: true }
             {{- end }}
@@ -76,13 +73,6 @@ spec:
         {{- if .Values.joinToken }}
         - name: join
           secret: { secretName: {{ .Values.joinToken }}, defaultMode: 0440, optional: true }
-        {{- end }}
-        {{- if .Values.hubCA }}
-        - name: hub
-          secret:
-            secretName: {{ .Values.hubCA }}
-            defaultMode: 0440
-            items: [{ key: ca.crt, path: ca.crt }]
         {{- end }}
         {{- if .Values.certificate }}
         - name: certificate
