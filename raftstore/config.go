@@ -30,6 +30,9 @@ type Config struct {
 	// TLS returns, for each handshake, this node's certificate, and as ClientCAs the
 	// authorities of the other nodes' certificates. nil means plaintext.
 	TLS func() *tls.Config
+	// StayAlone, unless it is "", is the reason why this node refuses all requests at Addr. It
+	// then opens no store that has other members.
+	StayAlone string
 	// Join lists nodes of the store to join, as host:port. A host name may lead to
 	// all of them. Without any, a new node bootstraps a store of its own.
 	Join []string
@@ -110,6 +113,8 @@ func (c Config) Validate() error {
 		return errors.New("field Dir must name the data directory")
 	case c.Addr == "":
 		return errors.New("field Addr must be the host:port to listen on for other nodes")
+	case c.StayAlone != "" && len(c.Join) > 0:
+		return errors.New("fields StayAlone and Join exclude each other")
 	case c.BootstrapExpect > 0 && len(c.Join) != c.BootstrapExpect:
 		return fmt.Errorf("field Join must have an address for each of the %d nodes that BootstrapExpect counts, has %d", c.BootstrapExpect, len(c.Join))
 	case c.BootstrapExpect > 0 && !c.ReadReplica && !slices.Contains(c.Join, cmp.Or(c.Advertise, c.Addr)):

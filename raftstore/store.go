@@ -145,6 +145,8 @@ func (s *Store) start() (err error) {
 		err = s.startElection()
 	case storeID == "" && len(s.config.Join) == 0:
 		err = s.bootstrap()
+	case s.config.StayAlone != "" && len(s.raftMembers()) > 0:
+		err = fmt.Errorf("the store has other members, and %s", s.config.StayAlone)
 	}
 	if err != nil {
 		return err
@@ -176,7 +178,7 @@ func (s *Store) listen() (storeID string, err error) {
 	s.isMember.Store(isMember)
 	s.transport, err = transport.Listen(transport.Config{
 		NodeID: nodeID, StoreID: storeID, ListenAddr: s.config.Addr, AdvertiseAddr: s.config.Advertise,
-		TLS: s.config.TLS, Network: s.config.Network, Logger: s.log,
+		TLS: s.config.TLS, Refusal: s.config.StayAlone, Network: s.config.Network, Logger: s.log,
 	})
 	if err != nil {
 		return "", err

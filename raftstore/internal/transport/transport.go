@@ -29,7 +29,9 @@ type Config struct {
 	ListenAddr, AdvertiseAddr string
 	// TLS returns, for each handshake, this node's certificate, and as ClientCAs the
 	// authorities of the other nodes' certificates. nil means plaintext.
-	TLS     func() *tls.Config
+	TLS func() *tls.Config
+	// Refusal, unless it is "", is the answer to every request.
+	Refusal string
 	Network network.Network
 	Logger  *slog.Logger
 }
@@ -44,6 +46,7 @@ type Transport struct {
 	network  network.Network
 	log      *slog.Logger
 	limiter  *logging.Limiter
+	refusal  string
 	storeID  atomic.Pointer[string]
 	serveTLS *tls.Config        // nil: plaintext
 	dialTLS  func() *tls.Config // nil: plaintext
@@ -66,7 +69,7 @@ type Transport struct {
 // Listen opens the listener. Nobody is answered before [Transport.Serve].
 func Listen(c Config) (*Transport, error) {
 	t := &Transport{
-		NodeID: c.NodeID, network: c.Network, log: c.Logger, limiter: logging.NewLimiter(time.Minute, 1000),
+		NodeID: c.NodeID, network: c.Network, refusal: c.Refusal, log: c.Logger, limiter: logging.NewLimiter(time.Minute, 1000),
 		incoming: make(chan net.Conn), handlers: http.NewServeMux(),
 	}
 	t.SetStoreID(c.StoreID)
