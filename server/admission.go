@@ -23,7 +23,6 @@ var (
 	errClusterFull       = status.Error(codes.ResourceExhausted, "the cluster has reached its limit of streams")
 	errClusterDeleted    = status.Error(codes.NotFound, "the cluster is not registered any more")
 	errOtherCluster      = status.Error(codes.NotFound, "the dialed name belongs to another cluster now: dial again")
-	errNoCredential      = status.Error(codes.Unauthenticated, access.ErrNoCredential.Error())
 	errCredentialExpired = status.Error(codes.Unauthenticated, "the credential has expired: dial again with a new one")
 	errAgentUnidentified = status.Error(codes.Unauthenticated, "an agent needs a client certificate: start it with a join token")
 	errRevoked           = status.Error(codes.Unauthenticated, access.ErrRevoked.Error())
@@ -40,29 +39,29 @@ const (
 // admitStream finds the cluster of a new stream and counts the stream toward the
 // limits. The caller must call releaseStream when the stream ends.
 //
-// The stream waits while its cluster is unknown or has as many streams as it may:
+// The stream waits while its cluster is unknown, needs a credential, or has as many streams as it may:
 // a stock istiod that is refused retries about twice a second, forever.
 func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error) {
 	if err := s.waitUntilCurrent(ctx); err != nil {
 		// istiod would retry on the same connection, and so never reach another node behind
 		// a load balancer. An agent dials again by itself.
 		if err == errNodeBehind && !c.isAgent {
-			closeConnection(ctx)
+			connOf(ctx).abort()
 		}
 		return "", err
 	}
 	cluster, err := s.reserveStream(c)
 	if err == errFenced && !c.isAgent {
-		closeConnection(ctx)
+		connOf(ctx).abort()
 	}
 	if err == nil || err == errNodeFull || err == errFenced {
 		return cluster, err
 	}
-	if isFinal(err) || !s.startWaiting() {
+	if isFinal(err) || !s.startWaiting(c) {
 		s.reportUnserved(c, err, "refused at once")
 		return "", err
 	}
-	defer s.stopWaiting()
+	defer s.stopWaiting(c)
 	s.reportUnserved(c, err, "waiting")
 	return s.waitForAdmission(ctx, c, err)
 }
@@ -152,6 +151,13 @@ func (s *Server) waitForRevision(ctx context.Context, revision intent.Revision) 
 	}
 }
 
+// streamGroup names the streams that share Config.MaxStreamsPerCluster. Clients without a
+// credential have a limit of their own, so that they can't lock out the others.
+type streamGroup struct {
+	cluster       intent.Path
+	hasCredential bool
+}
+
 // reserveStream counts a stream toward the limits of the node and of the
 // client's cluster, which it returns.
 func (s *Server) reserveStream(c client) (intent.Path, error) {
@@ -161,47 +167,49 @@ func (s *Server) reserveStream(c client) (intent.Path, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.streamCount >= s.config.MaxStreams {
+	group := streamGroup{cluster, c.hasCredential()}
+	if s.clusterStreams[group] >= s.config.MaxStreamsPerCluster {
+		return "", errClusterFull
+	}
+	if s.streamCount >= s.config.MaxStreams && (!c.hasCredential() || !s.displaceUnauthenticated()) {
 		s.metrics.refused.WithLabelValues("streams").Inc()
 		return "", errNodeFull
 	}
-	if s.clusterStreams[cluster] >= s.config.MaxStreamsPerCluster {
-		return "", errClusterFull
-	}
 	s.streamCount++
-	s.clusterStreams[cluster]++
+	s.clusterStreams[group]++
 	return cluster, nil
 }
 
 // releaseStream undoes reserveStream.
-func (s *Server) releaseStream(cluster intent.Path) {
+func (s *Server) releaseStream(c client, cluster intent.Path) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	group := streamGroup{cluster, c.hasCredential()}
 	s.streamCount--
-	if s.clusterStreams[cluster]--; s.clusterStreams[cluster] == 0 {
-		delete(s.clusterStreams, cluster)
+	if s.clusterStreams[group]--; s.clusterStreams[group] == 0 {
+		delete(s.clusterStreams, group)
 	}
 }
 
 // startWaiting counts a waiting stream. It returns false when Config.MaxWaitingStreams
-// streams wait already.
-func (s *Server) startWaiting() bool {
+// streams of such clients wait already.
+func (s *Server) startWaiting(c client) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.waitingCount >= s.config.MaxWaitingStreams {
+	if s.waitingStreams[c.hasCredential()] >= s.config.MaxWaitingStreams {
 		return false
 	}
-	s.waitingCount++
-	s.metrics.waiting.Set(float64(s.waitingCount))
+	s.waitingStreams[c.hasCredential()]++
+	s.metrics.waiting.Inc()
 	return true
 }
 
 // stopWaiting undoes startWaiting.
-func (s *Server) stopWaiting() {
+func (s *Server) stopWaiting(c client) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waitingCount--
-	s.metrics.waiting.Set(float64(s.waitingCount))
+	s.waitingStreams[c.hasCredential()]--
+	s.metrics.waiting.Dec()
 }
 
 // reportUnserved counts and logs that a stream waits or is refused.

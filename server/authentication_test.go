@@ -117,7 +117,7 @@ func TestStreamEndsWithRevocation(t *testing.T) {
 	diff(t, "the other cluster's agent", []string{"shop/rb"}, xdstest.Names(t, other.Next()))
 }
 
-// secureServer requires credentials over TLS, and none over plaintext. Cluster a has
+// secureServer requires credentials. Cluster a has
 // the route ra, and cluster b has rb.
 type secureServer struct {
 	*testServer
@@ -234,7 +234,7 @@ func TestCredentialDecidesCluster(t *testing.T) {
 		"token without a role":                 {bearer("stranger"), g.over("a.example"), codes.PermissionDenied.String()},
 		"token before certificate":             {bearer("one"), g.over("a.example", g.authority.EdgeCertificate("edge/a")), "shop/rb"},
 		"token over plaintext":                 {bearer("one"), plaintext, "shop/rb"},
-		"nothing over plaintext":               {t.Context(), plaintext, "shop/ra"},
+		"nothing over plaintext":               {t.Context(), plaintext, codes.Unauthenticated.String()},
 		"nothing":                              {t.Context(), g.over("a.example"), codes.Unauthenticated.String()},
 		"junk":                                 {metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer x"), g.over("a.example"), codes.Unauthenticated.String()},
 		"certificate of another authority":     {t.Context(), g.over("a.example", foreign), codes.Unauthenticated.String()},

@@ -25,7 +25,6 @@ type client struct {
 	requestedCluster string // provider/cluster that an agent asks for, "" for that of its credential
 
 	identity *access.Identity // nil without a credential
-	refusal  error            // set when the client must have a credential and has none
 }
 
 // identifyClient finds out who opened a stream. It returns an error when the
@@ -44,7 +43,6 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 	}
 	agents := metadata.ValueFromIncomingContext(ctx, checkpoint.VersionKey)
 	if c.isAgent = len(agents) > 0; c.isAgent {
-		c.refusal = errAgentUnidentified // unless it has a credential
 		if names := metadata.ValueFromIncomingContext(ctx, checkpoint.ClusterKey); len(names) > 0 {
 			c.requestedCluster = names[0]
 		}
@@ -56,16 +54,12 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 	c.identity, err = s.authenticate(ctx, connection, metadata.ValueFromIncomingContext(ctx, "authorization"))
 	switch {
 	case err == access.ErrNoCredential:
-		if connection != nil && s.config.RequireCredentials && c.refusal == nil {
-			c.refusal = errNoCredential
-		}
 		return c, nil
 	case errors.Is(err, access.ErrKeysUnavailable):
 		return c, status.Error(codes.Unavailable, err.Error())
 	case err != nil:
 		return c, status.Error(codes.Unauthenticated, err.Error())
 	}
-	c.refusal = nil
 	return c, nil
 }
 
@@ -73,8 +67,8 @@ func (s *Server) identifyClient(ctx context.Context) (client, error) {
 // client's credential decides. The dialed name decides only without a credential,
 // or between several clusters that the credential is good for.
 func (s *Server) resolveCluster(c client) (intent.Path, error) {
-	if c.refusal != nil {
-		return "", c.refusal
+	if c.isAgent && c.identity == nil {
+		return "", errAgentUnidentified
 	}
 	if s.config.Store.Set().CheckFence() != nil {
 		return "", errFenced
@@ -83,6 +77,9 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if c.identity == nil {
 		if !known {
 			return "", errUnknownCluster
+		}
+		if err := s.checkUnauthenticated(cluster); err != nil {
+			return "", err
 		}
 		return cluster, nil
 	}
@@ -106,6 +103,8 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	}
 	return cluster, nil
 }
+
+func (c client) hasCredential() bool { return c.identity != nil }
 
 // dialedName is the name by which the client found this server.
 func (c client) dialedName() string { return cmp.Or(c.sni, c.authority) }

@@ -92,19 +92,19 @@ type Config struct {
 	// configuration of the cluster that the credential is for, whatever name it dials.
 	// Nil: credentials are ignored.
 	Authenticator *access.Authenticator
-	// RequireCredentials refuses TLS clients without a credential. Plaintext clients
-	// need none, because plaintext is for clients on this machine.
+	// RequireCredentials refuses clients without a credential on all addresses, unless the record
+	// of their cluster allows them. Those of a cluster that has an agent are always refused.
 	RequireCredentials bool
 	// CredentialTime returns the time by which credentials expire. In an agent it is the hub's.
 	CredentialTime func() time.Time
 
 	CatchUpTimeout    time.Duration // how long a stream waits while this node is not up to date
 	AdmissionTimeout  time.Duration // how long a stream waits while its cluster is unknown or full
-	MaxWaitingStreams int           // how many streams may wait; more are refused at once
+	MaxWaitingStreams int           // how many streams with a credential may wait, and how many without; more are refused at once
 
 	MaxConnections       int // on each listener
-	MaxStreams           int // of all clusters together
-	MaxStreamsPerCluster int
+	MaxStreams           int // of all clusters together; a client with a credential displaces one without
+	MaxStreamsPerCluster int // with a credential, and as many without
 	MaxStartingStreams   int // that get their first responses at the same time; others wait for their turn
 	MaxRequestBytes      int
 
@@ -119,7 +119,7 @@ type Config struct {
 	SubscribeTimeout time.Duration
 
 	RecheckInterval time.Duration // how often the server checks that streams may still have their cluster's configuration
-	ShutdownTimeout time.Duration // how long a shutdown waits for responses that are being sent
+	ShutdownTimeout time.Duration // how long responses that are being sent may delay a shutdown, or the end of a stream without a credential
 
 	options []grpc.ServerOption // set by tests
 }

@@ -8,6 +8,7 @@
 //	listener.go        addresses and the limit of connections
 //	authentication.go  the identity in a client's certificate
 //	client.go          the cluster that a client belongs to
+//	unauthenticated.go the clusters that a client without a credential may get
 //	admission.go       whether and when a new stream is served
 //	session.go         the state that streams of istiods and agents share
 //	stream.go          the stream of an istiod

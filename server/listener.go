@@ -1,12 +1,12 @@
 package server
 
 import (
+	"container/list"
 	"context"
 	"crypto/tls"
 	"fmt"
 	"net"
 	"sync"
-	"sync/atomic"
 
 	"google.golang.org/grpc/peer"
 
@@ -67,7 +67,7 @@ func (s *Server) listen(addr string) (net.Listener, error) {
 		return nil, err
 	}
 	refused := s.metrics.refused.WithLabelValues("connections")
-	return &limitListener{Listener: lis, max: int64(s.config.MaxConnections), onRefuse: refused.Inc}, nil
+	return &limitListener{Listener: lis, max: s.config.MaxConnections, onRefuse: refused.Inc}, nil
 }
 
 // Addr is the first plaintext address that is bound, or nil.
@@ -86,58 +86,99 @@ func (s *Server) TLSAddr() net.Addr {
 	return s.tlsListener.Addr()
 }
 
-// limitListener closes each connection above a limit at once, so that the client
-// tries another node. (netutil.LimitListener would let it wait.)
+// limitListener limits the open connections. At the limit, a new one replaces the one that has been
+// without an admitted stream for the longest time, because anybody can open such connections. If
+// there is none, the new one is closed at once, so that its client tries another node.
+// (netutil.LimitListener would let it wait.)
 type limitListener struct {
 	net.Listener
-	max      int64
-	open     atomic.Int64
+	max      int
 	onRefuse func()
+
+	mu   sync.Mutex // guards the rest, and the state of each limitConn
+	open int
+	idle list.List // of the *limitConn without an admitted stream, the oldest first
 }
 
 // Accept returns the next connection that is within the limit.
 func (l *limitListener) Accept() (net.Conn, error) {
 	for {
-		conn, err := l.Listener.Accept()
+		accepted, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		if l.open.Add(1) <= l.max {
-			return &limitConn{Conn: conn, release: sync.OnceFunc(func() { l.open.Add(-1) })}, nil
+		conn := &limitConn{Conn: accepted, listener: l}
+		surplus := l.add(conn)
+		if surplus != nil {
+			l.onRefuse()
+			surplus.abort()
 		}
-		l.open.Add(-1)
-		l.onRefuse()
-		_ = conn.Close() // nothing was sent on it yet
+		if surplus != conn {
+			return conn, nil
+		}
 	}
+}
+
+// add counts a new connection. It returns the one that must be closed, or nil.
+func (l *limitListener) add(c *limitConn) (surplus *limitConn) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c.idle = l.idle.PushBack(c)
+	if l.open++; l.open <= l.max {
+		return nil
+	}
+	return l.idle.Front().Value.(*limitConn)
 }
 
 // limitConn is a connection that counts toward the limit until it is closed.
 type limitConn struct {
 	net.Conn
-	release func()
+	listener *limitListener
+
+	streams  int           // that are admitted
+	idle     *list.Element // was its last place in listener.idle
+	isClosed bool
+}
+
+// countStreams adds to the number of admitted streams.
+func (c *limitConn) countStreams(delta int) {
+	c.listener.mu.Lock()
+	defer c.listener.mu.Unlock()
+	c.listener.idle.Remove(c.idle) // does nothing if it is not in the list
+	if c.streams += delta; c.streams == 0 && !c.isClosed {
+		c.idle = c.listener.idle.PushBack(c)
+	}
 }
 
 // Close closes the connection. It may be called more than once.
 func (c *limitConn) Close() error {
-	c.release()
+	c.listener.mu.Lock()
+	if !c.isClosed {
+		c.isClosed = true
+		c.listener.open--
+		c.listener.idle.Remove(c.idle)
+	}
+	c.listener.mu.Unlock()
 	return c.Conn.Close()
 }
 
-// LocalAddr returns an address that leads back to the connection: see [closeConnection].
+// abort closes the connection with all its streams. gRPC has no call for that.
+func (c *limitConn) abort() {
+	_ = c.Close() // the client may have closed it already
+}
+
+// LocalAddr returns an address that leads back to the connection: see [connOf].
 func (c *limitConn) LocalAddr() net.Addr { return connAddr{c.Conn.LocalAddr(), c} }
 
 // connAddr is the local address of a connection, together with the connection.
 type connAddr struct {
 	net.Addr
-	conn net.Conn
+	conn *limitConn
 }
 
-// closeConnection closes the connection that carries the stream of a context. gRPC has no
-// call for that, and shows a handler only the connection's addresses.
-func closeConnection(ctx context.Context) {
-	if p, ok := peer.FromContext(ctx); ok {
-		if addr, ok := p.LocalAddr.(connAddr); ok {
-			_ = addr.conn.Close() // the client may have closed it already
-		}
-	}
+// connOf returns the connection that carries the stream of a context. gRPC shows a handler only
+// the connection's addresses.
+func connOf(ctx context.Context) *limitConn {
+	p, _ := peer.FromContext(ctx) // each stream has one
+	return p.LocalAddr.(connAddr).conn
 }

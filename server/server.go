@@ -16,7 +16,6 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/logging"
@@ -40,13 +39,14 @@ type Server struct {
 	starts             *startQueue
 	compressed         compressedResponses
 
-	mu             sync.Mutex // guards the rest
-	stopped        bool
-	streams        map[*session]struct{} // served streams that were not told to end
-	clusterStreams map[intent.Path]int   // admitted streams by cluster
-	streamCount    int                   // admitted streams of all clusters
-	waitingCount   int                   // streams that wait for admission
-	sentStates     map[nodeKey]*sentState
+	mu              sync.Mutex // guards the rest
+	stopped         bool
+	streams         map[*session]struct{} // served streams that were not told to end
+	unauthenticated map[*session]struct{} // those of them whose client has no credential
+	clusterStreams  map[streamGroup]int   // admitted streams
+	streamCount     int                   // admitted streams of all clusters
+	waitingStreams  map[bool]int          // streams that wait for admission, by whether their client has a credential
+	sentStates      map[nodeKey]*sentState
 }
 
 // New returns a Server. The error is the one of [Config.Validate].
@@ -56,7 +56,8 @@ func New(config Config) (*Server, error) {
 	}
 	return &Server{
 		config: config, metrics: newMetrics(config.Registerer), logLimiter: logging.NewLimiter(10*time.Minute, 1_000),
-		stopping: make(chan struct{}), streams: map[*session]struct{}{}, clusterStreams: map[intent.Path]int{},
+		stopping: make(chan struct{}), streams: map[*session]struct{}{}, unauthenticated: map[*session]struct{}{},
+		clusterStreams: map[streamGroup]int{}, waitingStreams: map[bool]int{},
 		sentStates: map[nodeKey]*sentState{}, starts: newStartQueue(config.MaxStartingStreams),
 	}, nil
 }
@@ -171,7 +172,7 @@ func (s *Server) shutdown(servers []*grpc.Server) {
 
 // recheckStreams ends each stream whose client no longer belongs to the cluster
 // that it was admitted for: the dialed name may have moved to another cluster,
-// the credential may have expired, or its role may have been removed.
+// the credential may have expired, its role may have been removed, or the cluster may need one now.
 func (s *Server) recheckStreams() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
@@ -21,12 +22,14 @@ type session struct {
 	cluster    intent.Path
 	client     client
 	connection *clusters.Connection
+	transport  *limitConn
 	logger     *slog.Logger
 	nodeKnown  bool   // the client has said who it is
 	endTurn    func() // lets the next stream of the startQueue begin
 
 	endSignal chan struct{} // closed by Server.endStream
 	endReason error         // set before endSignal is closed
+	endTimer  *time.Timer   // closes transport if the stream does not end; guarded by Server.mu
 	recheck   chan struct{} // wakes an agent's stream when an operator may have changed its terms
 }
 
@@ -87,17 +90,21 @@ func (s *Server) openSession(ctx context.Context, p *protocol) (*session, error)
 	}
 	cluster, err := s.admitStream(ctx, c)
 	if err != nil {
-		return nil, err
+		return nil, s.concealReason(c, err)
 	}
 	session := &session{
-		protocol: p, cluster: cluster, client: c, endSignal: make(chan struct{}), recheck: make(chan struct{}, 1),
+		protocol: p, cluster: cluster, client: c, transport: connOf(ctx), endSignal: make(chan struct{}), recheck: make(chan struct{}, 1),
 		connection: s.config.Tracker.Connect(cluster, response.Peer{Address: c.address, Protocol: p.name, SNI: c.sni, Authority: c.authority}),
 		logger:     s.config.Logger.With("cluster", cluster.ClusterName(), "peer", c.address, "protocol", p.name),
 	}
+	session.transport.countStreams(1)
 	s.metrics.streams.WithLabelValues(p.name).Inc()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.streams[session] = struct{}{}
+	if !c.hasCredential() {
+		s.unauthenticated[session] = struct{}{}
+	}
 	if s.stopped {
 		s.endStream(session, errStopping)
 	} else {
@@ -111,16 +118,26 @@ func (s *Server) closeSession(session *session) {
 	s.metrics.streams.WithLabelValues(session.protocol.name).Dec()
 	s.mu.Lock()
 	delete(s.streams, session)
+	delete(s.unauthenticated, session)
+	if session.endTimer != nil {
+		session.endTimer.Stop()
+	}
 	s.mu.Unlock()
 	session.connection.Close()
-	s.releaseStream(session.cluster)
+	session.transport.countStreams(-1)
+	s.releaseStream(session.client, session.cluster)
 }
 
 // endStream tells a stream to end with a reason. The caller holds mu.
 func (s *Server) endStream(session *session, reason error) {
 	delete(s.streams, session)
+	delete(s.unauthenticated, session)
 	session.endReason = reason
 	close(session.endSignal)
+	if !session.client.hasCredential() {
+		// A client that does not read blocks its stream in a send, and would keep its cluster out of sync.
+		session.endTimer = time.AfterFunc(s.config.ShutdownTimeout, session.transport.abort)
+	}
 }
 
 // identify records who the client says it is.

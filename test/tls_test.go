@@ -42,6 +42,23 @@ func TestTLS(t *testing.T) {
 	waitForBundle(t, h, istiod.Start(t, config), "edge/shop-1")
 }
 
+// TestIstiodNeedsPermission checks that a node that asks for credentials serves a stock istiod as soon as
+// the cluster's record allows it.
+func TestIstiodNeedsPermission(t *testing.T) {
+	t.Parallel()
+	const name = "shop-1.edge.example"
+	authority := accesstest.NewAuthority(t)
+	cert, key := authority.ServerFiles(name)
+	h := meshwright.Start(t, "--xds-cert", cert, "--xds-key", key, "--xds-client-ca", authority.CAFile)
+	h.Run(t, "", "apply", "-f", exampleFile)
+	config := istiod.Config{ConfigSource: h.TLSAddr(), TLS: &istiod.TLS{CACert: testfile.Read(t, authority.CAFile), SNI: name}}
+	waiting := istiod.Launch(t, config)
+	wait.ForText(t, wait.Limit, "the cluster's record lacks allowUnauthenticated", h.Logs)
+	waiting.Kill() // it gives up after 20 seconds
+	h.Run(t, strings.ReplaceAll(testfile.Read(t, exampleFile), "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:"), "apply", "-f", "-")
+	waitForBundle(t, h, istiod.Start(t, config), "edge/shop-1")
+}
+
 // TestUnreachableConfigSource shows how a stock istiod behaves when its configuration source is
 // down. This is why a store needs more than one node.
 func TestUnreachableConfigSource(t *testing.T) {

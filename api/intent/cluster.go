@@ -35,6 +35,10 @@ type ClusterSpec struct {
 	IPFamilies    []IPFamily    `json:"ipFamilies,omitempty"` // of its pods; default: those of its gateways' addresses
 	Delivery      Delivery      `json:"delivery,omitempty"`   // default both
 	DataPlane     DataPlane     `json:"dataPlane,omitempty"`  // default sidecar
+
+	// AllowUnauthenticated serves the cluster to xDS clients without a credential, such as a stock
+	// istiod, until an agent of it has joined.
+	AllowUnauthenticated bool `json:"allowUnauthenticated,omitempty"`
 }
 
 // IPFamily is a version of the Internet Protocol, as Kubernetes names it.

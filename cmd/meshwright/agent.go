@@ -82,7 +82,7 @@ func (o *agentOptions) flags() *pflag.FlagSet {
 	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The agent reads it again when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
 	text(&c.HTTPAddr, "http-addr", "The `address` of /healthz, /readyz, /status and /metrics.")
-	flags.BoolVar(&c.Insecure, "insecure", c.Insecure, "Allow addresses that other machines can reach. The agent does not authenticate istiods and HTTP callers.")
+	list(&c.Insecure, "insecure", agent.Risks.Usage())
 
 	list(&c.Clusters, "clusters", "More `clusters` (PROVIDER/CLUSTER) whose agents use this one as their hub, separated by commas. This agent needs the role edge for each.")
 	list(&c.Istiods.URLs, "istiod", "The `URLs` of the istiods' monitoring ports, separated by commas, such as http://istiod.istio-system:15014. They must lead to each replica, as a headless Service does. The agent reports which objects they use.")

@@ -112,11 +112,9 @@ volumes: [{ name: backup, persistentVolumeClaim: { claimName: backup } }]
 volumeMounts: [{ name: backup, mountPath: /backup }]`,
 		"tokens alone": `
 tls: { certManager: false, members: members, server: server }
-xds: { requireCredentials: true }
 settings: { oidc-issuer: https://login.example, oidc-audience: meshwright }`,
 		"edges with certificates": `
 tls: { hosts: [shop-1.edge.example] }
-xds: { requireCredentials: true }
 serviceMonitor: { enabled: true }`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -124,6 +122,9 @@ serviceMonitor: { enabled: true }`,
 			config := r.configuration(t)
 			if err := config.Validate(); err != nil {
 				t.Errorf("the server refuses its settings: %v\n%s", err, r.configMap.Data["server.yaml"])
+			}
+			if config.Insecure != "" && (config.Insecure != "plaintext-xds" || !strings.Contains(values, "plaintext: true")) {
+				t.Errorf("the chart accepts the risks %s", config.Insecure)
 			}
 			if replicas := int(*r.statefulSet.Spec.Replicas); config.BootstrapExpect != replicas {
 				t.Errorf("%d nodes are to bootstrap a store, and there are %d", config.BootstrapExpect, replicas)
@@ -177,6 +178,18 @@ settings: { log-level: debug }`,
 	}
 }
 
+// TestAgentChartWithoutSecrets checks that the value takes Secrets out of the agent's role, and changes nothing else.
+func TestAgentChartWithoutSecrets(t *testing.T) {
+	with, err1 := runHelm(t, "{ hubs: ['hub.example:15012'] }", "template", "agent", agentChart)
+	without, err2 := runHelm(t, "{ hubs: ['hub.example:15012'], secrets: false }", "template", "agent", agentChart)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(strings.Replace(with, "[secrets, services]", "[services]", 1), without); diff != "" || strings.Contains(without, "secrets") {
+		t.Errorf("the chart still names Secrets, or differs (-want +got):\n%s", diff)
+	}
+}
+
 // TestChartRefusals checks that the chart refuses values with which no server would start.
 func TestChartRefusals(t *testing.T) {
 	for values, want := range map[string]string{
@@ -190,7 +203,7 @@ func TestChartRefusals(t *testing.T) {
 		"replica: 3":                                         "replica",
 		"tls: { certManager: false }":                        "tls.members must name a Secret",
 		"tls: { certManager: false, members: a, server: b }": "callers need credentials",
-		"xds: { plaintext: true, requireCredentials: true }": "credentials need TLS",
+		"xds: { requireCredentials: false }":                 "requireCredentials",
 	} {
 		if out, err := runHelm(t, values, "template", "meshwright", chart); err == nil || !strings.Contains(out, want) {
 			t.Errorf("%s: helm prints %q, want %q", values, out, want)

@@ -30,6 +30,9 @@ func TestSystemdUnits(t *testing.T) {
 	if err = errors.Join(err, server.Validate()); err != nil {
 		t.Errorf("the server refuses the settings: %v", err)
 	}
+	if server.Insecure != "" {
+		t.Errorf("the server accepts the risks %s", server.Insecure)
+	}
 	if server.DataDir != directory {
 		t.Errorf("the server's data-dir is %s, and systemd makes %s", server.DataDir, directory)
 	}

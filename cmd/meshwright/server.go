@@ -71,7 +71,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	flags.IntVar(&c.RateLimit, "rate-limit", c.RateLimit, "The `number` of REST requests that one caller may send in a second. 0 sets no limit.")
 
 	text(&c.XDSAddr, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
-	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for agents and istiods over TLS. It needs --xds-cert. If other machines can reach it, clients need a credential, which agents have.")
+	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for agents and istiods over TLS. It needs --xds-cert. Agents have a credential. An istiod has none, and needs allowUnauthenticated in its cluster's record.")
 	text(&c.XDSAdvertiseAddr, "xds-advertise-addr", "The `addresses` at which agents reach --xds-tls-addr of the nodes, separated by commas. The script for a new site has them. The default is --xds-tls-addr, if that names a host.")
 	text(&c.XDSCert, "xds-cert", "PEM `file` of the certificate of --xds-tls-addr. The node reads it again when it changes.")
 	text(&c.XDSKey, "xds-key", "PEM `file` of the key of --xds-cert.")
@@ -85,7 +85,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.OIDCAudience, "oidc-audience", "The `audiences` for which tokens must be issued, separated by commas.")
 	text(&c.OIDCKeys, "oidc-jwks", "The `URL` or file of the issuer's keys. By default the issuer says where they are.")
 	text(&c.Admin, "admin", "The `names` of callers that may do everything, separated by commas. They give others their roles.")
-	flags.BoolVar(&c.Insecure, "insecure", c.Insecure, "Allow addresses that other machines can reach without TLS or authentication, istiods without a credential over TLS, any host name in unauthenticated REST requests, and plaintext to generators, orchestrators and Fluentd. Whoever reaches an unauthenticated xDS address can read any cluster's configuration, confirm or roll back its rollouts, and lock out its agent. Whoever reaches an unauthenticated REST or Raft address can read and change everything.")
+	text(&c.Insecure, "insecure", node.Risks.Usage())
 
 	text(&c.RaftAddr, "raft-addr", "The `address` for the other members of the store.")
 	text(&c.AdvertiseAddr, "advertise-addr", "The `address` at which the other members reach --raft-addr, if it is a different one.")

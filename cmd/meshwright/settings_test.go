@@ -46,7 +46,7 @@ func setFlags(flags *pflag.FlagSet, args []string, env cli.Environment) error {
 // TestPrecedence gives settings in several ways: the flag wins over the environment,
 // that over the file, and that over the default.
 func TestPrecedence(t *testing.T) {
-	file := testfile.Temp(t, "data-dir: from-file\nrest-addr: 127.0.0.1:1\nxds-addr: [127.0.0.1:5, '[::1]:5']\ninsecure: true\nlog-level: warn\n")
+	file := testfile.Temp(t, "data-dir: from-file\nrest-addr: 127.0.0.1:1\nxds-addr: [127.0.0.1:5, '[::1]:5']\nread-replica: true\nlog-level: warn\n")
 	got, err := configure(
 		[]string{"--data-dir", "from-flag"},
 		cli.Environment{"MESHWRIGHT_CONFIG": file, "MESHWRIGHT_DATA_DIR": "from-env", "MESHWRIGHT_REST_ADDR": "127.0.0.1:2", "MESHWRIGHT_LOG_LEVEL": ""},
@@ -58,7 +58,7 @@ func TestPrecedence(t *testing.T) {
 	want.DataDir = "from-flag"
 	want.RESTAddr = "127.0.0.1:2"
 	want.XDSAddr = "127.0.0.1:5,[::1]:5"
-	want.Insecure = true
+	want.ReadReplica = true
 	want.LogLevel = "" // set to the empty value
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -120,8 +120,8 @@ func TestInvalidSettings(t *testing.T) {
 		"no YAML":      {"a: [\n", nil, "file.yaml: "},
 		"twice":        {"data-dir: a\ndata-dir: b\n", nil, "file.yaml: "},
 		"object":       {"data-dir: {a: b}\n", nil, "file.yaml: data-dir: must be text"},
-		"bad boolean":  {"insecure: maybe\n", nil, "file.yaml: insecure: "},
-		"bad variable": {"", cli.Environment{"MESHWRIGHT_INSECURE": "maybe"}, "environment variable MESHWRIGHT_INSECURE: "},
+		"bad boolean":  {"replace: maybe\n", nil, "file.yaml: replace: "},
+		"bad variable": {"", cli.Environment{"MESHWRIGHT_REPLACE": "maybe"}, "environment variable MESHWRIGHT_REPLACE: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := configure([]string{"--config", testfile.Temp(t, c.file)}, c.env)

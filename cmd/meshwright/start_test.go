@@ -114,7 +114,7 @@ func TestFailedStart(t *testing.T) {
 	}{
 		{"server --no-such-flag", 2, "unknown flag: --no-such-flag\nSee `meshwright --help`."},
 		{"server --max-streams many", 2, "invalid argument \"many\" for \"--max-streams\" flag: strconv.ParseInt: parsing \"many\": invalid syntax\nSee `meshwright --help`."},
-		{"server --rest-addr 0.0.0.0:0 --log-level loud", 2, "--rest-addr: other machines could reach 0.0.0.0:0 without TLS and authentication: give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer, or accept the risk with --insecure\n--log-level: must be debug, info, warn or error, is \"loud\""},
+		{"server --rest-addr 0.0.0.0:0 --log-level loud", 2, "--rest-addr: other machines could reach 0.0.0.0:0 without authentication: give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer, or accept the risk with --insecure unauthenticated-rest\n--log-level: must be debug, info, warn or error, is \"loud\""},
 		{"server --rest-addr 127.0.0.1:99999", 2, `--rest-addr: "127.0.0.1:99999" is not a host:port`},
 		{"server --config text", 2, "text: yaml: line 1: did not find expected ',' or '}'"},
 		{"server --rest-cert cert.pem --rest-key other-key.pem", 2, "--rest-cert and --rest-key: tls: private key does not match public key"},
@@ -140,7 +140,8 @@ func TestFailedStart(t *testing.T) {
 		{"bare-agent --hub https://hub.example:15012", 2, `--hub: "https://hub.example:15012" must be host:port`},
 		{"bare-agent --hub 127.0.0.1:1 --http-addr 127.0.0.1:0", 1, "the agent has no certificate: get a join token from the hub by `meshwright cluster token PROVIDER/CLUSTER`, and start the agent with it"},
 		{"agent --join-token a --join-token-file text", 2, "--join-token and --join-token-file can't both be given"},
-		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure"},
+		{"agent --http-addr :0", 2, "--http-addr: other machines could reach :0 without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure unauthenticated-http"},
+		{"agent --insecure plaintext-xds", 2, `--insecure: "plaintext-xds" is not a risk: name one or more of unauthenticated-xds, unauthenticated-http`},
 		{"agent --xds-cert cert.pem", 2, "--xds-cert and --xds-key go together"},
 		{"agent --xds-cert cert.pem --xds-key other-key.pem", 2, "--xds-cert and --xds-key: tls: private key does not match public key"},
 		{"agent --hub-clusters region", 2, `--hub-clusters: "region" is not the name of a cluster`},

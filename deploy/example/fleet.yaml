@@ -11,7 +11,8 @@
 # (RFC 5737): replace them with those of your east-west gateways.
 ---
 # The cluster of the catalog. Its istiod connects to Meshwright at one of the
-# authorities, and that name identifies the cluster.
+# authorities, and that name identifies the cluster. A name is no credential: on a
+# real network, run an agent in the cluster, or set allowUnauthenticated.
 anchor: /v2/cluster-providers/edge/clusters
 metadata:
   name: shop-1

@@ -10,5 +10,5 @@ join-token-file: /etc/meshwright/join-token
 
 # Istiod runs in a pod, so it needs an address of this machine. The agent does not authenticate
 # its clients: let only the cluster's pods reach this port.
-insecure: true
+insecure: [unauthenticated-xds]
 xds-addr: :15010

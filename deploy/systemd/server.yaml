@@ -15,9 +15,8 @@ rest-key: /etc/meshwright/server.key
 rest-client-ca: /etc/meshwright/people.pem
 admin: alice
 
-# A stock istiod has no credential, so anyone who reaches this port can read the
-# clusters' configuration. Let only the clusters reach it. If each has an agent, remove insecure.
-insecure: true
+# Clients need a credential, which an agent has. A stock istiod has none: an admin allows it with
+# allowUnauthenticated in its cluster's record.
 xds-tls-addr: :15012
 xds-cert: /etc/meshwright/server.pem
 xds-key: /etc/meshwright/server.key

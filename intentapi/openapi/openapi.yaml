@@ -771,6 +771,12 @@ components:
           type: array
           items: { type: string }
           description: 'The host names or addresses at which this cluster''s istiod connects to the xDS port.'
+        allowUnauthenticated:
+          type: boolean
+          description: >-
+            Serves the cluster to xDS clients without a credential, such as a stock istiod, until an agent of it has joined.
+            Whoever reaches the xDS port can then read the cluster's configuration, without private keys, and confirm or reject
+            its rollouts. Only an admin may change this field. A node that authenticates nobody and listens only on loopback does not need it.
         dns:
           type: object
           additionalProperties: false
@@ -1752,7 +1758,7 @@ components:
               additionalProperties: false
               description: >-
                 How the generator is called over TLS, which is the default unless it is on the node's own machine or the
-                nodes run with --insecure. An empty object is enough to ask for TLS.
+                nodes run with --insecure plaintext-generators. An empty object is enough to ask for TLS.
               properties:
                 serverName: { type: string, description: 'The name in the generator''s certificate, if it is not `host`.' }
                 caCertificate: { type: string, description: 'The certificates of the authorities that may have issued the generator''s, as base64 PEM. By default, those of the node''s system.' }

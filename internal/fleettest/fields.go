@@ -37,6 +37,7 @@ var clusterFields = []optionalField[*intent.ClusterSpec]{
 	{"authorities", 50, func(b *FleetBuilder, s *intent.ClusterSpec) {
 		s.Authorities = []string{fmt.Sprintf("c%d.example", b.number)}
 	}},
+	{"allowUnauthenticated", 30, func(_ *FleetBuilder, s *intent.ClusterSpec) { s.AllowUnauthenticated = true }},
 	{"dns", 50, func(_ *FleetBuilder, s *intent.ClusterSpec) {
 		s.DNS = &intent.DNSZone{Provider: "external-dns", Zone: "example.com"}
 	}},

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -18,6 +19,13 @@ func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
 // HasAgent reports whether the store has any trace of an agent of a cluster.
 func (s *Set) HasAgent(cluster intent.Path) bool {
 	return s.AgentReport(cluster).Agent != nil || s.Get(intent.AgentPath(cluster)) != nil
+}
+
+// HasJoinedAgent reports whether an agent of a cluster has joined, or has ever reported. Unlike for
+// [Set.HasAgent], an unused join token does not count.
+func (s *Set) HasJoinedAgent(cluster intent.Path) bool {
+	return s.AgentReport(cluster).Agent != nil ||
+		slices.ContainsFunc(s.Agent(cluster).JoinTokens, func(t intent.JoinToken) bool { return t.UsedBy != "" })
 }
 
 // AgentCertificatesValidFrom returns the time before which the agent authority must have

@@ -66,6 +66,7 @@ func Start(ctx context.Context, c Config) (*Agent, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
+	Risks.LogAccepted(c.Logger, c.Insecure)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	identity := &identityFile{path: c.identityPath()}

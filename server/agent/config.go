@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"k8s.io/client-go/rest"
@@ -44,9 +45,8 @@ type Config struct {
 	XDSCert, XDSKey string
 	// HTTPAddr is the host:port for health, metrics and status.
 	HTTPAddr string
-	// Insecure allows addresses that other machines can reach. Only other agents have to
-	// identify themselves: istiods and HTTP callers can't.
-	Insecure bool
+	// Insecure has the names of the [Risks] that the operator accepts.
+	Insecure []string
 
 	// Clusters has more clusters that the agent serves, provider/cluster: those of the agents
 	// that use this one as their hub. Its certificate needs the role edge for each.
@@ -71,6 +71,15 @@ type Config struct {
 	now            func() time.Time
 	connectTimeout time.Duration // of the first attempt
 }
+
+// Only other agents have to identify themselves: istiods and HTTP callers can't.
+var (
+	unauthenticatedXDS  = access.Risk{Name: "unauthenticated-xds", Effect: "whoever reaches an xDS address from another machine can read this cluster's configuration, without Secrets, and disrupt its delivery to istiod"}
+	unauthenticatedHTTP = access.Risk{Name: "unauthenticated-http", Effect: "whoever reaches --http-addr from another machine can read the agent's status and metrics"}
+)
+
+// Risks are the values of [Config.Insecure].
+var Risks = access.Risks{unauthenticatedXDS, unauthenticatedHTTP}
 
 // maxClusters bounds the streams of an agent: a hub takes 256 on a connection.
 const maxClusters = 200
@@ -98,19 +107,22 @@ func (c Config) Validate() error {
 	if c.Token != "" && c.TokenFile != "" {
 		return errors.New("--join-token and --join-token-file can't both be given")
 	}
+	if err := Risks.Check(c.Insecure); err != nil {
+		return fmt.Errorf("--insecure: %w", err)
+	}
 	for _, addr := range c.XDSAddrs {
-		if err := c.checkListener("--xds-addr", addr); err != nil {
+		if err := c.checkListener("--xds-addr", addr, unauthenticatedXDS); err != nil {
 			return err
 		}
 	}
-	if err := c.checkListener("--http-addr", c.HTTPAddr); err != nil {
+	if err := c.checkListener("--http-addr", c.HTTPAddr, unauthenticatedHTTP); err != nil {
 		return err
 	}
 	if (c.XDSCert == "") != (c.XDSKey == "") {
 		return errors.New("--xds-cert and --xds-key go together")
 	}
 	if c.XDSCert != "" {
-		if err := c.checkListener("--xds-tls-addr", c.XDSTLSAddr); err != nil {
+		if err := c.checkListener("--xds-tls-addr", c.XDSTLSAddr, unauthenticatedXDS); err != nil {
 			return err
 		}
 	} else if len(c.XDSAddrs) == 0 {
@@ -183,12 +195,12 @@ func checkAddr(setting, addr string) error {
 
 // checkListener refuses an address at which other machines could read the configuration,
 // unless that is intended.
-func (c Config) checkListener(setting, addr string) error {
+func (c Config) checkListener(setting, addr string, risk access.Risk) error {
 	if err := checkAddr(setting, addr); err != nil {
 		return err
 	}
-	if host, _, _ := net.SplitHostPort(addr); c.Insecure || access.IsLocalHost(host) {
+	if host, _, _ := net.SplitHostPort(addr); slices.Contains(c.Insecure, risk.Name) || access.IsLocalHost(host) {
 		return nil
 	}
-	return fmt.Errorf("%s: other machines could reach %s without authentication: let only istiods and your monitoring reach it, and accept the risk with --insecure", setting, addr)
+	return fmt.Errorf("%s: other machines could reach %s without authentication: let only istiods and your monitoring reach it, and %s", setting, addr, risk.Acceptance())
 }

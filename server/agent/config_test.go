@@ -16,10 +16,15 @@ func TestExposure(t *testing.T) {
 		c := DefaultConfig()
 		c.Hubs = []string{"hub.example:15012"}
 		expose(&c)
-		if err := c.Validate(); err == nil || !strings.HasPrefix(err.Error(), setting) || !strings.Contains(err.Error(), "--insecure") {
+		risk, other := "unauthenticated-xds", "unauthenticated-http"
+		if setting == "--http-addr" {
+			risk, other = other, risk
+		}
+		c.Insecure = []string{other}
+		if err := c.Validate(); err == nil || !strings.HasPrefix(err.Error(), setting) || !strings.HasSuffix(err.Error(), "--insecure "+risk) {
 			t.Errorf("%s: the agent says %v", setting, err)
 		}
-		c.Insecure = true
+		c.Insecure = []string{risk}
 		if err := c.Validate(); err != nil {
 			t.Errorf("%s with --insecure: %v", setting, err)
 		}

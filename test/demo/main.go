@@ -48,7 +48,9 @@ func (demo) Run() int {
 
 func run(t *testing.T) {
 	m := mesh.New(t)
-	m.Apply(t, testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml")))
+	// The istiods reach the hub over a network, and have no agents.
+	fleet := testfile.Read(t, repository.Path(t, "deploy/example/fleet.yaml"))
+	m.Apply(t, strings.ReplaceAll(fleet, "\n  authorities:", "\n  allowUnauthenticated: true\n  authorities:"))
 	first, second := startShop(t, m, "shop-1"), startShop(t, m, "shop-2")
 	frontend := second.Pod(t, mesh.PodConfig{App: "frontend"})
 	stranger := second.Pod(t, mesh.PodConfig{App: "stranger"})

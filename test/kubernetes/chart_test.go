@@ -63,6 +63,7 @@ hubClusters: [edge/region]
 certificate: agent
 clusters: [edge/shop-2]
 permissions: all
+secrets: false
 storage: { persistent: false }
 service: { type: LoadBalancer, annotations: { example.com/pool: edges } }
 networkPolicy: { xds: [{ ipBlock: { cidr: 192.0.2.0/24 } }], http: [{ namespaceSelector: { matchLabels: { team: monitoring } } }] }

@@ -153,7 +153,7 @@ func (c *Cluster) isDualStack() bool { return len(c.record.IPFamilies) > 1 }
 func (c *Cluster) Record() string {
 	return fmt.Sprintf(`anchor: /v2/cluster-providers/edge/clusters
 metadata: { name: %s }
-spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1]s.edge.example], gateways: [
+spec: { network: %[1]s, region: %q, zone: %q, trustDomain: %s, authorities: [%[1]s.edge.example], allowUnauthenticated: true, gateways: [
   { name: istio-eastwestgateway, role: eastwest, addresses: [%[5]s] },
   { name: istio-ingressgateway, role: ingress, addresses: [%s], tcpPorts: [{ port: 7432, targetPort: 17432 }] },
   { name: istio-egressgateway, role: egress }], %s }

@@ -20,7 +20,7 @@ func NewReplicated(t testing.TB) *Mesh {
 	for i := range 3 {
 		ip := fmt.Sprintf("172.31.%d.%d", m.number, 251+i)
 		runInRoot(t, fmt.Sprintf("ip address add %s/24 dev %s", ip, m.bridge()))
-		node := meshwright.New(t, "--insecure", "--xds-addr", ip+":15010", "--xds-cert", cert, "--xds-key", key)
+		node := meshwright.New(t, "--insecure", "plaintext-xds", "--xds-addr", ip+":15010", "--xds-cert", cert, "--xds-key", key)
 		m.nodes, m.nodeIPs = append(m.nodes, node), append(m.nodeIPs, ip)
 		raftAddrs, tlsAddrs = append(raftAddrs, node.RaftAddr()), append(tlsAddrs, node.TLSAddr())
 	}
@@ -60,7 +60,7 @@ func (m *Mesh) Nodes(t testing.TB) (nodes []*meshwright.Node) {
 func (c *Cluster) startAgent(t testing.TB) {
 	t.Helper()
 	m := c.mesh
-	c.Agent = meshwright.NewAgent(t, append([]string{"--insecure", "--xds-addr", m.HubIP + ":15020", "--join-token", m.Hub.JoinToken(t, "edge/"+c.Name)}, m.agentFlags...)...)
+	c.Agent = meshwright.NewAgent(t, append([]string{"--insecure", "unauthenticated-xds", "--xds-addr", m.HubIP + ":15020", "--join-token", m.Hub.JoinToken(t, "edge/"+c.Name)}, m.agentFlags...)...)
 	c.Agent.Launch(t)
 	c.Agent.WaitReady(t)
 	c.ConfigSource = "xds://" + m.HubIP + ":15020"

@@ -62,7 +62,7 @@ func start(t testing.TB, atEnd func(func()), flags ...string) *Mesh {
 	t.Helper()
 	m := newMesh(t, atEnd)
 	m.nodeIPs = []string{m.HubIP}
-	m.Hub = meshwright.Start(m.asOwner(t), append([]string{"--insecure", "--xds-addr", m.HubIP + ":15010"}, flags...)...)
+	m.Hub = meshwright.Start(m.asOwner(t), append([]string{"--insecure", "plaintext-xds", "--xds-addr", m.HubIP + ":15010"}, flags...)...)
 	return m
 }
 

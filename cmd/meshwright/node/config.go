@@ -3,7 +3,6 @@ package node
 import (
 	"io"
 	"log/slog"
-	"net"
 	"os"
 	"strings"
 	"time"
@@ -94,9 +93,8 @@ type Config struct {
 	// DefaultCluster is the provider/cluster of connections whose host name belongs to
 	// no cluster.
 	DefaultCluster string
-	// Insecure allows addresses that other machines can reach without TLS and
-	// authentication.
-	Insecure bool
+	// Insecure has the names of the [Risks] that the operator accepts.
+	Insecure string
 
 	// HostSuffix ends the global names of services that ask for no other name. All
 	// members of a store share it, as they do the next two. By default the store keeps
@@ -197,12 +195,10 @@ func DefaultConfig() Config {
 // requiresRESTCredentials reports whether REST clients must have credentials.
 func (c Config) requiresRESTCredentials() bool { return c.RESTClientCA != "" || c.OIDCIssuer != "" }
 
-// requiresXDSCredentials reports whether clients need credentials for xDS over TLS. Agents
-// always have one, and a stock istiod can't have any: it is served on this machine, and with
-// Insecure, unless XDSClientCA is set.
+// requiresXDSCredentials reports whether xDS clients need a credential, unless the record of their
+// cluster allows them without. They do not if each of them could write that record anyway.
 func (c Config) requiresXDSCredentials() bool {
-	host, _, _ := net.SplitHostPort(c.XDSTLSAddr) // validated elsewhere
-	return c.XDSClientCA != "" || !c.Insecure && (c.OIDCIssuer != "" || c.XDSCert != "" && !access.IsLocalHost(host))
+	return c.requiresRESTCredentials() || c.XDSClientCA != "" || !c.isLocal()
 }
 
 // access returns the credentials that the node accepts.

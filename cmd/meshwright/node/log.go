@@ -32,8 +32,8 @@ func (c Config) fluentd() (addr string, isTLS bool, err error) {
 	if err != nil || u.Scheme != "tcp" && u.Scheme != "tls" || u.Hostname() == "" || u.Port() == "" || u.Path != "" {
 		return "", false, fmt.Errorf("must be tls://HOST:PORT or tcp://HOST:PORT, is %q", c.FluentdEndpoint)
 	}
-	if u.Scheme == "tcp" && !c.Insecure && !access.IsLocalHost(u.Hostname()) {
-		return "", false, errors.New("would send the log to another machine without TLS: use tls://, or accept the risk with --insecure")
+	if u.Scheme == "tcp" && !c.accepts(plaintextLog) && !access.IsLocalHost(u.Hostname()) {
+		return "", false, errors.New("would send the log to another machine without TLS: use tls://, or " + plaintextLog.Acceptance())
 	}
 	return net.JoinHostPort(u.Hostname(), u.Port()), u.Scheme == "tls", nil
 }

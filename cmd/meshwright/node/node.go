@@ -104,6 +104,7 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		cancel()
 		return nil, err
 	}
+	Risks.LogAccepted(n.log, splitList(c.Insecure))
 	if err := n.startComponents(ctx); err != nil {
 		cancel()
 		return nil, errors.Join(err, n.stopComponents())

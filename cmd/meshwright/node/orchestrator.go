@@ -80,8 +80,8 @@ func (c Config) validateOrchestrator(v *violations) {
 			switch {
 			case err != nil:
 				v.add(f.flag, "%v", err)
-			case f.getsToken && c.OrchestratorTokenFile != "" && !c.Insecure && !strings.HasSuffix(u.Scheme, "s") && !access.IsLocalHost(u.Hostname()):
-				v.add(f.flag, "%s would get the token of --orchestrator-token-file without TLS: use %ss, or accept the risk with --insecure", lifecycle.DisplayURL(u), u.Scheme)
+			case f.getsToken && c.OrchestratorTokenFile != "" && !c.accepts(plaintextOrchestrator) && !strings.HasSuffix(u.Scheme, "s") && !access.IsLocalHost(u.Hostname()):
+				v.add(f.flag, "%s would get the token of --orchestrator-token-file without TLS: use %ss, or %s", lifecycle.DisplayURL(u), u.Scheme, plaintextOrchestrator.Acceptance())
 			}
 		}
 	}

@@ -114,7 +114,7 @@ func (n *Node) newAPI() (*intentapi.API, error) {
 	if n.config.requiresRESTCredentials() {
 		c.Access = n.authenticator
 	} else {
-		c.LocalHostOnly = !n.config.Insecure
+		c.LocalHostOnly = !n.config.accepts(anyHost)
 	}
 	c.WarnUnencryptedKeys = n.config.EncryptionKeyFile == "" && !n.config.isLocal()
 	if file := n.config.SigningKeyFile; file != "" {

@@ -70,7 +70,9 @@ func TestSignedBundle(t *testing.T) {
 func TestDNSRebinding(t *testing.T) {
 	for _, insecure := range []bool{false, true} {
 		c := testConfig(t)
-		c.Insecure = insecure
+		if c.Insecure = "unauthenticated-rest"; insecure {
+			c.Insecure = "any-host"
+		}
 		n := start(t, c)
 		_, port, err := net.SplitHostPort(n.RESTAddr())
 		if err != nil {

@@ -24,6 +24,11 @@ func (n *Node) openStore(context.Context) error {
 	rc.Dir, rc.Addr, rc.Settings, rc.Logger, rc.Registerer = c.DataDir, c.RaftAddr, settings, log, n.registry
 	rc.Advertise, rc.Join, rc.BootstrapExpect, rc.ReadReplica = c.AdvertiseAddr, splitList(c.Join), c.BootstrapExpect, c.ReadReplica
 	rc.Replace, rc.EncryptionKeyFile, rc.Network = c.Replace, c.EncryptionKeyFile, c.Network.OrTCP()
+	if c.mustStayAlone() {
+		// --join can only have this node's own address.
+		rc.Join, rc.BootstrapExpect = nil, 0
+		rc.StayAlone = "this node authenticates REST callers, so it takes no other nodes without certificates: " + raftRemedy
+	}
 	if c.RaftCert != "" {
 		files, err := access.NewCertificateReloader(access.CertificateConfig{
 			Listener: "raft", CertFile: c.RaftCert, KeyFile: c.RaftKey, ClientCAFile: c.RaftCA,

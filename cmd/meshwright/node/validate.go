@@ -55,11 +55,10 @@ func (c Config) Validate() error {
 	if host, err := access.ParseHost(c.PprofAddr); c.PprofAddr != "" && (err != nil || !access.IsLocalHost(host)) {
 		v.add("pprof-addr", "must be a loopback address with a port, because it asks for no credential, is %q", c.PprofAddr)
 	}
-	for _, l := range c.listeners() {
-		if reason := l.exposureProblem(c.Insecure); reason != "" {
-			v.add(l.flag, "%s", reason)
-		}
+	if err := Risks.Check(splitList(c.Insecure)); err != nil {
+		v.add("insecure", "%v", err)
 	}
+	c.validateListeners(&v)
 	for _, addr := range splitList(c.XDSAdvertiseAddr) {
 		if !isDialable(addr) {
 			v.add("xds-advertise-addr", "must be the host:port that agents dial, is %q", addr)
@@ -131,6 +130,10 @@ func (c Config) validateMembership(v *violations) {
 	case !c.ReadReplica && !slices.Contains(join, own):
 		v.add("join", "must have this node's address %s, because --bootstrap-expect is set: to add a node, raise both settings on all nodes (with the Helm chart, upgrade with more replicas)", own)
 	}
+	isOther := func(addr string) bool { return c.BootstrapExpect == 0 || addr != cmp.Or(c.AdvertiseAddr, c.RaftAddr) }
+	if c.mustStayAlone() && slices.ContainsFunc(splitList(c.Join), isOther) {
+		v.add("join", "a local user could act as a member, and so get around the authentication of the REST API: %s", raftRemedy)
+	}
 	if c.Replace && c.Join == "" {
 		v.add("replace", "needs --join with an address of the store that has the member")
 	}
@@ -151,35 +154,43 @@ func (c Config) validateCallers(v *violations) {
 
 // listener is an address that the node listens at.
 type listener struct {
-	flag, addr  string
-	isProtected bool   // by TLS and authentication
-	remedy      string // how to protect it
+	flag, addr string
+	lacks      string      // a protection that it needs if other machines can reach it, or ""
+	remedy     string      // how to protect it
+	risk       access.Risk // of leaving it unprotected
 }
 
 func (c Config) listeners() []listener {
-	out := []listener{
-		{"rest-addr", c.RESTAddr, c.RESTCert != "" && c.requiresRESTCredentials(), "give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer"},
-		{"raft-addr", c.RaftAddr, c.RaftCert != "", "give --raft-cert, --raft-key and --raft-ca"},
+	rest, raft := listener{flag: "rest-addr", addr: c.RESTAddr}, listener{flag: "raft-addr", addr: c.RaftAddr}
+	switch {
+	case !c.requiresRESTCredentials():
+		rest.lacks, rest.remedy, rest.risk = "authentication", "give --rest-cert and --rest-key, and --rest-client-ca or --oidc-issuer", unauthenticatedREST
+	case c.RESTCert == "":
+		rest.lacks, rest.remedy, rest.risk = "TLS", "give --rest-cert and --rest-key", plaintextREST
 	}
+	if c.RaftCert == "" {
+		raft.lacks, raft.remedy, raft.risk = "TLS and authentication", "give --raft-cert, --raft-key and --raft-ca", unauthenticatedRaft
+	}
+	out := []listener{rest, raft}
 	for _, addr := range splitList(c.XDSAddr) {
-		out = append(out, listener{"xds-addr", addr, false, "use --xds-tls-addr for other machines"})
+		out = append(out, listener{"xds-addr", addr, "TLS", "use --xds-tls-addr for other machines", plaintextXDS})
 	}
 	if c.XDSCert != "" {
-		out = append(out, listener{"xds-tls-addr", c.XDSTLSAddr, true, ""})
+		out = append(out, listener{flag: "xds-tls-addr", addr: c.XDSTLSAddr})
 	}
 	return out
 }
 
-// exposureProblem says why the node must not listen at an address, "" if it may.
-func (l listener) exposureProblem(insecure bool) string {
-	host, err := access.ParseHost(l.addr)
-	if err != nil {
-		return fmt.Sprintf("%q is not a host:port", l.addr)
+// validateListeners checks that other machines reach only protected addresses.
+func (c Config) validateListeners(v *violations) {
+	for _, l := range c.listeners() {
+		switch host, err := access.ParseHost(l.addr); {
+		case err != nil:
+			v.add(l.flag, "%q is not a host:port", l.addr)
+		case l.lacks != "" && !access.IsLocalHost(host) && !c.accepts(l.risk):
+			v.add(l.flag, "other machines could reach %s without %s: %s, or %s", l.addr, l.lacks, l.remedy, l.risk.Acceptance())
+		}
 	}
-	if insecure || l.isProtected || access.IsLocalHost(host) {
-		return ""
-	}
-	return fmt.Sprintf("other machines could reach %s without TLS and authentication: %s, or accept the risk with --insecure", l.addr, l.remedy)
 }
 
 // isLocal reports whether only this machine can reach the node.

@@ -14,6 +14,9 @@ joinToken: ""
 #   ambient  Also the Istio kinds that ztunnel and waypoints get from the API server only.
 #   all      Also all other Istio kinds, for a cluster whose record has `delivery: bundle`.
 permissions: sidecar
+# Whether these kinds include Secrets. Whoever may write them in all namespaces can also read them, and get
+# the token of any ServiceAccount. Turn this off if no intent for the cluster has a certificate or a key.
+secrets: true
 
 storage:
   # Keep the certificate and the last configuration on a volume. Without it they are lost with

@@ -40,9 +40,9 @@ rest:
     type: ClusterIP
     annotations: {}
 
+# Clients need a credential, which an agent has. A stock istiod has none: an admin allows it with
+# `allowUnauthenticated` in its cluster's record.
 xds:
-  # Serve only clusters with a certificate or a token. An agent has one; a stock istiod does not.
-  requireCredentials: false
   # Serve istiods without TLS as well, on port 15010.
   plaintext: false
   # With the type LoadBalancer or NodePort, other clusters reach the nodes. Only machines that

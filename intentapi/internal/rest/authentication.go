@@ -25,7 +25,7 @@ func (r *Request) authenticate() error {
 		return problem.New(http.StatusForbidden, "the request comes from a web page of another site: only pages of this server may write")
 	}
 	if r.server.LocalHostOnly && !isThisMachine(req.Host) {
-		return problem.New(http.StatusForbidden, fmt.Sprintf("this server does not authenticate callers, so it only answers requests for localhost or an IP address, not for %.100q: use such a URL, or start the server with --insecure", req.Host))
+		return problem.New(http.StatusForbidden, fmt.Sprintf("this server does not authenticate callers, so it only answers requests for localhost or an IP address, not for %.100q: use such a URL, or start the server with --insecure any-host", req.Host))
 	}
 	if r.server.Access == nil || r.Route.Public {
 		r.Caller = access.Unrestricted

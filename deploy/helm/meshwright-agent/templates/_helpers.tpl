@@ -9,8 +9,8 @@
 
 {{- /* The agent's settings, by the names of its flags. */}}
 {{- define "meshwright-agent.settings" -}}
-{{- /* The agent is insecure because the NetworkPolicy restricts access to its ports. */}}
-{{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" true }}
+{{- /* Neither istiod nor the kubelet can authenticate. The NetworkPolicy restricts access to the ports. */}}
+{{- $s := dict "hub" .Values.hubs "data-dir" "/var/lib/meshwright" "http-addr" ":15020" "insecure" (list "unauthenticated-xds" "unauthenticated-http") }}
 {{- if .Values.joinToken }}{{ $_ := set $s "join-token-file" "/etc/meshwright/join/token" }}{{ end }}
 {{- with .Values.hubClusters }}{{ $_ := set $s "hub-clusters" . }}{{ end }}
 {{- if .Values.certificate }}

@@ -13,7 +13,7 @@ rules:
     resources: [namespaces] # never deleted
     verbs: [get, list, watch, create, patch]
   - apiGroups: [""]
-    resources: [secrets, services]
+    resources: [{{ if .Values.secrets }}secrets, {{ end }}services]
     verbs: &all [get, list, watch, create, patch, delete]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]

@@ -49,13 +49,12 @@ clients: {{ $tls.clients | quote }}
   "xds-key" "/etc/meshwright/server/tls.key" }}
 {{- if $secrets.clients }}
 {{- $_ := set $s "rest-client-ca" "/etc/meshwright/clients/ca.crt" }}
-{{- if .Values.xds.requireCredentials }}{{ $_ := set $s "xds-client-ca" "/etc/meshwright/clients/ca.crt" }}{{ end }}
+{{- $_ := set $s "xds-client-ca" "/etc/meshwright/clients/ca.crt" }}
 {{- end }}
 {{- if and .Values.tls.certManager (not .Values.tls.clients) }}{{ $_ := set $s "admin" "admin" }}{{ end }}
 {{- if .Values.encryptionKeys }}{{ $_ := set $s "encryption-key-file" "/etc/meshwright/encryption/keys" }}{{ end }}
-{{- if not .Values.xds.requireCredentials }}{{ $_ := set $s "insecure" true }}{{ end }}
 {{- if .Values.xds.plaintext }}
-{{- if .Values.xds.requireCredentials }}{{ fail "xds.plaintext can't be true together with xds.requireCredentials: credentials need TLS" }}{{ end }}
+{{- $_ := set $s "insecure" "plaintext-xds" }}
 {{- $_ := set $s "xds-addr" ":15010" }}
 {{- end }}
 {{- mergeOverwrite $s .Values.settings | toYaml }}

@@ -1,0 +1,171 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"runtime/pprof"
+	"strings"
+	"testing"
+	"time"
+
+	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/testing/xdstest"
+)
+
+// openCluster registers a cluster that is served to clients without a credential.
+func openCluster(t *testing.T, name string) intent.Op {
+	t.Helper()
+	return fleettest.PutOp(t, clusterPath(name), &intent.ClusterSpec{Authorities: []string{name + ".example"}, AllowUnauthenticated: true})
+}
+
+// putToken stores a join token of a cluster, which is unused if usedBy is "".
+func (h *testServer) putToken(t *testing.T, cluster, usedBy string) {
+	t.Helper()
+	h.store.apply(t, h.store.Set().PutAgent(clusterPath(cluster), intent.AgentSpec{JoinTokens: []intent.JoinToken{{Hash: "hash", UsedBy: usedBy}}}))
+}
+
+// served opens a stream over TLS, and waits for its first response.
+func (h secureServer) served(t *testing.T, authority string, pairs ...tls.Certificate) *xdstest.Istiod {
+	t.Helper()
+	c := xdstest.NewIstiod(t.Context(), t, h.over(authority, pairs...)(t))
+	c.Ask(virtualServices)
+	c.Next()
+	return c
+}
+
+// TestRecordAllowsUnauthenticated checks that a client without a credential is served from the time
+// that the record allows it until the record no longer does, or an agent joins.
+func TestRecordAllowsUnauthenticated(t *testing.T) {
+	g := startSecureServer(t, func(c *Config) { c.RecheckInterval, c.ShutdownTimeout = 5*time.Millisecond, wait.Limit })
+	check := func(what, want string) {
+		t.Helper()
+		diff(t, what, [2]string{want, want}, firstRoutes(t.Context(), t, g.over("a.example")))
+	}
+	refused := codes.Unauthenticated.String()
+	check("by default", refused)
+	g.store.apply(t, openCluster(t, "b"))
+	check("another record allows it", refused)
+	g.store.apply(t, openCluster(t, "a"))
+	check("the record allows it", "shop/ra")
+	istiod := g.served(t, "a.example")
+	g.store.apply(t, cluster(t, "a"))
+	diff(t, "the stream, when the record no longer allows it", refused, istiod.End().String())
+
+	g.store.apply(t, openCluster(t, "a"))
+	g.putToken(t, "a", "")
+	istiod = g.served(t, "a.example")
+	g.putToken(t, "a", "key")
+	diff(t, "the stream, when an agent joins", refused, istiod.End().String())
+	check("beside an agent", refused)
+}
+
+// TestNoUnauthenticatedBesideAgent checks the rule also on a server that asks nobody for credentials.
+func TestNoUnauthenticatedBesideAgent(t *testing.T) {
+	h := startServer(t, newStore(t), func(c *Config) { c.AdmissionTimeout = time.Millisecond })
+	h.putToken(t, "a", "key")
+	diff(t, "the status", codes.Unauthenticated, h.connect(t, "a.example").End())
+}
+
+// TestStrangerLearnsNoClusters checks that a client without a credential waits, and then gets the same
+// refusal, for a cluster that needs a credential, one that has an agent, and one that does not exist.
+func TestStrangerLearnsNoClusters(t *testing.T) {
+	patient := startSecureServer(t, func(c *Config) { c.AdmissionTimeout = time.Hour })
+	g := startSecureServer(t)
+	for _, h := range []secureServer{patient, g} {
+		h.store.apply(t, openCluster(t, "b"))
+		h.putToken(t, "b", "key")
+	}
+	for _, name := range []string{"a.example", "b.example", "none.example"} {
+		patient.connect(t, name)
+		stream, err := g.dial(t, name).StreamAggregatedResources(t.Context())
+		if err == nil {
+			_, err = stream.Recv()
+		}
+		diff(t, name, errNoCredential.Error(), fmt.Sprint(err))
+	}
+	wait.True(t, "all streams wait", func() bool { return patient.metric(t, "waiting_streams") == 3 })
+}
+
+// TestStrangersUseUpNoLimit fills each limit with clients that have no credential. One with a
+// credential still gets through.
+func TestStrangersUseUpNoLimit(t *testing.T) {
+	start := func(t *testing.T, change func(*Config)) (secureServer, tls.Certificate) {
+		t.Helper()
+		g := startSecureServer(t, func(c *Config) { c.AdmissionTimeout, c.ShutdownTimeout = time.Hour, wait.Limit }, change)
+		g.store.apply(t, openCluster(t, "a"))
+		return g, g.authority.EdgeCertificate("edge/a")
+	}
+	t.Run("streams of a cluster", func(t *testing.T) {
+		g, edge := start(t, func(c *Config) { c.MaxStreamsPerCluster = 1 })
+		g.served(t, "a.example")
+		g.served(t, "a.example", edge)
+	})
+	t.Run("streams of the node", func(t *testing.T) {
+		g, edge := start(t, func(c *Config) { c.MaxStreams = 1 })
+		stranger := g.served(t, "a.example")
+		g.served(t, "a.example", edge)
+		diff(t, "the stranger's stream", codes.ResourceExhausted, stranger.End())
+		diff(t, "its next stream", codes.ResourceExhausted, g.connect(t, "a.example").End())
+		diff(t, "a second client with a credential", codes.ResourceExhausted, xdstest.NewIstiod(t.Context(), t, g.over("a.example", edge)(t)).End())
+	})
+	t.Run("waiting streams", func(t *testing.T) {
+		g, _ := start(t, func(c *Config) { c.MaxWaitingStreams = 1 })
+		g.connect(t, "b.example")
+		wait.True(t, "the stranger waits", func() bool { return g.metric(t, "waiting_streams") == 1 })
+		xdstest.NewIstiod(t.Context(), t, g.over("a.example", g.authority.EdgeCertificate("edge/new"))(t))
+		wait.True(t, "both wait", func() bool { return g.metric(t, "waiting_streams") == 2 })
+	})
+	t.Run("connections", func(t *testing.T) {
+		g, edge := start(t, func(c *Config) { c.MaxConnections = 3 })
+		first := g.served(t, "a.example", edge)
+		for range 10 {
+			conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", g.server.TLSAddr().String())
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = conn.Close() })
+		}
+		g.served(t, "a.example", edge)
+		g.store.apply(t, route(t, "ra", "two", "a"))
+		diff(t, "the update on the oldest connection", []string{"shop/ra"}, xdstest.Names(t, first.Next()))
+	})
+}
+
+// TestStrangerCannotStayByNotReading checks that a stream also ends if the server is blocked in a send.
+func TestStrangerCannotStayByNotReading(t *testing.T) {
+	m := newStore(t)
+	var ops []intent.Op
+	for i := range 300 {
+		ops = append(ops, route(t, fmt.Sprint("r", i), strings.Repeat("long-name.", 20)+"example", "a"))
+	}
+	m.apply(t, ops...)
+	h := startServer(t, m, func(c *Config) { c.ShutdownTimeout = time.Millisecond })
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	stream, err := h.dial(t, "a.example", grpc.WithStaticStreamWindowSize(64<<10)).StreamAggregatedResources(ctx)
+	for i := 0; i < 10 && err == nil; i++ { // a request without a nonce asks for the type again
+		err = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	wait.True(t, "the server is blocked", func() bool { return goroutinesIn("(*writeQuota).get") > 0 })
+	h.putToken(t, "a", "key")
+	wait.True(t, "the stream is gone", func() bool { return h.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
+}
+
+// goroutinesIn counts the goroutines that run a function of any package.
+func goroutinesIn(function string) int {
+	var b strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&b, 2) // a Builder does not fail
+	return strings.Count(b.String(), function)
+}
