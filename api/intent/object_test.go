@@ -84,6 +84,7 @@ func expandWords(s string) string {
 
 // nothingRefused lists the fields in which every value of the type is legal.
 var nothingRefused = map[string]string{
+	"Cluster /spec/allowUnauthenticated":                                         "a boolean",
 	"DeploymentIntentGroup /spec/sidecarScope":                                   "a boolean",
 	"DeploymentIntentGroup /spec/gatewayApi":                                     "a boolean",
 	"InboundIntent /spec/exactPrincipals":                                        "a boolean",
