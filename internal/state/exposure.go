@@ -82,6 +82,41 @@ func (tx *txn) checkExternal(in *intent.Object, v *field.Violations) {
 		}
 	}
 	tx.checkWildcard(in, clusters, v)
+	tx.checkTenantWildcards(in, clusters, v)
+}
+
+// checkTenantWildcards refuses a wildcard of a project with tenants that covers a name of another project.
+// The wildcard would get the requests at the ports where the name is not exposed, and lose the others.
+func (tx *txn) checkTenantWildcards(in *intent.Object, clusters []intent.Path, v *field.Violations) {
+	host := tx.next.ExternalHost(in)
+	check := func(wildcard, other *intent.Object) {
+		if other.Path.Project() == in.Path.Project() || tx.next.Project(wildcard.Path) == nil {
+			return
+		}
+		if shared := firstCommon(clusters, tx.next.ServerClusters(other)); shared != "" {
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, tx.next.ExternalHost(other), other.Path, shared.ClusterName())
+		}
+	}
+	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
+		for other := range tx.next.objectsAt(tx.next.lookup(byExternalDomain, domain)) {
+			check(in, other)
+		}
+		return
+	}
+	for _, domain := range domainsAbove(host) {
+		for other := range tx.next.InboundsWithExternalHost("*." + domain) {
+			check(other, other)
+		}
+	}
+}
+
+// domainsAbove returns the domains whose wildcard covers a full host name. There is no wildcard of a top-level domain.
+func domainsAbove(host string) (domains []string) {
+	for !strings.HasPrefix(host, "*") && strings.Count(host, ".") > 1 {
+		_, host, _ = strings.Cut(host, ".")
+		domains = append(domains, host)
+	}
+	return domains
 }
 
 // checkWildcard refuses wildcards of which one covers the other. A gateway's server leaves out
@@ -132,6 +167,9 @@ func (tx *txn) checkExternalName(in *intent.Object, e *intent.Exposure, clusters
 			claimed(e.IngressPort, "choose another externalName")
 		case isHTTP && spec.RedirectsToHTTPS() && claimsPort(theirs, intent.IngressHTTP):
 			claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
+		case in.Path.Project() != other.Path.Project() && (claimsPort(theirs, intent.IngressHTTP) || claimsPort(theirs, intent.IngressHTTPS)):
+			// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
+			v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, shared.ClusterName(), other.Path)
 		}
 	}
 }
