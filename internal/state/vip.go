@@ -58,7 +58,21 @@ func (tx *txn) allocateVIPs(affected affectedObjects) (intent.Path, error) {
 		}
 		tx.setVIP(host, vip)
 	}
+	tx.shareVIPs()
 	return "", nil
+}
+
+// shareVIPs counts the addresses of a new outbound's host as allocated even if another outbound has them already.
+// A rollout then reserves them, and keeps them if the other one, which may be another project's, is deleted.
+func (tx *txn) shareVIPs() {
+	for _, c := range tx.changes() {
+		if c.New == nil || c.Path.Kind() != intent.KindOutbound {
+			continue
+		}
+		if host := tx.next.HostWithVIP(c.New); host != "" && (c.Old == nil || tx.base.HostWithVIP(c.Old) != host) {
+			tx.setVIP(host, tx.next.VIP(host))
+		}
+	}
 }
 
 // releasedHosts returns, in order, the hosts for which changed objects needed addresses, and
