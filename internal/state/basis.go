@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -38,7 +39,9 @@ func (tx *txn) checkBasis(basis *intent.Revision) error {
 		return nil
 	}
 	var own, others footprint
+	projects := map[intent.Path]bool{}
 	for _, c := range tx.changes() {
+		projects[c.Path.Project()] = true
 		if kind := c.Path.Kind(); c.Old != nil || kind == intent.KindInbound || kind == intent.KindIstioResource { // other new objects take nothing away
 			own.add(tx.next, c)
 		}
@@ -57,12 +60,38 @@ func (tx *txn) checkBasis(basis *intent.Revision) error {
 		if entries > maxEntriesSinceBasis || bytes > maxBytesSinceBasis {
 			return ErrOutdated
 		}
-		others.add(tx.base, Change{Path: e.Path, Old: e.Before, New: tx.base.Get(e.Path)})
+		if c := (Change{Path: e.Path, Old: e.Before, New: tx.base.Get(e.Path)}); !tx.base.isApart(c, projects) {
+			others.add(tx.base, c)
+		}
 	}
 	if own.overlaps(&others) {
 		return ErrOutdated
 	}
 	return nil
+}
+
+// isApart reports whether a change stays within a project whose grants keep it from the pods and
+// clients of some other projects. Otherwise a tenant's stream of writes would outdate everybody's verdicts.
+func (s *Set) isApart(c Change, projects map[intent.Path]bool) bool {
+	project := c.Path.Project()
+	if o := cmp.Or(c.New, c.Old); o != nil && o.Kind() == intent.KindRollout {
+		ops := o.Spec.(*intent.RolloutSpec).Ops
+		if len(ops) > 0 && !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Path.Project() != ops[0].Path.Project() }) {
+			project = ops[0].Path.Project()
+		}
+	}
+	theirs := s.Project(project)
+	if theirs == nil || projects[project] {
+		return false
+	}
+	for other := range projects {
+		ours := s.Project(other)
+		if ours == nil || slices.Contains(ours.ClientProjects, project.Name()) || slices.Contains(theirs.ClientProjects, other.Name()) ||
+			slices.ContainsFunc(ours.Namespaces, func(namespace string) bool { return slices.Contains(theirs.Namespaces, namespace) }) {
+			return false
+		}
+	}
+	return true
 }
 
 // add adds a change, whose result is in a Set.

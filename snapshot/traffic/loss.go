@@ -113,14 +113,19 @@ func (l *losses) add(old, next *state.Set, changes []state.Change, counts func(c
 			}
 		}
 	}
-	for witness, clusters := range c.emptiedClusters(units) {
-		l.record(loss{opening: "no intent would be left"}, []intent.Path{witness}, keep(clusters))
+	for witness, clusters := range c.emptiedClusters(units, l.canSee) {
+		emptied := loss{opening: "no intent would be left"}
+		if !l.canSee(clusters[0], intent.ProjectPath(intent.AllProjects)) {
+			emptied.opening = "no intent that you may read would be left"
+		}
+		l.record(emptied, []intent.Path{witness}, keep(clusters))
 	}
 }
 
 // emptiedClusters returns the clusters that lose all their units, by one of the affected units that each
 // had. Groups don't count, because a namespace alone configures nothing. Nor do retentions, which end unasked.
-func (c *inspection) emptiedClusters(units []intent.Path) map[intent.Path][]intent.Path {
+// Nor do the units that the writer can't see: one tenant must not decide which writes another has to confirm.
+func (c *inspection) emptiedClusters(units []intent.Path, canSee func(intent.Path, ...intent.Path) bool) map[intent.Path][]intent.Path {
 	out, isJudged := map[intent.Path][]intent.Path{}, map[intent.Path]bool{}
 	var remaining *intent.Object // a unit of the previous cluster, which most others have as well
 	counts := func(unit intent.Path) bool {
@@ -134,11 +139,11 @@ func (c *inspection) emptiedClusters(units []intent.Path) map[intent.Path][]inte
 			if isJudged[cluster] {
 				continue
 			}
-			if isJudged[cluster] = true; remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) {
+			if isJudged[cluster] = true; remaining != nil && plan.Concerns(c.next, remaining, c.next.Get(cluster)) && canSee(cluster, remaining.Path) {
 				continue
 			}
 			left := plan.ClusterUnits(c.next, cluster)
-			if i := slices.IndexFunc(left, counts); i >= 0 {
+			if i := slices.IndexFunc(left, func(p intent.Path) bool { return counts(p) && canSee(cluster, p) }); i >= 0 {
 				remaining = c.next.Get(left[i])
 			} else {
 				out[unit] = append(out[unit], cluster)
