@@ -37,7 +37,7 @@ func (r *request) commit(command state.Command) (commitResult, error) {
 		refusal = err
 		return nil
 	})
-	return done, cmp.Or(err, refusal)
+	return done, r.hideOtherProjects(cmp.Or(err, refusal))
 }
 
 // commitOnce is one attempt of [request.commit], with the current objects.
@@ -57,6 +57,9 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return commitResult{}, err
 	}
 	if command, err = r.leaveDeletionsToRollouts(command); err != nil {
+		return commitResult{}, err
+	}
+	if err := r.addEviction(&command); err != nil {
 		return commitResult{}, err
 	}
 	next, result, err := r.applyLocally(command)
@@ -80,6 +83,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return done, err
 	}
 	if dryRun {
+		done.warnings = append(describeEvictions(&command, done.Changes), done.warnings...)
 		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err != nil {
 			return done, err
 		}
@@ -97,6 +101,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if done.Result, err = r.Propose(command); err != nil {
 		return done, err
 	}
+	done.warnings = append(describeEvictions(&command, done.Changes), done.warnings...)
 	if command.Rollout != nil || done.Repeated {
 		done.rollout = r.startedRollout(done.Result)
 	}

@@ -175,8 +175,11 @@ var istioResourceFields = []optionalField[*intent.IstioResourceSpec]{
 }
 
 // KeyPair returns a certificate and its key, in the form in which an intent has them.
-var KeyPair = sync.OnceValue(func() *intent.Certificates {
-	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+var KeyPair = sync.OnceValue(func() *intent.Certificates { return NewKeyPair(0) })
+
+// NewKeyPair is like KeyPair, and gives another pair for each seed.
+func NewKeyPair(seed byte) *intent.Certificates {
+	key := ed25519.NewKeyFromSeed(append(make([]byte, ed25519.SeedSize-1), seed))
 	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Date(2126, 1, 1, 0, 0, 0, 0, time.UTC)}
 	cert, err := x509.CreateCertificate(nil, template, template, key.Public(), key)
 	if err != nil {
@@ -190,7 +193,7 @@ var KeyPair = sync.OnceValue(func() *intent.Certificates {
 		return base64.StdEncoding.EncodeToString(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 	}
 	return &intent.Certificates{ServiceCertificate: text("CERTIFICATE", cert), ServicePrivateKey: text("PRIVATE KEY", der)}
-})
+}
 
 var inboundFields = []optionalField[*intent.InboundSpec]{
 	{"protocol", 70, func(b *FleetBuilder, s *intent.InboundSpec) { s.Protocol = b.protocol() }},

@@ -81,6 +81,9 @@ func (s *Set) Apply(c Command) (*Set, Result, error) {
 	if err := s.authorize(c); err != nil {
 		return s, Result{Revision: s.revision}, err
 	}
+	if c.Eviction != nil && s.isConfined(c) {
+		return s, Result{Revision: s.revision}, intent.MissingRole(c.By, intent.EditAllProjects)
+	}
 	switch c.Kind {
 	case Restore:
 		return s.applyRestorePart(c)
@@ -103,7 +106,7 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 		c.By, err = tx.controlRollout(c)
 	default:
 		overlaps = s.Overlaps(c.Ops)
-		tx.diverted = divertedOps(overlaps)
+		tx.diverted, tx.eviction = divertedOps(overlaps), c.Eviction
 		if err = s.checkLease(c.Lease); err == nil {
 			err = tx.transact(c.Ops, &r)
 		}

@@ -58,6 +58,8 @@ type Command struct {
 	// changes may alter the effect, the transaction is refused with [ErrOutdated].
 	Basis *intent.Revision `json:"basis,omitempty"`
 
+	Eviction *Eviction `json:"eviction,omitempty"` // in a transaction of an admin, without a rollout
+
 	Rollout *RolloutPlan    `json:"rollout,omitempty"` // in a transaction: clusters get its changes in waves
 	Control *RolloutControl `json:"control,omitempty"`
 

@@ -140,6 +140,7 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 	tx.checkKubernetesName(in, v.In("spec"))
 	tx.checkIssuerKeys(in, v.In("spec"))
 	tx.checkExternal(in, v.In("spec"))
+	tx.noteObstacles(&v)
 	if err := conflictError(&v, "it conflicts with another intent"); err != nil {
 		return err
 	}

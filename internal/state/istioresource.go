@@ -58,6 +58,7 @@ func (tx *txn) checkResource(o *intent.Object) error {
 				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, other)
 		}
 	}
+	tx.noteObstacles(&v)
 	return conflictError(&v, "it conflicts with another intent")
 }
 

@@ -93,6 +93,7 @@ func (tx *txn) checkOutbound(o *intent.Object) error {
 		}
 	}
 	tx.checkOutboundAddresses(v.In("spec").In("endpoints"), o, clusters)
+	tx.noteObstacles(&v)
 	return conflictError(&v, "it conflicts with another intent")
 }
 

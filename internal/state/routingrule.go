@@ -160,7 +160,7 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 		return nil
 	}
 	if resource, host := tx.competingVirtualService(in); resource != "" {
-		return intent.Errorf(intent.Conflict, "the VirtualService in %s routes calls of %s in a namespace and on a cluster where routing rules do: take one of them away", resource, host)
+		return intent.Errorf(intent.Conflict, "the VirtualService in %s routes calls of %s in a namespace and on a cluster where routing rules do: take one of them away", tx.noteObstacle(resource), host)
 	}
 	return nil
 }
@@ -221,17 +221,17 @@ func (tx *txn) checkRouteReferences(gone intent.Path) error {
 	switch gone.Kind() {
 	case intent.KindCluster:
 		for rule := range tx.next.lookup(byRoutedCluster, string(gone)) {
-			return intent.Errorf(intent.Conflict, "the routing rule %s names this cluster: take it out there first", rule)
+			return intent.Errorf(intent.Conflict, "the routing rule %s names this cluster: take it out there first", tx.noteObstacle(rule))
 		}
 	case intent.KindInbound:
 		for rule := range tx.next.MirroredBy(gone) {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", rule)
+			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", tx.noteObstacle(rule))
 		}
 	case intent.KindClient:
 		for rule := range tx.next.RoutingRules(gone.Inbound()) {
 			for _, m := range rule.Spec.(*intent.RoutingRuleSpec).Match {
 				if slices.Contains(m.Clients, gone.Name()) {
-					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", rule.Path)
+					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", tx.noteObstacle(rule.Path))
 				}
 			}
 		}

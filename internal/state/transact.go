@@ -25,7 +25,13 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 		r.Objects, r.Effects = append(r.Objects, o), append(r.Effects, effect)
 	}
 	tx.writeLimits(ops)
-	return tx.validateChanges(ops)
+	if err := tx.validateChanges(ops); err != nil {
+		return err
+	}
+	if len(tx.evicted) > 0 { // an evicted client may have implied a limit
+		tx.writeLimits(ops)
+	}
+	return nil
 }
 
 // withOp adds to an [intent.Error] which operation it is about.

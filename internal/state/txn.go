@@ -18,6 +18,10 @@ type txn struct {
 	seen         map[intent.Path]bool
 	diverted     map[int]intent.Effect // see [divertedOps]
 
+	eviction  *Eviction            // of the command, or nil
+	obstacles []intent.Path        // the other objects for which the last check has failed
+	evicted   map[intent.Path]bool // the objects that the eviction has deleted
+
 	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
 	allocatedVIPs map[string]intent.VIP      // by host
 	releasedVIPs  []StoredVIP

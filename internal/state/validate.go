@@ -21,22 +21,28 @@ func conflictError(v *field.Violations, detail string) error {
 func (tx *txn) validateChanges(ops []intent.Op) error {
 	inbounds, resources := affectedObjects{}, affectedObjects{}
 	for _, c := range tx.changes() {
-		if err := tx.validateChange(c, inbounds, resources); err != nil {
+		if err := tx.checkOrEvict(c.Path, ops, func() error { return tx.validateChange(c, inbounds, resources) }); err != nil {
 			return withOp(err, lastOpOn(ops, c.Path), c.Path)
 		}
 	}
+	if err := tx.evictInvalid(ops); err != nil {
+		return err
+	}
 	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
-		if err := tx.checkInbound(tx.next.Get(p)); err != nil {
+		if err := tx.checkOrEvict(p, ops, func() error { return tx.checkInbound(tx.next.Get(p)) }); err != nil {
 			return inbounds.attribute(err, ops, p)
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(resources)) {
-		if err := tx.checkOutboundOrResource(tx.next.Get(p)); err != nil {
+		if err := tx.checkOrEvict(p, ops, func() error { return tx.checkOutboundOrResource(tx.next.Get(p)) }); err != nil {
 			return resources.attribute(err, ops, p)
 		}
 	}
 	affected := inbounds
 	maps.Copy(affected, resources)
+	for p := range tx.evicted {
+		delete(affected, p)
+	}
 	if p, err := tx.allocateVIPs(affected); err != nil {
 		return affected.attribute(err, ops, p)
 	}
@@ -112,7 +118,7 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 	case *intent.AccessPointSpec:
 		return tx.checkUsers(c.New, spec)
 	case *intent.ClientSpec:
-		if spec.Group != nil && tx.next.Get(spec.Group.Path()) == nil {
+		if spec.Group != nil && spec.Group.Path().Project() == c.Path.Project() && tx.next.Get(spec.Group.Path()) == nil {
 			var v field.Violations
 			v.In("spec").In("group").Add("%s does not exist", spec.Group.Path())
 			return conflictError(&v, "the client's group does not exist: create it first")
@@ -171,7 +177,8 @@ func (tx *txn) checkClusters(v *field.Violations, refs []intent.ClusterRef) {
 	}
 }
 
-// checkUnreferenced refuses to delete an object that others refer to.
+// checkUnreferenced refuses to delete an object that others refer to. A client of another project
+// does not count: while its group is missing, it is like a client whose app is placed nowhere.
 func (tx *txn) checkUnreferenced(c Change) error {
 	if err := tx.checkRouteReferences(c.Path); err != nil {
 		return err
@@ -187,7 +194,9 @@ func (tx *txn) checkUnreferenced(c Change) error {
 		return nil
 	}
 	for p := range tx.next.lookup(class, string(c.Path)) {
-		return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), p, reason)
+		if class != byClientGroup || p.Project() == c.Path.Project() {
+			return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), tx.noteObstacle(p), reason)
+		}
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		}
 		unitWarnings := warnings.fleet.warnings(unit, clustersOf)
 		if err := warnings.validateUnit(next, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
-			return nil, err
+			return nil, &UnitError{path, err}
 		}
 		warnings.add(unitWarnings)
 	}
@@ -63,6 +63,15 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 	}
 	return lines, nil
 }
+
+// A UnitError is the refusal of a write for the objects of one unit.
+type UnitError struct {
+	Unit intent.Path
+	error
+}
+
+// Unwrap returns the refusal.
+func (e *UnitError) Unwrap() error { return e.error }
 
 // validateUnit validates the objects of one unit. It adds the problems that some clusters
 // have with the unit to the warnings, except those that unitWarnings already has. If the

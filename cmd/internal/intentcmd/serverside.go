@@ -17,7 +17,7 @@ func (a *applier) applyFields(ctx context.Context, ops []client.Operation) (left
 			left = append(left, op)
 			continue
 		}
-		written, err := a.client.ApplyFields(ctx, op, a.manager, a.forceConflicts, client.WriteOptions{DryRun: a.dryRun, Confirm: a.confirm})
+		written, err := a.client.ApplyFields(ctx, op, a.manager, a.forceConflicts, client.WriteOptions{DryRun: a.dryRun, Confirm: a.confirm, Evict: a.evict})
 		if err != nil {
 			if a.dryRun && len(ops) > 1 {
 				fmt.Fprintln(a.report.Stderr, "With --server-side, a dry run checks each object without the others, so it may refuse one for lack of another.")
