@@ -39,7 +39,7 @@ const (
 	byRouteHost       indexClass = "routehost"     // host that a VirtualService routes → Istio resource
 	byNamedHost       indexClass = "namedhost"     // see namedHosts → Istio resource
 	byExternal        indexClass = "external"      // external name → inbound
-	byExternalDomain  indexClass = "externalzone" // see domainsAbove → inbound
+	byExternalDomain  indexClass = "externalzone"  // see domainsAbove → inbound
 	byExternalPort    indexClass = "externalport"  // exposed plain TCP port → inbound
 	byCertificate     indexClass = "certificate"   // see certificateKey → inbound
 	byNamespace       indexClass = "namespace"     // namespace and cluster, or "" for a selector → group with that namespace
