@@ -16,7 +16,9 @@ func IsInstallerReportDue(set *state.Set, next intent.Acknowledgment, now time.T
 		return !slices.ContainsFunc(last.Repairs, func(old intent.Repair) bool { return old.FailedObject == r.FailedObject })
 	}
 	switch age := now.Sub(last.At); {
-	case next.Version != last.Version || next.Failed != last.Failed || !slices.Equal(next.Failures, last.Failures):
+	case next.Version != last.Version || last.Revision == 0 && next.Revision > 0:
+		return true
+	case next.Failed != last.Failed || !slices.Equal(next.Failures, last.Failures):
 		return true
 	case next.Error != last.Error || next.IsFromAgent != last.IsFromAgent || slices.ContainsFunc(next.Repairs, isNew):
 		return true

@@ -146,6 +146,9 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := r.beginClaim(); err != nil {
+		return nil, err
+	}
 	done, err := r.updateObject(p, []any{"bundle", p, o}, func(old *intent.Object) (*intent.Object, error) {
 		if old == nil && r.Set.IsDeletedCluster(p) {
 			// It would come back without its labels, and its installer would delete all objects.
@@ -165,10 +168,14 @@ func postBundle(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	resp, err := r.buildBundle(p, q, nil)
-	if err == nil && done.Effects[0] == intent.Created {
+	if err != nil {
+		return nil, err
+	}
+	resp.Warnings = proposalWarnings(r.Store.Set(), p)
+	if done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}
-	return resp, err
+	return resp, nil
 }
 
 // completeMetadata adds the name in the path to the body of a cluster. It reports whether

@@ -35,6 +35,16 @@ func postReport(r *request) (*rest.Response, error) {
 	if set.Get(p) == nil {
 		return nil, objectNotFound(p)
 	}
+	if next.Revision > set.Revision() { // another node may have sent the bundle
+		if err := r.catchUp(); err != nil {
+			return nil, err
+		}
+		if set = r.Set; next.Revision > set.Revision() {
+			return nil, problem.New(http.StatusUnprocessableEntity, "the report is about a bundle that was never sent",
+				field.Violation{Field: "/revision", Message: "is later than the store's: give the Meshwright-Revision of the bundle"})
+		}
+	}
+	next = r.Delivery.Verify(set, next)[0]
 	done := &rest.Response{Status: http.StatusNoContent}
 	if !clusters.IsInstallerReportDue(set, next, next.At) {
 		return done, nil

@@ -75,6 +75,9 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		done.warnings = admission.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
 	}
 	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
+	if r.isClaim {
+		done.warnings = append(done.warnings, proposalWarnings(next, command.Ops[0].Path)...)
+	}
 	if err := r.planRollout(&command, next, &done); err != nil {
 		return done, err
 	}
@@ -97,6 +100,9 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	}
 	if len(losses) > 0 {
 		return done, problem.Unconfirmed(losses)
+	}
+	if r.isClaim && next == r.Set {
+		return done, nil
 	}
 	if done.Result, err = r.Propose(command); err != nil {
 		return done, err

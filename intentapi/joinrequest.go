@@ -11,21 +11,32 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// listJoinRequests returns the agents that wait for approval, and those that were denied.
+// listJoinRequests returns the agents and the proposals that wait for approval, and those that were denied.
 func listJoinRequests(r *request) (*rest.Response, error) {
 	all := delivery.JoinRequests(r.Set, intent.JoinRequestsPath, r.Now())
 	page := append([]response.JoinRequest{}, all[:min(len(all), r.MaxPage)]...)
-	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Requests: page, Total: len(all)}}, nil
+	proposals := delivery.Proposals(r.Set)
+	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{
+		Requests: page, Total: len(all), Proposals: proposals[:min(len(proposals), r.MaxPage)], TotalProposals: len(proposals),
+	}}, nil
 }
 
 // approveAgent lets the key of a join request have a certificate. It registers the cluster of a
-// new site. In a registered cluster, the agent takes the place of the earlier ones.
+// new site. In a registered cluster, the agent takes the place of the earlier ones. The key of a proposal
+// approves that instead.
 func approveAgent(r *request) (*rest.Response, error) {
 	canReplace, err := r.BoolParameter("replace")
 	if err != nil {
 		return nil, err
 	}
-	return r.decide(func(p intent.Path, request intent.JoinRequestSpec) ([]intent.Op, error) {
+	return r.decide(func(p intent.Path) ([]intent.Op, error) {
+		if r.hasProposal(p) {
+			return r.approveProposal(p.RequestedCluster())
+		}
+		request, err := r.joinRequest(p)
+		if err != nil {
+			return nil, err
+		}
 		cluster, ops := p.RequestedCluster(), []intent.Op{state.DeleteOp(r.Set.Get(p))}
 		agent := r.Set.Agent(cluster)
 		switch isRegistered := r.Set.Get(cluster) != nil; {
@@ -56,27 +67,41 @@ func (r *request) withApproval(tokens []intent.JoinToken, key string) []intent.J
 	return append(tokens, intent.JoinToken{ExpiresAt: now.Add(maxTokenLifetime), UsedAt: now, UsedBy: key})
 }
 
-// denyAgent marks a join request as denied. It stays, so that the agent learns of it.
+// denyAgent marks a join request or a proposal as denied. It stays, so that the agent learns of it.
 func denyAgent(r *request) (*rest.Response, error) {
-	return r.decide(func(p intent.Path, request intent.JoinRequestSpec) ([]intent.Op, error) {
+	p, err := r.Path()
+	if err == nil {
+		err = r.catchUp()
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r.hasProposal(p) {
+		return r.denyProposal(p.RequestedCluster(), p.Name())
+	}
+	return r.decide(func(p intent.Path) ([]intent.Op, error) {
+		request, err := r.joinRequest(p)
 		request.Denied = true
-		return []intent.Op{r.Set.Replace(p, &request)}, nil
+		return []intent.Op{r.Set.Replace(p, &request)}, err
 	})
 }
 
-// decide commits the decision on the join request in the request's URL.
-func (r *request) decide(decision func(intent.Path, intent.JoinRequestSpec) ([]intent.Op, error)) (*rest.Response, error) {
+// joinRequest returns a copy of the join request at a path.
+func (r *request) joinRequest(p intent.Path) (intent.JoinRequestSpec, error) {
+	if request := r.Set.JoinRequest(p, r.Now()); request != nil {
+		return *request, nil
+	}
+	return intent.JoinRequestSpec{}, intent.Errorf(intent.NotFound,
+		"no agent or proposal of cluster %s waits with the key %s: see `meshwright cluster requests`", p.RequestedCluster().ClusterName(), p.Name())
+}
+
+// decide commits the decision on the join request or the proposal in the request's URL.
+func (r *request) decide(decision func(intent.Path) ([]intent.Op, error)) (*rest.Response, error) {
 	p, err := r.Path()
 	if err != nil {
 		return nil, err
 	}
-	done, err := r.commitLatest(func() ([]intent.Op, error) {
-		request := r.Set.JoinRequest(p, r.Now())
-		if request == nil {
-			return nil, intent.Errorf(intent.NotFound, "no agent of cluster %s waits with the key %s: see `meshwright cluster requests`", p.RequestedCluster().ClusterName(), p.Name())
-		}
-		return decision(p, *request)
-	})
+	done, err := r.commitLatest(func() ([]intent.Op, error) { return decision(p) })
 	if err != nil {
 		return nil, err
 	}

@@ -83,6 +83,7 @@ type server struct {
 	store     *raftstore.Store
 	snapshots *snapshot.Cache
 	tracker   *clusters.Tracker
+	delivery  *delivery.Observer
 	log       *process.Log
 	openapi   *openapiChecker
 	token     string // sent with each request, unless empty
@@ -166,7 +167,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 			t.Errorf("close store: %v", err)
 		}
 	})
-	s := &server{t: t, url: server1.URL, handler: api, client: server1.Client(), store: store, snapshots: snapshots, tracker: tracker, log: logs}
+	s := &server{t: t, url: server1.URL, handler: api, client: server1.Client(), store: store, snapshots: snapshots, tracker: tracker, delivery: config.Delivery, log: logs}
 	if err := store.WaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
 
-// TestACKAndNACK checks how ACKs, NACKs and stale answers appear in the cluster's
+// TestACKAndNACK checks how ACKs, NACKs, and stale or made-up answers appear in the cluster's
 // status.
 func TestACKAndNACK(t *testing.T) {
 	m := newStore(t)
@@ -28,6 +28,8 @@ func TestACKAndNACK(t *testing.T) {
 	m.apply(t, route(t, "r", "two", "a"))
 	second := c.Next()
 	c.Ack(first) // overtaken
+	c.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, VersionInfo: second.VersionInfo, ResponseNonce: "never sent"})
+	c.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices, ResponseNonce: "never sent", ErrorDetail: &rpcstatus.Status{Code: 3, Message: "made up"}})
 	c.Send(&discovery.DiscoveryRequest{
 		TypeUrl: virtualServices, VersionInfo: first.VersionInfo, ResponseNonce: second.Nonce,
 		ErrorDetail: &rpcstatus.Status{Code: 3, Message: "no such host"},
@@ -62,7 +64,7 @@ func TestACKAndNACK(t *testing.T) {
 		types := h.tracker.Status(clusterPath("a")).Types
 		return types[0].Rejected == nil && types[0].Acknowledged.Revision == m.Set().Revision()
 	})
-	for answer, want := range map[string]float64{"ack": 2, "nack": 1, "stale": 1} {
+	for answer, want := range map[string]float64{"ack": 2, "nack": 1, "stale": 3} {
 		if got := h.metric(t, "acks_total", answer); got != want {
 			t.Errorf("%v answers counted as %s, want %v", got, answer, want)
 		}

@@ -29,6 +29,8 @@ type Acknowledgment struct {
 	Agent *AgentReport `json:"agent,omitempty"`
 
 	Facts *ClusterFacts `json:"facts,omitempty"` // for the type [FactsType]
+
+	Proposal *Proposal `json:"proposal,omitempty"` // for the type [ProposalType]
 }
 
 // BundleType is the type of the acknowledgment for a whole bundle.

@@ -18,6 +18,8 @@ type RoleBindingSpec struct {
 	Project  string    `json:"project,omitempty"` // of a viewer or editor
 	Cluster  string    `json:"cluster,omitempty"` // of an installer or edge: provider/cluster
 	Subjects []Subject `json:"subjects"`
+
+	Allow *Allowance `json:"allow,omitempty"` // of an installer
 }
 
 // Subject is a user, or all members of a group, with the name that their
@@ -45,6 +47,12 @@ func (r *RoleBindingSpec) validate(v *field.Violations) {
 		v.In("cluster").Add("the role %s is not for a cluster: leave it out", field.Clip(string(r.Role)))
 	case ofCluster:
 		v.In("cluster").Check(field.CheckClusterName(r.Cluster))
+	}
+	switch {
+	case r.Allow != nil && r.Role != Installer:
+		v.In("allow").Add("only the role installer writes a cluster's record: leave it out")
+	case r.Allow != nil:
+		r.Allow.validate(v.In("allow"))
 	}
 	if len(r.Subjects) == 0 {
 		v.In("subjects").Add("must name at least one user or group")

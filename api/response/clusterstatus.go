@@ -17,6 +17,7 @@ type ClusterStatus struct {
 	Installer     *InstallerStatus `json:"installer,omitempty"`    // nil: none has reported
 	Agent         *AgentStatus     `json:"agent,omitempty"`        // nil: none has reported
 	JoinRequests  []JoinRequest    `json:"joinRequests,omitempty"` // of agents that the hub refuses
+	Proposal      *Proposal        `json:"proposal,omitempty"`     // of its installer
 	Lag           Lag              `json:"lag"`
 	Pending       *PendingChanges  `json:"pending,omitempty"` // nil: it has confirmed its current configuration
 	Problems      []IntentProblem  `json:"problems"`

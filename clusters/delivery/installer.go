@@ -31,16 +31,23 @@ func newInstallerReport(set *state.Set, summary *snapshot.Summary) *installerRep
 	if out.Error != "" { // nothing is known of the objects
 		return out
 	}
-	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
-		if stored.Version == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) }) {
-			out.State, out.hasAll = response.StateInSync, channel == ""
-			break
-		}
+	if channel, isCurrent := findChannel(stored.Version, summary); isCurrent {
+		out.State, out.hasAll = response.StateInSync, channel == ""
 	}
 	if out.State == response.StateInSync && out.Failed > 0 {
 		out.State = response.StateRejected
 	}
 	return out
+}
+
+// findChannel returns the channel whose bundle of a configuration has a hash.
+func findChannel(hash string, summary *snapshot.Summary) (channel intent.Delivery, isFound bool) {
+	for _, channel := range []intent.Delivery{"", intent.DeliverBundle, bundle.WithoutXDS} {
+		if hash == summary.Version(func(t *resource.Type) bool { return bundle.IsDeliveredBy(channel, summary, t) }) {
+			return channel, true
+		}
+	}
+	return "", false
 }
 
 // objectState returns the state of one object according to the report, which may be nil, and the

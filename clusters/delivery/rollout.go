@@ -159,7 +159,7 @@ func (c *confirmation) checkAgent(report intent.Acknowledgment, acknowledged int
 	if c.missing != "" {
 		return
 	}
-	if report.Agent == nil || !c.IsReportCurrent && report.Revision < min(c.since, acknowledged) {
+	if report.Agent == nil || !c.IsReportCurrent && report.Revision < max(1, min(c.since, acknowledged)) {
 		c.miss("no agent has reported that istiod has the change")
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -82,5 +83,42 @@ func TestDeletedClusterStaysDeleted(t *testing.T) {
 	s.apply("anchor: " + cluster + "\nspec: {}\n")
 	if got := s.run("", append(install, "--once")...); got.Code != 0 {
 		t.Errorf("install after an admin has created the cluster again: %+v", got)
+	}
+}
+
+// TestInstallerProposesItsRecord lets an installer send its record, and an admin approve it.
+func TestInstallerProposesItsRecord(t *testing.T) {
+	t.Parallel()
+	authority, issuer := accesstest.NewAuthority(t), accesstest.NewIssuer(t)
+	cert, key := authority.ServerFiles()
+	s := startReadyServer(t, "--rest-cert", cert, "--rest-key", key, "--oidc-issuer", issuer.URL, "--oidc-audience", accesstest.Audience, "--admin", issuer.URL+"#root")
+	envOf := func(user string) cli.Environment {
+		return cli.Environment{"MESHWRIGHT_SERVER": strings.Replace(s.url, "http:", "https:", 1), "MESHWRIGHT_CA_FILE": authority.CAFile, "MESHWRIGHT_TOKEN": issuer.Token(user)}
+	}
+	admin := envOf("root")
+	mustRun(t, `{anchor: /v2/role-bindings/shop-1, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop-1"}], allow: {fields: [zone]}}}`, admin, "apply", "-f", "-")
+	install := []string{"install", "edge/shop-1", "--once", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu-north, zone: a}")}
+	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != "warning: the installer's change of region waits for an admin's approval\n" {
+		t.Fatalf("the first install: %+v", got)
+	}
+	const change = "  region: none -> \"eu-north\"\n"
+	shown := regexp.MustCompile(`PROPOSAL +KEY +STATE +SINCE\nedge/shop-1 +([0-9a-f]{40}) +Waiting +\S+\n` + change)
+	var proposal string
+	for _, command := range [][]string{{"status", "edge/shop-1"}, {"cluster", "requests"}} {
+		out := mustRun(t, "", admin, command...)
+		found := shown.FindStringSubmatch(out)
+		if found == nil {
+			t.Fatalf("%v does not show the proposal:\n%s", command, out)
+		}
+		proposal = found[1]
+	}
+	if got := meshwright("", admin, "doctor", "edge/shop-1"); !strings.Contains(got.Stdout, "the installer's change of region") {
+		t.Errorf("doctor does not show the proposal: %+v", got)
+	}
+	if got, want := mustRun(t, "", admin, "cluster", "approve", "edge/shop-1", proposal), "edge/shop-1: approved the proposal with the key "+proposal+"\n"+change; got != want {
+		t.Errorf("approve prints %q, want %q", got, want)
+	}
+	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != "" {
+		t.Errorf("the install after the approval: %+v", got)
 	}
 }

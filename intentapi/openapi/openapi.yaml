@@ -526,7 +526,7 @@ components:
           authorities: [edge-1.hub.example.com]
     BundleReport:
       value:
-        revision: 42
+        revision: 2
         hash: 9b74c9897bac770ffc029102a200c5de
         objects:
           - { kind: Secret, namespace: istio-system, name: shop, state: Failed, message: the field .data belongs to kubectl }
@@ -1819,7 +1819,7 @@ components:
         Gives a role to users and groups. `x-roles` lists for each operation the roles that allow it:
 
         - A `viewer` reads its project. An `editor` also writes to it. Both see the records and the status of clusters.
-        - An `installer` keeps the record of its cluster, and installs its bundle.
+        - An `installer` proposes the record of its cluster, and installs its bundle.
         - An `edge` receives the configuration of its cluster.
         - An `admin` may do everything.
 
@@ -1835,6 +1835,7 @@ components:
             role: { type: string, enum: [viewer, editor, installer, edge, admin] }
             project: { type: string, description: 'The project of a viewer or editor, or `*` for all projects. These roles require it.' }
             cluster: { type: string, description: 'The cluster of an installer or edge, as provider/cluster. These roles require it.' }
+            allow: { $ref: '#/components/schemas/Allowance' }
             subjects:
               type: array
               minItems: 1
@@ -2066,6 +2067,42 @@ components:
         labels: { $ref: '#/components/schemas/Labels' }
         trustDomainSuffix: { type: string }
         expiresAt: { type: string, format: date-time }
+    Allowance:
+      type: object
+      additionalProperties: false
+      description: >-
+        The changes of its cluster's record that an installer may make without approval. It may always change ipFamilies,
+        istio.revision and istio.pathNormalization.
+      properties:
+        fields:
+          type: array
+          items: { type: string }
+          description: 'Fields of the record, such as zone, gateways or istio.version. A version is allowed only if the record has one that is not newer.'
+        gatewayCIDRs:
+          type: array
+          items: { type: string }
+          description: "The ranges in which the record's gateways may get new addresses. They also bound the field gateways."
+    Proposal:
+      type: object
+      required: [cluster, key, changes, since]
+      additionalProperties: false
+      description: "The changes of a cluster's record that its installer has asked for, and that need an admin's approval."
+      properties:
+        cluster: { type: string, description: provider/cluster }
+        key: { type: string, description: 'A hash of the changes, by which an admin approves or denies exactly these.' }
+        changes:
+          type: array
+          description: 'Each value that would change.'
+          items:
+            type: object
+            required: [field]
+            additionalProperties: false
+            properties:
+              field: { type: string, description: 'Its place in the spec, such as gateways[0].addresses.' }
+              from: { type: string, description: 'The value in the record, as JSON. It is missing if there is none.' }
+              to: { type: string, description: 'The proposed value, as JSON. It is missing if there is none.' }
+        since: { type: string, format: date-time, description: 'When the installer first asked for it.' }
+        denied: { type: boolean, description: 'Whether an admin has denied it.' }
     JoinRequest:
       type: object
       required: [cluster, key, reason, address, since]
@@ -2859,6 +2896,7 @@ components:
         installer: { $ref: '#/components/schemas/InstallerReport' }
         agent: { $ref: '#/components/schemas/AgentReport' }
         joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The agents of the cluster that the hub refuses.' }
+        proposal: { $ref: '#/components/schemas/Proposal' }
         pending:
           type: object
           required: [confirmedRevision, objects]

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -12,6 +14,11 @@ const maxAcknowledgmentText = 200
 
 func acknowledgmentKey(cluster intent.Path, typ string) string { return string(cluster) + "\x00" + typ }
 
+// isReport reports whether the acknowledgments of a type say anything of a cluster's configuration.
+func isReport(typ string) bool {
+	return typ != deletionType && typ != intent.ProposalType && typ != intent.DenialType
+}
+
 // Acknowledged returns the acknowledgments of a cluster, by type. It is empty
 // if the cluster is unknown or has never acknowledged anything.
 func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment {
@@ -21,7 +28,7 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 		if !strings.HasPrefix(key, prefix) {
 			return false
 		}
-		if c.Type != deletionType {
+		if isReport(c.Type) {
 			out[c.Type] = c
 		}
 		return true
@@ -35,7 +42,7 @@ func (s *Set) Acknowledged(cluster intent.Path) map[string]intent.Acknowledgment
 func (s *Set) HasAcknowledgments(cluster intent.Path) (has bool) {
 	open(s.acknowledged).Ascend(acknowledgmentKey(cluster, ""), func(_ string, a intent.Acknowledgment) bool {
 		isOfCluster := cluster == "" || a.Cluster == cluster
-		has = isOfCluster && a.Type != deletionType
+		has = isOfCluster && isReport(a.Type)
 		return isOfCluster && !has
 	})
 	return has
@@ -114,10 +121,11 @@ func (tx *txn) confirmSnapshot(report intent.Acknowledgment) {
 
 // supersedes reports whether n is newer than the known acknowledgment. An istiod that
 // reconnects to another node may be reported by both, in either order. The revision decides
-// which is newer; the nodes' clocks decide only within one revision, and for agents, whose
-// revisions can't be trusted.
+// which is newer; the nodes' clocks decide only within one revision or one bundle, for agents,
+// and for a report without a revision, which is about a configuration that the hub does not know.
 func supersedes(a intent.Acknowledgment, known intent.Acknowledgment) bool {
-	if a.Revision != known.Revision && a.Agent == nil && !a.IsFromAgent && !known.IsFromAgent {
+	isSameBundle := a.Type == intent.BundleType && a.Version == known.Version
+	if a.Revision != known.Revision && a.Revision > 0 && !isSameBundle && a.Agent == nil && !a.IsFromAgent && !known.IsFromAgent {
 		return a.Revision > known.Revision
 	}
 	return a.At.After(known.At)
@@ -145,7 +153,7 @@ func (s *Set) IsDeletedCluster(cluster intent.Path) bool {
 
 // forgetAcknowledgments replaces the acknowledgments of a deleted cluster with a tombstone.
 func (tx *txn) forgetAcknowledgments(cluster intent.Path) {
-	for typ := range tx.next.Acknowledged(cluster) {
+	for _, typ := range slices.AppendSeq([]string{intent.ProposalType, intent.DenialType}, maps.Keys(tx.next.Acknowledged(cluster))) {
 		tx.acknowledged().Delete(acknowledgmentKey(cluster, typ))
 	}
 	tx.acknowledged().Set(acknowledgmentKey(cluster, deletionType), intent.Acknowledgment{Cluster: cluster, Type: deletionType})

@@ -90,6 +90,9 @@ func (s *Set) Apply(c Command) (*Set, Result, error) {
 	case Acquire, Release:
 		return s.applyLease(c)
 	}
+	if s.isClaim(c) {
+		return s.applyClaim(c)
+	}
 	return s.applyChanges(c)
 }
 

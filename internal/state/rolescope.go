@@ -2,7 +2,6 @@ package state
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
@@ -35,8 +34,6 @@ func (tx *txn) checkRoleScope(by string, ops []intent.Op) error {
 		}
 		var place, message string
 		switch spec := c.New.Spec.(type) {
-		case *intent.ClusterSpec:
-			place, message = "/metadata/labels", checkLabelScope(c)
 		case *intent.GroupSpec:
 			if c.Old == nil || c.Old.Spec.(*intent.GroupSpec).Namespace != spec.Namespace {
 				place, message = "/spec/namespace", tx.next.checkNamespaceScope(c.New, spec.Namespace)
@@ -51,20 +48,6 @@ func (tx *txn) checkRoleScope(by string, ops []intent.Op) error {
 		}
 	}
 	return nil
-}
-
-// checkLabelScope refuses changes of a cluster's labels. Groups place their apps, with
-// their keys, by label, so an installer could otherwise choose the apps and keys that its
-// cluster receives.
-func checkLabelScope(c Change) string {
-	var old map[string]string
-	if c.Old != nil {
-		old = c.Old.Metadata.Labels
-	}
-	if maps.Equal(old, c.New.Metadata.Labels) {
-		return ""
-	}
-	return "decide which apps are placed on the cluster: only an admin may change them"
 }
 
 // checkNamespaceScope returns why a group may not use a namespace, or "".

@@ -68,7 +68,7 @@ func (tx *txn) forgetVersions() {
 	old := tx.next.acknowledged
 	tx.next.acknowledged = newTree[string, intent.Acknowledgment](0)
 	for key, a := range open(old).Scan {
-		if a.Facts == nil { // the version of facts is their own digest
+		if a.Facts == nil && isReport(a.Type) { // the version of facts, or of a denial, is a digest of its own
 			a.Version, a.Revision = "", 0
 		}
 		if a.Agent != nil { // without its digest, the agent has to send the whole report again

@@ -345,3 +345,15 @@ func TestForgedSuccessor(t *testing.T) {
 		t.Errorf("the forged checkpoint: %v; the real one and the store: %v", forged, err)
 	}
 }
+
+// TestRevokedAgentCantFence lets an agent show the real checkpoint of a successor, after its certificate was revoked.
+func TestRevokedAgentCantFence(t *testing.T) {
+	old := newFleet(t, fleettest.Fleet(t, 2))
+	_, stolen := old.startHubAndAgent()
+	_, other := old.withStore(old.store.Recovered()).startHubAndAgent()
+	old.store.MustApply(t, old.store.Set().PutAgent(stolen.identity.current.Load().cluster, intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
+	refusal := stolen.upstream.fence(t.Context(), ownConfiguration(other).latest().signed)
+	if err := old.store.Set().CheckFence(); err != nil || status.Code(refusal) != codes.Unauthenticated {
+		t.Errorf("the answer: %v; the store: %v", refusal, err)
+	}
+}

@@ -99,6 +99,7 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 					return check.NewRefusal(config, unit, cluster, err)
 				}
 			}
+			w.warnOfProposedReleases(set, unit, config, equal)
 			if isIstioResource || isGeneratorResult {
 				continue
 			}

@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -32,9 +33,10 @@ type bundleSource struct {
 	config        client.Config
 	path          string // of the cluster
 	query         url.Values
-	configuration string // the file with the cluster's record, "" for none
-	verifyKey     string // the file with the public key that bundles must be signed with, "" for none
-	confirm       bool   // send the record even if it takes protection from pods
+	configuration string       // the file with the cluster's record, "" for none
+	verifyKey     string       // the file with the public key that bundles must be signed with, "" for none
+	confirm       bool         // send the record even if it takes protection from pods
+	warn          func(string) // gets the warnings about the record
 
 	client   atomic.Pointer[client.Client] // nil before the first request and after a failure
 	sent     string                        // the record that the server has
@@ -137,6 +139,11 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	bundle, err := readBundle(resp, s.verifyKey, intent.Path(s.path).ClusterName())
 	if err != nil {
 		return nil, fmt.Errorf("read the bundle from %s: %w", s.config.Server, err)
+	}
+	for _, header := range resp.Header.Values("Warning") {
+		if text, err := strconv.Unquote(strings.TrimPrefix(header, "299 - ")); err == nil {
+			s.warn(text)
+		}
 	}
 	s.sent, s.timeline = configuration, bundle.Position.Timeline.ID
 	return bundle, nil

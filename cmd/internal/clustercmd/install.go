@@ -78,9 +78,11 @@ func newInstall(conn *cli.Connection) *cobra.Command {
 			}
 			config.Source = source
 			if o.once || o.dryRun {
+				source.warn = func(text string) { cli.PrintWarnings(cmd.ErrOrStderr(), []string{text}) }
 				return o.installOnce(cmd, config)
 			}
 			config.Logger = slog.New(logging.NewJSONHandler(cmd.OutOrStdout(), slog.LevelInfo)).With("component", "installer", "cluster", config.Cluster)
+			source.warn = func(text string) { config.Logger.Warn("the cluster's record differs from the file", "reason", text) }
 			return o.run(cmd.Context(), config)
 		},
 	}
@@ -94,7 +96,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("install", pflag.ContinueOnError)
 	flags.SortFlags = false
 	flags.StringVar(&o.channel, "channel", "bundle-only", "Which objects to install: `bundle-only|all`. bundle-only leaves out those that the cluster's istiod gets over xDS.")
-	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` of the cluster's record. It registers or updates the cluster, now and whenever the file changes. A dry run does not send it.")
+	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` of the cluster's record. It registers or updates the cluster, now and whenever the file changes. Most fields wait for approval. A dry run does not send it.")
 	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` of a public key. Install only bundles that the server has signed with the private one.")
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the Kubernetes API server. The default is that of kubectl, or in a pod its service account.")
 	flags.StringVar(&o.context, "context", "", "The `context` of the kubeconfig.")

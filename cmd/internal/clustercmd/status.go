@@ -225,6 +225,7 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 		fmt.Fprintln(w)
 		writeJoinRequests(w, s.JoinRequests)
 	}
+	writeProposal(w, s.Proposal)
 	writeSurplus(w, s.Agent)
 	writePending(w, s.Pending)
 	writeDNSNames(w, s.DNSNames)

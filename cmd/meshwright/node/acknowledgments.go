@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -40,6 +41,13 @@ func (n *Node) writeAcknowledgments(ctx context.Context) {
 		return
 	}
 	pending := n.tracker.TakeAcknowledgments()
+	// An agent may have its configuration from a node that is ahead of this one.
+	set := n.store.Set()
+	if slices.ContainsFunc(pending, func(a intent.Acknowledgment) bool { return a.Revision > set.Revision() }) && n.store.Barrier(ctx) != nil {
+		n.tracker.ReturnAcknowledgments(pending)
+		return
+	}
+	pending = n.delivery.Verify(n.store.Set(), pending...)
 	for len(pending) > 0 {
 		batch := nextBatch(pending)
 		command := state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: batch}

@@ -3,12 +3,17 @@ package node
 import (
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestAcknowledgmentsSurviveRestart checks that a node knows after a restart which versions
@@ -53,7 +58,7 @@ func TestInstallerReportSurvivesRestart(t *testing.T) {
 	c := testConfig(t)
 	n := start(t, c)
 	putCluster(t, n)
-	if status, text := call(t, n, "POST", clusterURL+"/reports", `{"revision":2,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
+	if status, text := call(t, n, "POST", clusterURL+"/reports", `{"revision":1,"hash":"x","objects":[{"kind":"Service","name":"s","state":"Failed","message":"m"}]}`); status != 204 {
 		t.Fatalf("%d %s", status, text)
 	}
 	mustStop(t, n)
@@ -80,4 +85,54 @@ func TestLargeAcknowledgments(t *testing.T) {
 		n.writeAcknowledgments(t.Context())
 		return !slices.ContainsFunc(clusters, func(p intent.Path) bool { return n.store.Set().Facts(p).Facts == nil })
 	})
+}
+
+// TestAgentConfirmsOnlyWhatWasSent lets an agent report configurations that its cluster never had, and then real ones.
+func TestAgentConfirmsOnlyWhatWasSent(t *testing.T) {
+	servers, c := accesstest.NewAuthority(t), testConfig(t)
+	c.XDSCert, c.XDSKey = servers.ServerFiles()
+	n := start(t, c)
+	putFirstEntry(t, n, "one")
+	agent := newEdge(t, servers)
+	if answer := agent.join(n, joinToken(t, n)); answer != "OK" {
+		t.Fatalf("join: %s", answer)
+	}
+	current := func() (intent.Revision, string, string) {
+		set := n.store.Set()
+		summary := n.snapshots.Build(set, clusterURL).Summary()
+		return set.Revision(), summary.XDSHash(), summary.Version(func(*resource.Type) bool { return true })
+	}
+	was, oldHash, oldBundle := current()
+	putEntry(t, n, "two")
+	is, hash, bundle := current()
+	client := agentpb.NewReportsClient(agent.dial(n))
+	for i, test := range []struct {
+		name, timeline, hash, bundle string
+		revision, want, confirmed    intent.Revision
+	}{
+		{"a revision of the future", "", hash, bundle, 1e15, 0, 0},
+		{"a made-up configuration", "", "0123", "4567", is, 0, 0},
+		{"an old configuration as the current one", "", oldHash, oldBundle, is, 0, 0},
+		{"a timeline of the future", "next", hash, bundle, is, 0, 0},
+		{"an old configuration", "", oldHash, oldBundle, was, was, was},
+		{"the current configuration", "", hash, bundle, is, is, is},
+	} {
+		digest := strconv.Itoa(i)
+		if _, err := client.Report(t.Context(), &agentpb.ReportRequest{
+			Cluster: "edge/a", Timeline: test.timeline, Revision: uint64(test.revision), Version: test.hash, Digest: digest,
+			InstallationDigest: digest, Installation: &agentpb.Installation{Revision: uint64(test.revision), Version: test.bundle},
+		}); err != nil {
+			t.Fatal(err)
+		}
+		var set *state.Set
+		wait.True(t, "the report of "+test.name+" is stored", func() bool {
+			n.writeAcknowledgments(t.Context())
+			set = n.store.Set()
+			return set.AgentReport(clusterURL).Version == test.hash && set.InstallerReport(clusterURL).Version == test.bundle
+		})
+		got := []intent.Revision{set.AgentReport(clusterURL).Revision, set.InstallerReport(clusterURL).Revision, set.Acknowledgment(clusterURL, intent.SnapshotType).Revision}
+		if want := []intent.Revision{test.want, test.want, test.confirmed}; !slices.Equal(got, want) {
+			t.Errorf("after a report of %s, the agent, its bundle and the snapshot are at %v, want %v", test.name, got, want)
+		}
+	}
 }

@@ -1,0 +1,82 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+// A sentBundle is the revision and the hash by which a report names a bundle.
+type sentBundle struct{ revision, hash string }
+
+func (s *server) fetchBundle(cluster string) sentBundle {
+	r := s.must(200, "GET", cluster+"/bundle", "")
+	return sentBundle{r.header.Get("Meshwright-Revision"), r.header.Get("ETag")}
+}
+
+func (s *server) reportBundle(status int, cluster string, b sentBundle, objects string) {
+	s.t.Helper()
+	s.must(status, "POST", cluster+"/reports", `{"revision":`+b.revision+`,"hash":`+b.hash+`,"objects":[`+objects+`]}`)
+}
+
+// TestReportConfirmsOnlyASentBundle lets an installer report on bundles that it never got, during a rollout.
+func TestReportConfirmsOnlyASentBundle(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
+	old := installer.fetchBundle(edge1)
+	installer.reportBundle(204, edge1, old, "")
+	installer.reportBundle(422, edge1, sentBundle{"1000000000000000", old.hash}, "")
+	name := root.must(202, "PUT", canaryPath+serverFirst, canary).header.Get("Location")
+	state := func() response.State {
+		set := s.store.Set()
+		s.delivery.WaitForBuild(t.Context(), set.Revision())
+		return s.delivery.Rollout(t.Context(), set, set.Get(intent.Path(name)))["acme/edge-1"].State
+	}
+	sent := installer.fetchBundle(edge1)
+	const failure = `{"kind":"Secret","namespace":"bank","name":"never-sent","state":"Failed"}`
+	for what, b := range map[string]sentBundle{
+		"the old bundle":           {sent.revision, old.hash},
+		"a made-up bundle":         {sent.revision, `"0123"`},
+		"another cluster's bundle": {sent.revision, root.fetchBundle(clustersPath + "/edge-2").hash},
+	} {
+		for _, objects := range []string{"", failure} {
+			installer.reportBundle(204, edge1, b, objects)
+			diff(t, "the state after a report of "+what, response.StateDisconnected, state())
+		}
+	}
+	// The honest report is late, as that of a busy cluster always is.
+	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/other/*"],"access":["GET"]}}`)
+	if installer.fetchBundle(edge1).hash == sent.hash {
+		t.Fatal("the bundle has not changed")
+	}
+	installer.reportBundle(204, edge1, sent, "")
+	diff(t, "the state after the honest report", response.StateInSync, state())
+}
+
+// TestReportEndsNoRetentionAndCompletesNoDeletion lets the installer of a caller report a revision whose bundle it
+// has not fetched.
+func TestReportEndsNoRetentionAndCompletesNoDeletion(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	const edge2 = clustersPath + "/edge-2"
+	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer-elsewhere"))
+	root.must(201, "PUT", canaryPath, canary)
+	old := installer.fetchBundle(edge2)
+	installer.reportBundle(204, edge2, old, "")
+	root.must(204, "DELETE", canaryPath, "")
+	progress := func() []bool {
+		return []bool{
+			strings.Contains(fmt.Sprint(root.must(200, "GET", inboundPath+"/status", "").member(t, "warnings")), "gateways keep the routes"),
+			strings.Contains(root.inForce(canaryPath)["acme/edge-2"], "VirtualService"),
+		}
+	}
+	for _, hash := range []string{old.hash, `"0123"`} {
+		installer.reportBundle(204, edge2, sentBundle{root.currentRevision(), hash}, `{"kind":"Service","name":"x","state":"Failed"}`)
+		installer.reportBundle(204, edge2, sentBundle{root.currentRevision(), hash}, "")
+		diff(t, "retained, and in force", []bool{true, true}, progress())
+	}
+	installer.reportBundle(204, edge2, installer.fetchBundle(edge2), "")
+	diff(t, "after the honest report", []bool{false, false}, progress())
+}

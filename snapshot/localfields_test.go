@@ -1,0 +1,34 @@
+package snapshot
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestLocalFieldsChangeNoOtherCluster changes, in random fleets, the fields that an installer may write without approval.
+func TestLocalFieldsChangeNoOtherCluster(t *testing.T) {
+	const clusters = 5
+	claim := &intent.ClusterSpec{
+		IPFamilies: []intent.IPFamily{intent.IPv6}, Istio: &intent.IstioInstall{Revision: "other", PathNormalization: "NONE"},
+	}
+	if changes := new(intent.ClusterSpec).ChangesTo(claim); len(changes) != len(intent.LocalClusterFields) {
+		t.Fatalf("the claim has %v, want a value for each of %v", changes, intent.LocalClusterFields)
+	}
+	for _, seed := range fleettest.FleetSeeds() {
+		roll := fleettest.SeededDice(seed)
+		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 4, PerGroup: 4, Namespaces: 2}, fleettest.NewTally()).Store
+		before, record := newBuiltCache(m), *m.Set().Get(fleettest.ClusterPath(roll("cluster", clusters)))
+		record.Spec = record.Spec.(*intent.ClusterSpec).WithFields(claim, intent.LocalClusterFields)
+		m.MustApply(t, intent.Op{Method: intent.Put, Path: record.Path, Object: &record})
+		after := newBuiltCache(m)
+		for other := range m.Set().List(intent.KindCluster, "") {
+			if diff := cmp.Diff(describeSnapshot(before.Snapshot(other.Path)), describeSnapshot(after.Snapshot(other.Path))); diff != "" && other.Path != record.Path {
+				t.Fatalf("fleet-seed=%d: %s after a change of %s (-before +after):\n%s", seed, other.Path, record.Path, diff)
+			}
+		}
+	}
+}
