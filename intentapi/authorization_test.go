@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -44,79 +43,6 @@ func istioResource(kind, namespace, spec string) string {
 	}
 	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
 		"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"x","namespace":%q},"spec":%s}}}`, api, kind, namespace, spec)
-}
-
-// TestRolesAreConfined checks that an editor of one project can't gain power over
-// other projects through its writes.
-func TestRolesAreConfined(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	root, editor, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere")), s.withToken(issuer.Token("installer"))
-	editor.must(201, "POST", bankGroups, group("production", "bank"))
-	editor.must(201, "POST", bankTG[:strings.LastIndexByte(bankTG, '/')], `{"metadata":{"name":"traffic"}}`)
-	root.must(201, "POST", bankGroups, group("shared", "shop"))
-	root.must(201, "POST", tgPath+"/istio-resources", istioResource("AuthorizationPolicy", "attic", `{}`))
-
-	entry := func(exportTo string) string {
-		return `{"hosts":["www.example.com"],"ports":[{"number":443,"name":"tls","protocol":"TLS"}],"resolution":"DNS"` + exportTo + `}`
-	}
-	labeled := `{"metadata":{"name":"edge-1","labels":{"tier":"core"}},"spec":{}}`
-	for name, test := range map[string]struct {
-		caller       *server
-		method, path string
-		body         string
-		want         string // the field that is refused; "" when it is carried out
-	}{
-		"a namespace of its own":                    {editor, "POST", bankGroups, group("a", "vault"), ""},
-		"another project's namespace":               {editor, "POST", bankGroups, group("b", "shop"), "/spec/namespace"},
-		"a namespace with another's Istio resource": {editor, "POST", bankGroups, group("b", "attic"), "/spec/namespace"},
-		"Istio's namespace":                         {editor, "POST", bankGroups, group("b", "istio-system"), "/spec/namespace"},
-		"Kubernetes' namespace":                     {editor, "POST", bankGroups, group("b", "kube-system"), "/spec/namespace"},
-		"a change to another's namespace":           {editor, "PUT", bankGroups + "/production", group("production", "shop"), "/spec/namespace"},
-		"a namespace that an admin lets it share":   {editor, "PUT", bankGroups + "/shared", strings.Replace(group("shared", "shop"), "ledger", "books", 1), ""},
-
-		"a resource in its own namespace":                  {editor, "PUT", bankResources + "/z", strings.ReplaceAll(istioResource("AuthorizationPolicy", "bank", `{"action":"DENY","rules":[{}]}`), `"x"`, `"z"`), ""},
-		"a resource in another namespace":                  {editor, "PUT", bankResources + "/x", istioResource("AuthorizationPolicy", "elsewhere", `{}`), "/spec/resource"},
-		"a resource that is exported to all":               {editor, "PUT", bankResources + "/x", istioResource("ServiceEntry", "bank", entry("")), "/spec/resource"},
-		"a resource that is not exported":                  {editor, "PUT", bankResources + "/x", istioResource("ServiceEntry", "bank", entry(`,"exportTo":["."]`)), ""},
-		"a resource that is exported to another namespace": {editor, "PUT", bankResources + "/x", istioResource("ServiceEntry", "bank", entry(`,"exportTo":[".","shop"]`)), "/spec/resource"},
-		"a resource for gateways":                          {editor, "PUT", bankResources + "/x", istioResource("Gateway", "bank", `{}`), "/spec/resource"},
-		"a resource for all, by an editor of all projects": {s.withToken(issuer.Token("editor-everywhere")), "PUT", bankResources + "/y", strings.ReplaceAll(istioResource("ServiceEntry", "bank", entry("")), `"x"`, `"y"`), ""},
-
-		"an installer's own cluster":      {installer, "POST", clustersPath + "/edge-1/bundle", `{"spec":{"network":"n3"}}`, ""},
-		"labels by which apps are placed": {installer, "POST", clustersPath + "/edge-1/bundle", labeled, "/metadata/labels"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dry := test.caller.do(test.method, test.path+"?dryRun=true", test.body)
-			r := test.caller.do(test.method, test.path, test.body)
-			if test.want == "" {
-				if r.status/100 != 2 || dry.status != 200 {
-					t.Errorf("%d, in a dry run %d: %s", r.status, dry.status, r.body)
-				}
-				return
-			}
-			if r.status != 403 || dry.status != 403 {
-				t.Fatalf("%d, in a dry run %d: %s", r.status, dry.status, r.body)
-			}
-			diff(t, "field", test.want, r.problem(t).(map[string]any)["errors"].([]any)[0].(map[string]any)["field"])
-		})
-	}
-}
-
-// TestConcurrentNamespaceClaims lets editors of two projects claim one namespace at
-// the same time.
-func TestConcurrentNamespaceClaims(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	for i := range 10 {
-		body := group(fmt.Sprint("group-", i), fmt.Sprint("namespace-", i))
-		statuses := make([]int, 2)
-		var both sync.WaitGroup
-		for j, at := range []struct{ editor, groups string }{{"editor", groupPath[:strings.LastIndexByte(groupPath, '/')]}, {"editor-elsewhere", bankGroups}} {
-			both.Go(func() { statuses[j] = s.withToken(issuer.Token(at.editor)).do("POST", at.groups, body).status })
-		}
-		both.Wait()
-		slices.Sort(statuses)
-		diff(t, "statuses", []int{201, 403}, statuses)
-	}
 }
 
 // TestTransactionRoles checks that a transaction needs the roles of each of its
@@ -190,6 +116,7 @@ func TestWatchEndsWithCredential(t *testing.T) {
 func TestPreviewHidesOtherProjects(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root := s.withToken(issuer.Token("root"))
+	root.grant("bank", `"namespaces":["shop"]`)
 	root.must(201, "POST", bankGroups, group("production", "shop"))
 	root.must(201, "POST", bankTG[:strings.LastIndexByte(bankTG, '/')], `{"metadata":{"name":"traffic"}}`)
 	inbound := `{"metadata":{"name":"ledger"},"spec":{"app":"ledger","appLabel":"app=basket","serviceName":"ledger","port":8080,"protocol":"HTTP","authorization":"clients"}}`
@@ -315,7 +242,7 @@ func startWithAccess(t *testing.T, configure ...func(*intentapi.Config, *raftsto
 	} {
 		root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+"#"+name+`"}]}}`)
 	}
-	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["shop.example"]`)
+	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["shop.example"],"externalHosts":["payments.example.com"],"resourceKinds":["VirtualService"]`)
 	root.grant("bank", `"namespaces":["bank"],"hostSuffixes":["bank.example"]`)
 	return s, issuer
 }

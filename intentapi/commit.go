@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
 // commit proposes the operations of a command as one transaction. With dryRun=true it
@@ -62,7 +63,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err := r.addEviction(&command); err != nil {
 		return commitResult{}, err
 	}
-	next, result, err := r.applyLocally(command)
+	next, result, err := r.applyGranted(command)
 	done := commitResult{Result: result}
 	if err != nil {
 		return done, err
@@ -74,6 +75,10 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	} else {
 		done.warnings = admission.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
 	}
+	if err := r.checkGeneratedObjects(&command, next, result); err != nil {
+		return done, err
+	}
+	done.warnings = append(done.warnings, grant.Warnings(next, result.Changes)...)
 	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
 	if r.isClaim {
 		done.warnings = append(done.warnings, proposalWarnings(next, command.Ops[0].Path)...)

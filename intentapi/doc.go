@@ -8,7 +8,8 @@
 //
 // Every write of objects is committed in commit.go. update.go adds a read-modify-write loop for
 // writes that depend on the current object, and violations.go points errors into the request.
-// guard.go refuses a write that takes protection from pods, unless it is confirmed.
+// guard.go refuses a write that takes protection from pods, unless it is confirmed. grant.go refuses a tenant's
+// write that exceeds the grants of its project.
 //
 // Some resources of EMCO are parts of our objects, such as a label of a cluster. parts.go
 // has their handlers, and package emco their forms.

@@ -98,6 +98,7 @@ func TestRolloutAccess(t *testing.T) {
 	diff(t, "the list of another project", []any{}, elsewhere.must(200, "GET", "/v2/rollouts", "").decoded(t))
 	diff(t, "its audit", []any{}, elsewhere.must(200, "GET", "/v2/audit?path=/v2/rollouts", "").decoded(t))
 	diff(t, "the audit of the author", 1, len(editor.must(200, "GET", "/v2/audit?path=/v2/rollouts", "").decoded(t).([]any)))
+	s.withToken(issuer.Token("root")).grant("shop", `"namespaces":["shop","new"]`)
 	editor.must(202, "PUT", groupPath+"2"+serverFirst, `{"metadata":{"name":"production2"},"spec":{"namespace":"new","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]}]}}`)
 	elsewhere.must(403, "POST", bankGroups, group("production", "new"))
 	elsewhere.must(404, "POST", rollout+"/abort", "")

@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"fmt"
 	"net/netip"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -52,14 +53,7 @@ func (c *ClientSpec) validate(v *field.Violations) {
 	}
 	v.In("cidrs").Check(field.CheckRequired(c.CIDRs, "[] for none"))
 	for i, s := range c.CIDRs {
-		at := v.In("cidrs").At(i)
-		prefix, err := netip.ParsePrefix(s)
-		switch {
-		case err != nil:
-			at.Add("%q is not a CIDR such as 10.1.0.0/16", field.Clip(s))
-		case prefix.Masked() != prefix:
-			at.Add("%s has host bits set: write %s", s, prefix.Masked())
-		}
+		v.In("cidrs").At(i).Check(checkCIDR(s))
 	}
 	if c.ServiceAccount != "" {
 		v.In("serviceAccount").Check(field.CheckDNSName(c.ServiceAccount))
@@ -72,6 +66,17 @@ func (c *ClientSpec) validate(v *field.Violations) {
 		at.In("version").Check(field.CheckName(g.Version))
 		at.In("group").Check(field.CheckName(g.Group))
 	}
+}
+
+func checkCIDR(s string) string {
+	prefix, err := netip.ParsePrefix(s)
+	switch {
+	case err != nil:
+		return fmt.Sprintf("%q is not a CIDR such as 10.1.0.0/16", field.Clip(s))
+	case prefix.Masked() != prefix:
+		return fmt.Sprintf("%s has host bits set: write %s", s, prefix.Masked())
+	}
+	return ""
 }
 
 // ClientGroup returns the group to which a client's app belongs.

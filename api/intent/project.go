@@ -1,7 +1,6 @@
 package intent
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
@@ -17,6 +16,9 @@ type ProjectSpec struct {
 	ClusterSelector *Selector `json:"clusterSelector,omitempty"`      // grants clusters in addition to those
 	Namespaces      []string  `json:"namespaces,omitempty"`
 	HostSuffixes    []string  `json:"hostSuffixes,omitempty"`    // each grants a host and all below it
+	ExternalHosts   []string  `json:"externalHosts,omitempty"`   // suffixes of the hosts that only its own pods call
+	CIDRs           []string  `json:"cidrs,omitempty"`           // for the addresses in its outbounds and Istio resources
+	IngressPorts    []int     `json:"ingressPorts,omitempty"`    // plain TCP ports of the ingress gateways
 	ResourceKinds   []string  `json:"resourceKinds,omitempty"`   // of its Istio resources
 	CredentialNames []string  `json:"credentialNames,omitempty"` // of Secrets that exist in the clusters
 	JWKSHosts       []string  `json:"jwksHosts,omitempty"`
@@ -38,7 +40,7 @@ type Quota struct {
 func ProjectPath(name string) Path { return Path("/v2/projects/" + name) }
 
 func (p *ProjectSpec) normalize() {
-	for _, hosts := range [][]string{p.HostSuffixes, p.JWKSHosts} {
+	for _, hosts := range [][]string{p.HostSuffixes, p.ExternalHosts, p.JWKSHosts} {
 		for i, host := range hosts {
 			hosts[i] = strings.ToLower(host)
 		}
@@ -60,6 +62,11 @@ func (p *ProjectSpec) validate(v *field.Violations) {
 	p.ClusterSelector.validate(v.In("clusterSelector"))
 	checkEach("namespaces", p.Namespaces, field.CheckDNSLabel)
 	checkEach("hostSuffixes", p.HostSuffixes, field.CheckHost)
+	checkEach("externalHosts", p.ExternalHosts, field.CheckHost)
+	checkEach("cidrs", p.CIDRs, checkCIDR)
+	for i, port := range p.IngressPorts {
+		v.In("ingressPorts").At(i).Check(field.CheckPort(port))
+	}
 	checkEach("resourceKinds", p.ResourceKinds, checkKind)
 	checkEach("credentialNames", p.CredentialNames, field.CheckDNSName)
 	checkEach("jwksHosts", p.JWKSHosts, field.CheckHostOrIP)
@@ -79,14 +86,4 @@ func (q Quota) validate(v *field.Violations) {
 	check("watches", q.Watches)
 	check("addresses", q.Addresses)
 	check("historyBytes", q.HistoryBytes)
-}
-
-// GrantsCluster reports whether the project names a cluster or selects it by label.
-func (p *ProjectSpec) GrantsCluster(cluster *Object) bool {
-	return p.ClusterSelector.Matches(cluster.Metadata.Labels) || slices.Contains(p.Clusters, AllClusters) || slices.Contains(p.Clusters, cluster.Path.ClusterName())
-}
-
-// GrantsHost reports whether a host is one of the project's suffixes, or below one.
-func (p *ProjectSpec) GrantsHost(host string) bool {
-	return slices.ContainsFunc(p.HostSuffixes, func(suffix string) bool { return host == suffix || strings.HasSuffix(host, "."+suffix) })
 }

@@ -611,6 +611,7 @@ components:
             metadata: { name: reviews }
             spec:
               hosts: [reviews]
+              exportTo: ['.']
               http:
                 - route: [{ destination: { host: reviews } }]
                   retries: { attempts: 3, perTryTimeout: 2s }
@@ -1795,7 +1796,10 @@ components:
             clusters: { type: array, items: { type: string }, description: 'The clusters that may get its objects, as provider/cluster, or `*` for all. At most 10,000.' }
             clusterSelector: { $ref: '#/components/schemas/Selector' }
             namespaces: { type: array, items: { type: string }, description: 'The namespaces that it may configure, with the host names of their services.' }
-            hostSuffixes: { type: array, items: { type: string }, description: 'The other hosts that it may define, route or expose. `games.example` grants this host and all below it.' }
+            hostSuffixes: { type: array, items: { type: string }, description: 'The other hosts that it may give its services, inside and outside the mesh. `games.example` grants this host and all below it.' }
+            externalHosts: { type: array, items: { type: string }, description: 'The suffixes of the hosts that its own pods may call through outbound intents and Istio resources.' }
+            cidrs: { type: array, items: { type: string }, description: 'The IP addresses that its outbound intents and Istio resources may have.' }
+            ingressPorts: { type: array, items: { type: integer }, description: 'The ports of the ingress gateways at which it may expose plain TCP.' }
             resourceKinds: { type: array, items: { type: string }, description: 'The kinds of its Istio resources, such as AuthorizationPolicy.' }
             credentialNames: { type: array, items: { type: string }, description: 'The Secrets in the clusters that it may name.' }
             jwksHosts: { type: array, items: { type: string }, description: 'The hosts from which the keys of its token issuers may be fetched.' }

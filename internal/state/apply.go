@@ -114,10 +114,10 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 			err = tx.transact(c.Ops, &r)
 		}
 		if err == nil {
-			err = tx.checkBasis(c.Basis)
+			err = s.checkGrantsAt(c, r.Effects)
 		}
-		if err == nil && s.isConfined(c) {
-			err = tx.checkRoleScope(c.By, c.Ops)
+		if err == nil {
+			err = tx.checkBasis(c.Basis)
 		}
 		if err == nil && c.Rollout != nil { // that was only a trial
 			tx = begin(s, c.At)

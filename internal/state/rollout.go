@@ -127,10 +127,7 @@ func (tx *txn) applyRollout(r *intent.RolloutSpec) error {
 			tx.vips().Delete(host) // a result of AsOf also has the addresses that hosts got later
 		}
 	}
-	if err := tx.transact(r.Ops, &Result{}); err != nil || !r.Confined {
-		return err
-	}
-	return tx.checkRoleScope(r.By, r.Ops)
+	return tx.transact(r.Ops, &Result{})
 }
 
 // startRollout stores the operations of a transaction as a rollout. They had the given effects in a

@@ -15,5 +15,6 @@
 //     snapshot/kubernetes/object.go.
 //  6. If calls fail while an object of the kind is missing, clients must get it early and lose it late: give the kind a
 //     place in pushOrders (server/order.go) and in retainers (snapshot/retain.go).
-//  7. Run go test ./cmd/meshwright -run TestDocs -update: the documentation shows generated objects.
+//  7. Give each new field a rule in snapshot/grant/fields.go. Until then tenants can't have it.
+//  8. Run go test ./cmd/meshwright -run TestDocs -update: the documentation shows generated objects.
 package generate

@@ -39,7 +39,7 @@ func egressPort(g *intent.Gateway) uint32 {
 }
 
 // egressDomain is the domain of all aliases.
-const egressDomain = ".egress.meshwright"
+const egressDomain = "." + naming.EgressDomain
 
 func egressAlias(o *plan.Outbound) string { return naming.Object(o.Path, roleEgress) + egressDomain }
 

@@ -22,7 +22,7 @@ const (
 	roleAudit           naming.Role = "audit" // for dry runs of policies
 	roleIPv4            naming.Role = "ipv4"
 	roleIPv6            naming.Role = "ipv6"
-	roleEgress          naming.Role = "egress"   // for the egress gateway
+	roleEgress          naming.Role = naming.Egress
 	roleSidecars        naming.Role = "sidecars" // for all pods with sidecars
 	roleSelected        naming.Role = "selected" // for the pods that a label selects
 	roleWaypoint        naming.Role = naming.Waypoint

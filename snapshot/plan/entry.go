@@ -6,6 +6,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/snapshot/internal/naming"
 )
 
 // An Entry is the meaning of the global name in one namespace, and becomes ServiceEntries.
@@ -121,7 +122,7 @@ func findIngressEntries(p *service) []Entry {
 }
 
 // ingressHost returns the host of the entries for ingress gateways. No name server knows it.
-func (p *service) ingressHost() string { return p.Name + "." + p.Namespace + ".ingress.meshwright" }
+func (p *service) ingressHost() string { return p.Name + "." + p.Namespace + "." + naming.IngressDomain }
 
 // ingressReachesOtherClusters reports whether calls through this cluster's ingress gateways can go
 // to other clusters.

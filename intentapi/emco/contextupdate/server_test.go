@@ -244,6 +244,7 @@ func TestCredentials(t *testing.T) {
 	f.client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authority.Pool, Certificates: []tls.Certificate{certificate("admin")}}}}
 	t.Cleanup(f.client.CloseIdleConnections)
 	f.createIntents("blue")
+	f.put("/v2/projects/shop", `{"clusters":["*"],"namespaces":["shop"]}`)
 	f.put("/v2/role-bindings/emco", `{"role":"editor","subjects":[{"user":"emco"}],"project":"shop"}`)
 	for name, want := range map[string]codes.Code{"": codes.Unauthenticated, "stranger": codes.PermissionDenied, "emco": codes.OK} {
 		config := &tls.Config{RootCAs: authority.Pool}

@@ -2,6 +2,12 @@ package naming
 
 import "strings"
 
+// The domains of hosts that only proxies know.
+const (
+	IngressDomain = "ingress.meshwright" // of a service for ingress gateways that reach other clusters
+	EgressDomain  = "egress.meshwright"  // of an outbound at the egress gateway
+)
+
 // InstanceHost returns the name of a service's instance on provider/cluster: cluster.provider.host. A name
 // that is no DNS label gets a hash, so that two clusters never have the same one.
 func InstanceHost(cluster, host string) string {

@@ -25,6 +25,7 @@ type Role string
 const (
 	Main     Role = "" // the one object of its kind
 	Waypoint Role = "waypoint"
+	Egress   Role = "egress"   // for the egress gateway
 	External Role = "external" // for clients outside the mesh
 )
 

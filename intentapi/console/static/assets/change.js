@@ -236,7 +236,7 @@ async function renderEditor({ main, signal, go }, path) {
   };
 
   const showDelivery = async () => {
-    if (!etag || schemaName === 'RoleBinding' || schemaName === 'Cluster') return;
+    if (!etag || ['RoleBinding', 'Cluster', 'Project'].includes(schemaName)) return;
     const status = await get(`${path}/status`, signal);
     fill(delivery, deliveryPanel(status));
   };

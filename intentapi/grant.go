@@ -1,0 +1,62 @@
+package intentapi
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/grant"
+)
+
+// applyGranted is [request.applyLocally], and refuses a tenant's command whose intents claim more than
+// their project is granted.
+func (r *request) applyGranted(command state.Command) (*state.Set, state.Result, error) {
+	next, result, err := r.applyLocally(command)
+	if !command.Confined {
+		return next, result, err
+	}
+	var missing error
+	if err == nil {
+		missing = grant.CheckIntents(next, changingOps(command.Ops, result))
+	} else if refusal, ok := errors.AsType[*intent.Error](err); ok && refusal.Kind != intent.Precondition && refusal.Kind != intent.Forbidden {
+		missing = grant.CheckOperations(r.Set, command.Ops)
+	}
+	if missing == nil {
+		return next, result, err
+	}
+	if err := r.Barrier(); err != nil { // an admin may have written the grant to another node just before
+		return next, result, err
+	}
+	current := r.Store.Set()
+	if slices.ContainsFunc(state.GrantingProjects(command.Ops), func(p intent.Path) bool { return current.Get(p) != r.Set.Get(p) }) {
+		missing = state.ErrOutdated
+	}
+	return next, result, missing
+}
+
+// checkGeneratedObjects refuses a tenant's command whose objects exceed the grants. It notes in the
+// command which grants it has passed, so that the store notices if they change before it is applied.
+func (r *request) checkGeneratedObjects(command *state.Command, next *state.Set, result state.Result) error {
+	command.GrantsAt = new(intent.Revision(0)) // the author may become a tenant meanwhile
+	if !command.Confined {
+		return nil
+	}
+	*command.GrantsAt = r.Set.Revision()
+	return grant.CheckObjects(next, changingOps(command.Ops, result))
+}
+
+// changingOps returns the operations of a command, without the objects of those that change nothing. So a
+// tenant can apply a folder again after one of its intents has lost a grant.
+func changingOps(ops []intent.Op, result state.Result) []intent.Op {
+	if result.Repeated {
+		return nil
+	}
+	ops = slices.Clone(ops)
+	for i, effect := range result.Effects {
+		if effect == intent.Unchanged {
+			ops[i].Object = nil
+		}
+	}
+	return ops
+}

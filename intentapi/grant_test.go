@@ -1,0 +1,357 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// The tenant of these tests is the editor of project bank. Project shop is its neighbor.
+const (
+	bankProject = "/v2/projects/bank"
+	bankGroup   = bankGroups + "/production"
+	bankGrants  = `"clusters":["acme/edge-1"],"clusterSelector":{"matchLabels":{"tier":"edge"}},"namespaces":["bank"],"hostSuffixes":["bank.example"],
+		"externalHosts":["rates.example"],"cidrs":["198.51.100.0/24"],"ingressPorts":[5432],"credentialNames":["bank-tls"],"jwksHosts":["id.bank.example"],
+		"resourceKinds":["ServiceEntry","VirtualService","DestinationRule","Gateway","RequestAuthentication","AuthorizationPolicy","HTTPRoute"]`
+	ledgerSpec = `"app":"ledger","appLabel":"app=ledger","serviceName":"ledger","port":8080,"protocol":"HTTP"`
+	tellerSpec = `"app":"ledger","appLabel":"app=teller","cidrs":[]`
+	shopCaller = `"app":"web","appLabel":"app=web","cidrs":[],"namespaces":[],"group":{"project":"shop","compositeApp":"store","version":"v1","group":"production"}`
+)
+
+// bodyAt returns the body of the object at a path, with some members in its spec.
+func bodyAt(path, members string) string {
+	path, _, _ = strings.Cut(path, "?")
+	return `{"metadata":{"name":"` + intent.Path(path).Name() + `"},"spec":{` + members + `}}`
+}
+
+func (s *server) putSpec(status int, path, members string) reply {
+	s.t.Helper()
+	return s.must(status, "PUT", path, bodyAt(path, members))
+}
+
+// startBank gives the tenant a group with a service on edge-1, which has all gateways.
+func startBank(root, tenant *server) {
+	root.t.Helper()
+	root.putSpec(200, edge1, `"network":"n1","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},
+		{"name":"ingressgateway","role":"ingress","addresses":["192.0.2.9"]},{"name":"egressgateway","role":"egress"}]`)
+	root.putSpec(200, bankProject, bankGrants)
+	tenant.must(201, "PUT", bankGroup, group("production", "bank"))
+	tenant.putSpec(201, bankTG, "")
+	tenant.putSpec(201, bankInbound, ledgerSpec)
+}
+
+func startWithTenant(t *testing.T) (root, tenant *server) {
+	t.Helper()
+	s, issuer := startWithAccess(t)
+	root, tenant = s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
+	startBank(root, tenant)
+	return root, tenant
+}
+
+// violations returns those of a refusal, one in each line.
+func (r reply) violations(t testing.TB) string {
+	t.Helper()
+	var lines []string
+	list, _ := r.member(t, "errors").([]any)
+	for _, v := range list {
+		lines = append(lines, fmt.Sprint(asMap(v)["field"], " ", asMap(v)["message"]))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func needs(noun, value, list string) string {
+	return fmt.Sprintf("needs the %s %q: an admin must add it to spec.%s of %s", noun, value, list, bankProject)
+}
+
+// A grantCase is a tenant's write, with the violations of its refusal, or "" if it is granted.
+type grantCase struct{ name, path, members, want string }
+
+func checkGrantCases(t *testing.T, root, tenant *server, cases []grantCase) {
+	t.Helper()
+	for _, c := range cases {
+		before := root.store.Set().Revision()
+		dry := tenant.do("PUT", c.path+"?dryRun=true", bodyAt(c.path, c.members))
+		if c.want == "" {
+			if dry.status != 200 {
+				t.Errorf("%s: status %d: %s", c.name, dry.status, dry.body)
+			}
+			continue
+		}
+		r := tenant.do("PUT", c.path, bodyAt(c.path, c.members))
+		diff(t, c.name, []any{403, 403, c.want, before}, []any{dry.status, r.status, r.violations(t), root.store.Set().Revision()})
+	}
+}
+
+// TestTenantCannotRedirectCalls tries to get the calls that another project's pods make to some host.
+func TestTenantCannotRedirectCalls(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	named := func(host string) grantCase {
+		return grantCase{host, bankInbound, ledgerSpec + `,"globalName":"` + host + `"`, "/spec/globalName " + needs("host", host, "hostSuffixes")}
+	}
+	client := bankInbound + "/clients/teller"
+	checkGrantCases(t, root, tenant, []grantCase{
+		named("api.pay.example"), named("xbank.example"), named("rates.example"),
+		named("basket.shop.mesh.internal"), named("bank.shop.mesh.internal"), named("basket.shop"), named("basket.shop.ingress.meshwright"), named("ledger.bank.svc.pay.example"),
+		{"its own host", bankInbound, ledgerSpec + `,"globalName":"api.bank.example"`, ""},
+		{"its Kubernetes name", bankInbound, ledgerSpec + `,"globalName":"ledger.bank.svc.cluster.local"`, ""},
+		{"a caller in its own namespace", client, tellerSpec + `,"namespaces":["bank"]`, ""},
+		{"a caller in another namespace", client, tellerSpec + `,"namespaces":["bank","shop"]`, "/spec/namespaces/1 " + needs("namespace", "shop", "namespaces")},
+		{"a caller among the gateways", client, tellerSpec + `,"namespaces":["istio-system"]`, "/spec/namespaces/0 " + needs("namespace", "istio-system", "namespaces")},
+		{"a caller that runs nowhere yet", client, `"app":"later","appLabel":"app=later","cidrs":[],"namespaces":["shop"]`, "/spec/namespaces/0 " + needs("namespace", "shop", "namespaces")},
+		{"a service that runs nowhere yet", bankInbound, strings.Replace(ledgerSpec, "ledger", "later", 1) + `,"globalName":"api.pay.example"`, named("api.pay.example").want},
+	})
+}
+
+// TestTenantStaysInItsNamespacesAndClusters tries to get objects installed elsewhere, now or later.
+func TestTenantStaysInItsNamespacesAndClusters(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	other := bankGroups + "/other"
+	placed := func(choice string) string { return `"namespace":"bank","placements":[{"app":"a",` + choice + `}]` }
+	const tooWide = " could choose a cluster that is not granted: it must have all labels in spec.clusterSelector of /v2/projects/bank, which an admin sets"
+	root.putSpec(201, bankProject+"/logical-clouds/admins", "")
+	root.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3","labels":{"tier":"edge"}}}`)
+	cases := []grantCase{
+		{"a logical cloud", bankProject + "/logical-clouds/own", "", "/spec/namespace " + needs("namespace", "default", "namespaces")},
+		{"an admin's logical cloud", other, `"logicalCloud":"admins"`, "/spec/namespace " + needs("namespace", "default", "namespaces")},
+		{"a group that moves", bankGroup, `"namespace":"shop"`, "/spec/namespace " + needs("namespace", "shop", "namespaces")},
+		{"another cluster", other, placed(`"clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]`), "/spec/placements/0/clusters/0 " + needs("cluster", "acme/edge-2", "clusters")},
+		{"a cluster with the granted label", other, placed(`"clusters":[{"clusterProvider":"acme","cluster":"edge-3"}]`), ""},
+		{"a narrower selector", other, placed(`"selector":{"matchLabels":{"tier":"edge","size":"small"}}`), ""},
+		{"a selector that matches nothing yet", other, placed(`"selector":{"matchLabels":{"tier":"core"}}`), "/spec/placements/0/selector" + tooWide},
+		{"a label that no cluster has yet", other, placed(`"clusters":[{"clusterProvider":"acme","clusterLabel":"core"}]`), "/spec/placements/0/clusters/0" + tooWide},
+	}
+	for _, namespace := range []string{"default", "cert-manager", "meshwright", "istio-system", "kube-system", "shop"} {
+		cases = append(cases, grantCase{namespace, other, `"namespace":"` + namespace + `"`, "/spec/namespace " + needs("namespace", namespace, "namespaces")})
+	}
+	checkGrantCases(t, root, tenant, cases)
+}
+
+// TestTenantAtSharedGateways checks the hosts, ports, Secrets and addresses that a tenant gives the gateways.
+func TestTenantAtSharedGateways(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	exposed, outbound := ledgerSpec+`,"externalSupport":true,`, bankTG+"/outbound-intents/rates"
+	tcp := func(port string) string {
+		return strings.NewReplacer("8080", port, "HTTP", "TCP").Replace(ledgerSpec) + `,"externalSupport":true`
+	}
+	const calls = `"app":"ledger","port":443,"protocol":"HTTP","egressGateway":true,"externalServiceName":`
+	checkGrantCases(t, root, tenant, []grantCase{
+		{"its own name", bankInbound, exposed + `"externalName":"*.bank.example","external":{"externalCerts":{"credentialName":"bank-tls"}}`, ""},
+		{"another name", bankInbound, exposed + `"externalName":"*.shop.example"`, "/spec/externalName " + needs("host", "*.shop.example", "hostSuffixes")},
+		{
+			"another Secret", bankInbound, exposed + `"external":{"externalCerts":{"credentialName":"shop-tls"}}`,
+			"/spec/external/externalCerts/credentialName " + needs("Secret", "shop-tls", "credentialNames"),
+		},
+		{"its own port", bankInbound, tcp("5432"), ""},
+		{"another port", bankInbound, tcp("6379"), "/spec/externalSupport " + needs("port", "6379", "ingressPorts")},
+		{"its own issuer", bankInbound, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example/keys"}]`, ""},
+		{
+			"another issuer", bankInbound, ledgerSpec + `,"jwt":[{"issuer":"a","jwksUri":"https://id.bank.example@vault.example/keys"}]`,
+			"/spec/jwt/0/jwksUri " + needs("host", "vault.example", "jwksHosts"),
+		},
+		{"a granted call", outbound, calls + `"api.rates.example","endpoints":["198.51.100.7"],"tls":{"mode":"MUTUAL","credentialName":"bank-tls"}`, ""},
+		{"a call to another host", outbound, calls + `"basket.shop.mesh.internal"`, "/spec/externalServiceName " + needs("host", "basket.shop.mesh.internal", "externalHosts")},
+		{
+			"the gateway's identity for other pods", outbound, calls + `"rates.example","endpoints":["basket.shop.svc.cluster.local","10.0.0.7"]`,
+			"/spec/endpoints/0 " + needs("host", "basket.shop.svc.cluster.local", "externalHosts") + "\n/spec/endpoints/1 " + needs("CIDR", "10.0.0.7/32", "cidrs"),
+		},
+		{
+			"another Secret for a call", outbound, calls + `"rates.example","tls":{"mode":"MUTUAL","credentialName":"shop-tls"}`,
+			"/spec/tls/credentialName " + needs("Secret", "shop-tls", "credentialNames"),
+		},
+	})
+}
+
+// TestTenantsIstioResources checks that raw objects need the same grants as generated ones.
+func TestTenantsIstioResources(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	raw := func(kind, metadata, spec, want string) grantCase {
+		api := map[string]string{"AuthorizationPolicy": "security.istio.io", "RequestAuthentication": "security.istio.io", "HTTPRoute": "gateway.networking.k8s.io"}[kind]
+		if api == "" {
+			api = "networking.istio.io"
+		}
+		if namespace := "bank"; want != "" {
+			if strings.Contains(metadata, "istio-system") {
+				namespace = "istio-system"
+			}
+			want = "/spec/resource the " + kind + " " + namespace + "/x " + want
+		}
+		return grantCase{kind + metadata + spec, bankResources + "/x", fmt.Sprintf(`"clusters":{"clusters":[{"clusterProvider":"acme","cluster":"edge-1"}]},
+			"resource":{"apiVersion":"%s/v1","kind":%q,"metadata":{"name":"x"%s},"spec":{%s}}`, api, kind, metadata, spec), want}
+	}
+	const (
+		entry       = `"hosts":["rates.example"],"ports":[{"number":443,"name":"tls","protocol":"TLS"}],"resolution":"DNS"`
+		private     = `,"exportTo":["."]`
+		routes      = `"hosts":["ledger"],"http":[{"route":[{"destination":{"host":"ledger"}}]}]` + private
+		toAll       = `is exported to all namespaces: give it exportTo: ["."], or list granted namespaces there`
+		ungrantable = ": only an admin, or an editor of all projects, may write this"
+	)
+	checkGrantCases(t, root, tenant, []grantCase{
+		raw("AuthorizationPolicy", "", `"action":"DENY","rules":[{}]`, ""),
+		raw("AuthorizationPolicy", `,"namespace":"istio-system"`, "", needs("namespace", "istio-system", "namespaces")),
+		raw("Sidecar", "", `"egress":[{"hosts":["./*"]}]`, needs("kind", "Sidecar", "resourceKinds")),
+		raw("Gateway", "", "", "can act on other namespaces than its own"+ungrantable),
+		raw("ServiceEntry", "", entry+private, ""),
+		raw("ServiceEntry", "", entry, toAll),
+		raw("ServiceEntry", "", entry+`,"exportTo":["*"]`, toAll),
+		raw("ServiceEntry", "", entry+`,"exportTo":[".","istio-system"]`, needs("namespace", "istio-system", "namespaces")),
+		raw("ServiceEntry", "", entry+private+`,"addresses":["198.51.0.0/16"]`, needs("CIDR", "198.51.0.0/16", "cidrs")),
+		raw("ServiceEntry", "", strings.Replace(entry, "rates.example", "Basket.shop.mesh.internal", 1)+private, needs("host", "basket.shop.mesh.internal", "externalHosts")),
+		raw("ServiceEntry", `,"labels":{"istio.io/use-waypoint-namespace":"shop"}`, entry+private, "has the label or annotation istio.io/use-waypoint-namespace, which no grant covers"+ungrantable),
+		raw("VirtualService", "", routes, ""),
+		raw("VirtualService", "", routes+`,"gateways":["istio-system/any"]`, needs("namespace", "istio-system", "namespaces")),
+		raw("VirtualService", "", routes+`,"gateways":["any.istio-system.svc.cluster.local"]`, needs("namespace", "istio-system", "namespaces")),
+		raw("VirtualService", "", `"hosts":["ledger"],"http":[{"delegate":{"namespace":"shop"}}]`+private, "has the field http.delegate.namespace, which no grant covers"+ungrantable),
+		raw("DestinationRule", "", `"host":"ledger","subsets":[{"name":"a","trafficPolicy":{"tls":{"credentialName":"shop-tls"}}}]`+private, needs("Secret", "shop-tls", "credentialNames")),
+		raw("RequestAuthentication", "", `"jwtRules":[{"issuer":"https://vault.example"}]`, needs("host", "vault.example", "jwksHosts")),
+		raw("HTTPRoute", "", `"parentRefs":[{"group":"","kind":"Service","name":"basket","namespace":"shop"}]`, needs("namespace", "shop", "namespaces")),
+	})
+}
+
+// TestClientOfAnotherProjectNeedsConsent also checks that a refusal does not reveal whether a group exists.
+func TestClientOfAnotherProjectNeedsConsent(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	client := bankInbound + "/clients/web"
+	want := parse(t, `{"type":"urn:meshwright:problem:forbidden","title":"Forbidden","status":403,"detail":"the client needs more than project bank is granted",
+		"errors":[{"field":"/spec/group","message":"needs the consent to \"bank\": an admin must add it to spec.clientProjects of /v2/projects/shop"}]}`)
+	diff(t, "for a group that exists", want, tenant.putSpec(403, client, shopCaller).problem(t))
+	diff(t, "for a group that does not exist", want, tenant.putSpec(403, client, strings.Replace(shopCaller, "production", "guess", 1)).problem(t))
+
+	root.grant("shop", `"namespaces":["shop","till"],"clientProjects":["bank"]`)
+	tenant.putSpec(201, client, shopCaller) // its objects are on edge-2, which bank is not granted
+	in := func(namespace string) string {
+		return strings.Replace(shopCaller, `"namespaces":[]`, `"namespaces":["`+namespace+`"]`, 1)
+	}
+	checkGrantCases(t, root, tenant, []grantCase{
+		{"the group's namespace", client, in("shop"), ""},
+		{"another namespace of that project", client, in("till"), "/spec/namespaces/0 " + needs("namespace", "till", "namespaces")},
+		{"a host of that project", bankInbound, ledgerSpec + `,"globalName":"api.shop.example"`, "/spec/globalName " + needs("host", "api.shop.example", "hostSuffixes")},
+	})
+	diff(t, "warnings", []any{"project shop: " + client + " names one of its groups without consent, and stays in force until it is changed or deleted"},
+		root.putSpec(200, "/v2/projects/shop", `"clusters":["*"],"namespaces":["shop"]`).member(t, "warnings"))
+}
+
+// TestGrantsHoldAtEachDoor writes what is not granted in each way in which a tenant can write.
+func TestGrantsHoldAtEachDoor(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	taken := bodyAt(bankInbound, ledgerSpec+`,"globalName":"api.pay.example"`)
+	earlier := root.must(200, "PUT", bankInbound, taken).header.Get("ETag")
+	root.putSpec(200, bankInbound, ledgerSpec)
+	before := root.store.Set().Revision()
+	host, cluster := needs("host", "api.pay.example", "hostSuffixes"), needs("cluster", "acme/edge-2", "clusters")
+	for name, door := range map[string]struct {
+		r    reply
+		want string
+	}{
+		"POST":              {tenant.do("POST", bankTG+"/inbound-intents", strings.ReplaceAll(taken, `"ledger"`, `"other"`)), "/spec/globalName " + host},
+		"confirmed":         {tenant.do("PUT", bankInbound+"?confirm=true", taken), "/spec/globalName " + host},
+		"transaction":       {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankInbound, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
+		"rollout":           {tenant.do("PUT", bankInbound+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
+		"server-side apply": {tenant.do("PATCH", bankInbound+"?fieldManager=ci", taken, "Content-Type: application/apply-patch+yaml"), "/spec/globalName " + host},
+		"rollback":          {tenant.do("POST", bankInbound+"/rollback", `{"resourceVersion":`+earlier+`}`), "/resourceVersion /spec/globalName: " + host},
+		"restore":           {tenant.do("POST", bankGroup+"/restore", `{"to":`+earlier+`}`), " " + bankInbound + "#/spec/globalName: " + host},
+		"EMCO's app intent": {
+			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
+			"/spec/placements/1/clusters/0 " + cluster,
+		},
+		"its own grants": {tenant.do("PUT", bankProject, bodyAt(bankProject, "")), ""},
+		"its own grants in a transaction": {
+			tenant.do("POST", "/v2/transactions", tx(op("DELETE", bankProject))),
+			"/operations/0/path " + tenant.must(200, "GET", "/v2/caller", "").member(t, "name").(string) + " may not DELETE " + bankProject,
+		},
+	} {
+		diff(t, name, []any{403, door.want}, []any{door.r.status, door.r.violations(t)})
+	}
+	diff(t, "revision", before, root.store.Set().Revision())
+}
+
+// TestNarrowedProject takes grants from a tenant that uses them.
+func TestNarrowedProject(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	named, client := ledgerSpec+`,"globalName":"api.bank.example"`, bankInbound+"/clients/teller"
+	tenant.putSpec(200, bankInbound, named)
+	tenant.putSpec(201, client, tellerSpec+`,"namespaces":[]`)
+	tenant.putSpec(201, client+"/access-points/read", `"action":"ALLOW","url":["/"],"access":["GET"]`)
+	root.putSpec(200, bankProject, bankGrants+`,"clientProjects":["shop"]`)
+	missing := needs("host", "api.bank.example", "hostSuffixes")
+	diff(t, "warnings", []any{"project bank: " + bankInbound + " exceeds the grants, and stays in force until it is changed or deleted: /spec/globalName " + missing},
+		root.putSpec(200, bankProject, `"clusters":["*"],"namespaces":["bank"]`).member(t, "warnings"))
+
+	diff(t, "more of it", " "+bankInbound+"#/spec/globalName: "+missing, tenant.putSpec(403, client+"2", tellerSpec+`,"namespaces":[]`).violations(t))
+	tenant.putSpec(200, bankInbound, named)                      // changes nothing
+	tenant.must(204, "DELETE", client+"/access-points/read", "") // also rewrites the client
+	tenant.putSpec(200, bankInbound, ledgerSpec)
+
+	diff(t, "warning", `299 - "project bank: its intents stay in force, and its editors can only delete them"`,
+		root.must(204, "DELETE", bankProject+"?cascade=true", "").header.Get("Warning"))
+	diff(t, "without grants", "project bank has no grants, so its editors can only delete: an admin must create /v2/projects/bank with its clusters and namespaces",
+		tenant.putSpec(403, bankTG+"2", "").member(t, "detail"))
+	root.putSpec(201, bankTG+"2", "")
+	tenant.must(200, "GET", client, "")
+	tenant.must(204, "DELETE", bankGroup+"?cascade=true", "")
+}
+
+// TestTenantLeavesRetainedHost corrects a host that is no longer granted, while gateways must keep it for callers elsewhere.
+func TestTenantLeavesRetainedHost(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	root.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"port"`, `"globalName":"api.pay.example","port"`, 1))
+	confirmed := intent.Acknowledgment{Cluster: clustersPath + "/edge-2", Type: intent.BundleType, Version: "v1", Revision: root.store.Set().Revision(), At: time.Now()}
+	if _, err := root.store.Propose(t.Context(), state.Command{Kind: state.Acknowledge, At: time.Now(), Acknowledgments: []intent.Acknowledgment{confirmed}}); err != nil {
+		t.Fatal(err)
+	}
+	tenant.must(200, "PUT", inboundPath, inboundBody)
+	if bundle := root.must(200, "GET", edge1+"/bundle?channel=xds&minRevision="+root.store.Set().Revision().String(), "").body; !strings.Contains(bundle, "api.pay.example") {
+		t.Errorf("the gateway does not retain the host:\n%s", bundle)
+	}
+}
+
+// TestGrantsChangeDuringWrite sends writes to a node that has not seen the latest grants and roles.
+func TestGrantsChangeDuringWrite(t *testing.T) {
+	store, _, caller := startLagging(t)
+	root, tenant := caller("root"), caller("editor-elsewhere")
+	startBank(root, tenant)
+	unseen := func(path intent.Path, spec intent.Spec) {
+		t.Helper()
+		store.paused.Store(store.Store.Set())
+		op := intent.Op{Method: intent.Delete, Path: path}
+		if spec != nil {
+			op = intent.Op{Method: intent.Put, Path: path, Object: &intent.Object{Path: path, Metadata: intent.Metadata{Name: path.Name()}, Spec: spec}}
+		}
+		if _, err := store.Store.Propose(t.Context(), state.Command{Kind: state.Transact, At: time.Now(), Ops: []intent.Op{op}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	grants := func(suffixes ...string) *intent.ProjectSpec {
+		return &intent.ProjectSpec{Clusters: []string{"*"}, Namespaces: []string{"bank"}, HostSuffixes: suffixes}
+	}
+	named, missing := ledgerSpec+`,"globalName":"api.bank.example"`, "/spec/globalName "+needs("host", "api.bank.example", "hostSuffixes")
+	unseen(bankProject, grants())
+	diff(t, "narrowed", missing, tenant.putSpec(403, bankInbound+"?confirm=true", named).violations(t))
+
+	root.must(201, "POST", "/v2/role-bindings", strings.NewReplacer(`"editor-elsewhere"`, `"all"`, `"bank"`, `"*"`).Replace(root.must(200, "GET", "/v2/role-bindings/editor-elsewhere", "").body))
+	unseen("/v2/role-bindings/all", nil)
+	diff(t, "the author has become a tenant", missing, tenant.putSpec(403, bankInbound, named).violations(t))
+
+	unseen(bankProject, grants("bank.example"))
+	tenant.putSpec(200, bankInbound, named)
+
+	root.grant("shop", `"namespaces":["shop"],"clientProjects":["bank"]`)
+	unseen("/v2/projects/shop", nil)
+	tenant.putSpec(403, bankInbound+"/clients/web", shopCaller)
+}
+
+// TestOverlappingGrantsWarn gives a project power over others.
+func TestOverlappingGrantsWarn(t *testing.T) {
+	root, _ := startWithTenant(t)
+	diff(t, "warnings", []any{
+		"project games: Istio or a gateway runs in namespace istio-system, so its editors can change the calls of all projects",
+		"project games: it shares namespace bank, hosts in bank.example, hosts in eu.bank.example, ingress port 5432, Secret bank-tls with project bank, so the editors of each can disturb the other",
+		"project games: it shares hosts in shop.mesh.internal with project shop, so the editors of each can disturb the other",
+	}, root.putSpec(201, "/v2/projects/games", `"clusters":["*"],"namespaces":["bank","istio-system"],"hostSuffixes":["eu.bank.example"],
+		"externalHosts":["shop.mesh.internal"],"ingressPorts":[5432],"credentialNames":["bank-tls"]`).member(t, "warnings"))
+}

@@ -1,0 +1,136 @@
+package grant
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// An object is a Kubernetes object that is being checked.
+type object struct {
+	*resource.Config
+	project *project
+	scope   *unitScope // nil for an Istio resource, whose every field is the tenant's
+	kind    kind
+	isGuest bool // it is in a namespace that the project only shares, see [unitScope.sharesNamespace]
+	faults  []string
+}
+
+// ungrantable ends the faults that no grant removes.
+const ungrantable = ": only an admin, or an editor of all projects, may write this"
+
+// checkObject returns the faults of an object, each as a sentence.
+func (p *project) checkObject(config *resource.Config, scope *unitScope) []string {
+	o := &object{Config: config, project: p, scope: scope, kind: kinds[config.Type.ID]}
+	o.check()
+	faults := sorted.Unique(o.faults)
+	for i, fault := range faults {
+		faults[i] = fmt.Sprintf("the %s %s %s", o.Type.Kind, strings.TrimPrefix(o.Namespace+"/"+o.Name, "/"), fault)
+	}
+	return faults
+}
+
+func (o *object) add(fault string) {
+	if fault != "" && len(o.faults) < maxFaults {
+		o.faults = append(o.faults, fault)
+	}
+}
+
+// maxFaults limits the memory for the faults of one object.
+const maxFaults = 1000
+
+func (o *object) check() {
+	if o.kind.fields == nil || o.kind.isGeneratedOnly && o.scope == nil {
+		o.add("can act on other namespaces than its own" + ungrantable)
+		return
+	}
+	namespace := o.Namespace
+	if o.Type.ID == resource.Namespace {
+		namespace = o.Name
+	}
+	if missing := o.project.checkNamespace(namespace); missing != "" {
+		if o.isGuest = o.scope != nil && o.scope.sharesNamespace(namespace) && o.kind.isScoped != nil && o.kind.isScoped(o); !o.isGuest {
+			o.add(missing)
+		}
+	}
+	if o.scope == nil {
+		o.add(o.project.require(slices.Contains(o.project.ResourceKinds, o.Type.Kind), "kind", o.Type.Kind, "resourceKinds"))
+		o.checkMetadata()
+	}
+	if o.kind.checkWhole != nil {
+		o.kind.checkWhole(o)
+	}
+	o.walk("", o.Spec.ProtoReflect(), nil)
+}
+
+// localKeys are those of Istio's labels and annotations that have no effect outside the object's namespace.
+var localKeys = []string{resource.RevisionLabel, resource.DryRunAnnotation, "istio.io/use-waypoint", "networking.istio.io/traffic-distribution"}
+
+func (o *object) checkMetadata() {
+	for _, pairs := range []map[string]string{o.Labels, o.Annotations} {
+		for key := range pairs {
+			if prefix, _, _ := strings.Cut(key, "/"); isBelow(prefix, []string{"istio.io"}) && !slices.Contains(localKeys, key) {
+				o.add(fmt.Sprintf("has the label or annotation %s, which no grant covers%s", key, ungrantable))
+			}
+		}
+	}
+}
+
+// walk applies the rules to all values below a path. A path has the JSON names of fields, without
+// the indexes of lists. The rule of a field also holds for the fields below it.
+func (o *object) walk(path string, value any, r rule) {
+	member := func(name string, value any) {
+		if r != nil {
+			o.walk(path, value, r)
+			return
+		}
+		below := strings.TrimPrefix(path+"."+name, ".")
+		if r, isKnown := o.kind.fields[below]; !isKnown || r != nil {
+			o.walk(below, value, r)
+		}
+	}
+	switch v := value.(type) {
+	case nil:
+	case protoreflect.Message:
+		if s, ok := v.Interface().(*structpb.Struct); ok {
+			o.walk(path, s.AsMap(), r)
+			return
+		}
+		for f, value := range v.Range {
+			member(f.JSONName(), value.Interface())
+		}
+	case protoreflect.Map:
+		for key, value := range v.Range {
+			member(key.String(), value.Interface())
+		}
+	case protoreflect.List:
+		for i := range v.Len() {
+			o.walk(path, v.Get(i).Interface(), r)
+		}
+	case map[string]any:
+		for key, value := range v {
+			member(key, value)
+		}
+	case []any:
+		for _, item := range v {
+			o.walk(path, item, r)
+		}
+	default:
+		if r == nil {
+			r = unknown
+		}
+		o.add(r(o, path, fmt.Sprint(v)))
+	}
+}
+
+// unknown is the rule of the fields that have no other.
+func unknown(_ *object, path, _ string) string {
+	return "has the field " + field.Clip(path) + ", which no grant covers" + ungrantable
+}

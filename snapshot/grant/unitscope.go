@@ -1,0 +1,106 @@
+package grant
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// A unitScope has the namespaces, hosts and addresses that generation itself gives a unit. They need no
+// grant, because they come from the store and from the records of clusters, and not from the tenant.
+type unitScope struct {
+	project *project
+	unit    *intent.Object
+	plan    *plan.Unit // on the cluster that is being checked
+
+	// The clients in other projects that have consented run here.
+	callerNamespaces map[string]bool
+	callerClusters   [][]intent.Path
+
+	serverAddresses map[string]bool // of the gateways where the service runs; nil until it is needed
+}
+
+func newUnitScope(p *project, unit *intent.Object) *unitScope {
+	s := &unitScope{project: p, unit: unit, callerNamespaces: map[string]bool{}}
+	if unit.Kind() != intent.KindInbound {
+		return s
+	}
+	for _, in := range p.set.InboundsOfService(unit) {
+		for client := range p.set.List(intent.KindClient, in.Path) {
+			if group := intent.ClientGroup(client); group.Project() != p.path && p.checkConsent(group) == "" {
+				s.callerNamespaces[p.set.Namespace(group)] = true
+				s.callerClusters = append(s.callerClusters, p.set.ClientClusters(client))
+			}
+		}
+	}
+	return s
+}
+
+func (s *unitScope) hasConsentingCaller(cluster intent.Path) bool {
+	return slices.ContainsFunc(s.callerClusters, func(clusters []intent.Path) bool {
+		_, isMember := slices.BinarySearch(clusters, cluster)
+		return isMember
+	})
+}
+
+// sharesNamespace reports whether a namespace is Istio's, a gateway's or a consenting caller's.
+func (s *unitScope) sharesNamespace(namespace string) bool {
+	cluster := s.plan.Cluster.ClusterSpec
+	return s.callerNamespaces[namespace] || namespace == plan.RootNamespace(cluster) ||
+		slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
+}
+
+// gateway returns the gateway whose pods a selector in a namespace chooses, or nil.
+func (s *unitScope) gateway(namespace string, selector map[string]string) *intent.Gateway {
+	gateways := s.plan.Cluster.Gateways
+	if i := slices.IndexFunc(gateways, func(g intent.Gateway) bool { return g.Namespace == namespace && maps.Equal(g.Selector, selector) }); i >= 0 {
+		return &gateways[i]
+	}
+	return nil
+}
+
+// hasHost reports whether a host is a Kubernetes name of the project's services on this cluster, or a former
+// global name that the gateways retain.
+func (s *unitScope) hasHost(host string) bool {
+	if s.project.isInNamespace(host, "svc."+s.plan.Cluster.ClusterDomain) {
+		return true
+	}
+	service := s.plan.Service
+	if service == nil {
+		return false
+	}
+	isShortName := strings.HasPrefix(service.KubernetesHost, host+".")
+	return isShortName || slices.ContainsFunc(service.RetainedEntries, func(e plan.Entry) bool { return e.Host == host })
+}
+
+// placeholders are the addresses that generation uses where nobody dials one.
+var placeholders = []netip.Prefix{netip.MustParsePrefix("192.0.0.8/32"), netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")}
+
+// hasAddress reports whether an address or host name is virtual, or that of a gateway.
+func (s *unitScope) hasAddress(address string) bool {
+	set, cluster := s.project.set, &s.plan.Cluster
+	if addr, err := netip.ParseAddr(address); err == nil {
+		settings := set.Settings()
+		if settings.VIPv4.Contains(addr) || settings.VIPv6.Contains(addr) || slices.ContainsFunc(placeholders, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+			return true
+		}
+	}
+	if slices.ContainsFunc(cluster.Gateways, func(g intent.Gateway) bool { return address == g.Name+cluster.ServiceDomain(g.Namespace) }) {
+		return true
+	}
+	if s.serverAddresses == nil && s.unit.Kind() == intent.KindInbound {
+		s.serverAddresses = map[string]bool{}
+		for _, server := range set.RecordsOf(set.ServerClusters(s.unit)) {
+			for _, g := range server.Spec.(*intent.ClusterSpec).Gateways {
+				for _, a := range g.Addresses {
+					s.serverAddresses[a] = true
+				}
+			}
+		}
+	}
+	return s.serverAddresses[address]
+}

@@ -1,0 +1,125 @@
+package grant
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/internal/sorted"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// Warnings returns the warnings for an admin who changes projects: about the intents that exceed the
+// new grants and stay in force, and about grants that give a project power over others.
+func Warnings(next *state.Set, changes []state.Change) (out []string) {
+	for _, c := range changes {
+		if c.Path.Kind() != intent.KindProject {
+			continue
+		}
+		lines := withdrawnConsentWarnings(next, c.Path)
+		if p := newProject(next, c.Path); p != nil {
+			lines = slices.Concat(p.istioWarnings(), p.overlapWarnings(), p.excessWarnings(), lines)
+		} else if len(plan.UnitsAt(next, c.Path)) > 0 {
+			lines = append(lines, "its intents stay in force, and its editors can only delete them")
+		}
+		if more := len(lines) - maxViolations; more > 0 {
+			lines = append(lines[:maxViolations], fmt.Sprintf("and %d more", more))
+		}
+		for _, line := range lines {
+			out = append(out, "project "+c.Path.Name()+": "+line)
+		}
+	}
+	return out
+}
+
+func (p *project) excessWarnings() (out []string) {
+	checked := map[intent.Path]bool{}
+	for _, unit := range plan.UnitsAt(p.set, p.path) {
+		for _, path := range partsOf(p.set, unit) {
+			o := p.set.Get(path)
+			if o == nil || checked[path] {
+				continue
+			}
+			checked[path] = true
+			if err := p.checkClaims(o, p.set.Get); err != nil {
+				v := err.Violations[0]
+				out = append(out, fmt.Sprintf("%s exceeds the grants, and stays in force until it is changed or deleted: %s %s", path, v.Field, v.Message))
+			}
+		}
+	}
+	return out
+}
+
+func withdrawnConsentWarnings(set *state.Set, project intent.Path) (out []string) {
+	spec := set.Project(project)
+	for group := range set.List(intent.KindGroup, project) {
+		for client := range set.CrossGroupClients(group.Path) {
+			if client.Project() != project && (spec == nil || !slices.Contains(spec.ClientProjects, client.Project().Name())) {
+				out = append(out, fmt.Sprintf("%s names one of its groups without consent, and stays in force until it is changed or deleted", client))
+			}
+		}
+	}
+	return out
+}
+
+func (p *project) istioWarnings() (out []string) {
+	for cluster := range p.set.List(intent.KindCluster, "") {
+		spec := cluster.Spec.(*intent.ClusterSpec)
+		for _, namespace := range p.Namespaces {
+			hasGateway := slices.ContainsFunc(spec.Gateways, func(g intent.Gateway) bool { return g.Namespace == namespace })
+			if (hasGateway || namespace == plan.RootNamespace(spec)) && p.hasCluster(cluster) {
+				out = append(out, fmt.Sprintf("Istio or a gateway runs in namespace %s, so its editors can change the calls of all projects", namespace))
+			}
+		}
+	}
+	return sorted.Unique(out)
+}
+
+func (p *project) overlapWarnings() (out []string) {
+	for o := range p.set.List(intent.KindProject, "") {
+		if o.Path == p.path {
+			continue
+		}
+		other := o.Spec.(*intent.ProjectSpec)
+		var shared []string
+		for _, namespace := range intersect(p.Namespaces, other.Namespaces) {
+			shared = append(shared, "namespace "+namespace)
+		}
+		for _, suffix := range sorted.Unique(slices.Concat(sharedHosts(p.set, p.ProjectSpec, other), sharedHosts(p.set, other, p.ProjectSpec))) {
+			shared = append(shared, "hosts in "+suffix)
+		}
+		for _, port := range intersect(p.IngressPorts, other.IngressPorts) {
+			shared = append(shared, "ingress port "+strconv.Itoa(port))
+		}
+		for _, name := range intersect(p.CredentialNames, other.CredentialNames) {
+			shared = append(shared, "Secret "+name)
+		}
+		if len(shared) > 0 {
+			out = append(out, fmt.Sprintf("it shares %s with project %s, so the editors of each can disturb the other", strings.Join(shared, ", "), o.Path.Name()))
+		}
+	}
+	return out
+}
+
+func intersect[T comparable](a, b []T) []T {
+	return slices.DeleteFunc(slices.Clone(a), func(v T) bool { return !slices.Contains(b, v) })
+}
+
+// sharedHosts returns the suffixes that one project may name, and that have hosts which another may name, too.
+func sharedHosts(set *state.Set, one, other *intent.ProjectSpec) (out []string) {
+	owned := slices.Concat(other.HostSuffixes, other.ExternalHosts)
+	for _, namespace := range other.Namespaces {
+		for _, domain := range namespaceDomains(set) {
+			owned = append(owned, namespace+"."+domain)
+		}
+	}
+	for _, suffix := range slices.Concat(one.HostSuffixes, one.ExternalHosts) {
+		if isBelow(suffix, owned) || slices.ContainsFunc(owned, func(host string) bool { return isBelow(host, []string{suffix}) }) {
+			out = append(out, suffix)
+		}
+	}
+	return out
+}

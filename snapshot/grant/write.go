@@ -1,0 +1,162 @@
+package grant
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/generate"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// CheckIntents checks the claims of the intents that some operations have written into a Set, and of the
+// intents that generate objects together with them. It generates nothing. Operations without an object
+// always pass, so that a tenant can delete intents that are no longer granted.
+func CheckIntents(next *state.Set, ops []intent.Op) error {
+	checked, listed := map[intent.Path]bool{}, map[intent.Path]bool{}
+	return checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
+		paths := []intent.Path{op.Path, op.Path.Group()}
+		for _, unit := range unitsOf(next, op.Path, listed) {
+			paths = append(paths, partsOf(next, unit)...)
+		}
+		for _, path := range paths {
+			if o := next.Get(path); o != nil && !checked[path] {
+				checked[path] = true
+				if err := p.checkClaims(o, next.Get); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// CheckOperations is like [CheckIntents] for operations that a Set has refused. The reason for that
+// could reveal the hosts and groups of other projects, so a missing grant takes precedence.
+func CheckOperations(set *state.Set, ops []intent.Op) error {
+	written := map[intent.Path]*intent.Object{}
+	for _, op := range ops {
+		written[op.Path] = op.Object
+	}
+	find := func(p intent.Path) *intent.Object {
+		if o := written[p]; o != nil {
+			return o
+		}
+		return set.Get(p)
+	}
+	return checkEach(set, ops, func(p *project, op intent.Op) *intent.Error { return p.checkClaims(op.Object, find) })
+}
+
+// CheckObjects checks the objects that the written intents generate on each of their clusters.
+func CheckObjects(next *state.Set, ops []intent.Op) error {
+	listed := map[intent.Path]bool{}
+	return checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
+		for _, unit := range unitsOf(next, op.Path, listed) {
+			var v field.Violations
+			for _, fault := range p.checkUnit(unit) {
+				v.Add("%s", fault)
+			}
+			if err := p.refuse(unit.Path, v.All()); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// checkEach checks each operation that writes an object of a project.
+func checkEach(set *state.Set, ops []intent.Op, check func(*project, intent.Op) *intent.Error) error {
+	projects := map[intent.Path]*project{}
+	for i, op := range ops {
+		path := op.Path.Project()
+		if op.Object == nil || path == "" {
+			continue
+		}
+		if projects[path] == nil {
+			projects[path] = newProject(set, path)
+		}
+		if projects[path] == nil {
+			err := intent.Errorf(intent.Forbidden, "project %s has no grants, so its editors can only delete: an admin must create %s with its clusters and namespaces", path.Name(), path)
+			err.Op, err.Path = i, op.Path
+			return err
+		}
+		if err := check(projects[path], op); err != nil {
+			err.Op = i
+			return err
+		}
+	}
+	return nil
+}
+
+// unitsOf returns the units of a project that generate objects for an intent, except those that were listed before.
+func unitsOf(set *state.Set, p intent.Path, listed map[intent.Path]bool) (out []*intent.Object) {
+	if p.Kind() == intent.KindTrafficGroup || listed[plan.UnitOf(p)] {
+		return nil
+	}
+	for _, unit := range plan.UnitsAt(set, p) {
+		if listed[unit.Path] {
+			continue
+		}
+		sharing := []*intent.Object{unit}
+		switch unit.Kind() {
+		case intent.KindInbound:
+			sharing = set.InboundsOfService(unit)
+		case intent.KindOutbound:
+			sharing = slices.AppendSeq(sharing, set.OutboundsWithSameHost(unit))
+		}
+		for _, o := range sharing {
+			if !listed[o.Path] && o.Path.Project() == p.Project() {
+				listed[o.Path], out = true, append(out, o)
+			}
+		}
+	}
+	return out
+}
+
+// partsOf returns the intents of a project from which the objects of a unit follow.
+func partsOf(set *state.Set, unit *intent.Object) []intent.Path {
+	out := []intent.Path{unit.Path, unit.Path.Group()}
+	if unit.Kind() != intent.KindInbound {
+		return out
+	}
+	for client := range set.List(intent.KindClient, unit.Path) {
+		out = append(out, client.Path)
+		if group := intent.ClientGroup(client); group.Project() == unit.Path.Project() {
+			out = append(out, group)
+		}
+	}
+	for rule := range set.List(intent.KindRoutingRule, unit.Path) {
+		out = append(out, rule.Path)
+	}
+	return out
+}
+
+// checkUnit returns the faults of a unit on the first cluster that has any.
+func (p *project) checkUnit(unit *intent.Object) (faults []string) {
+	scope, clusters := newUnitScope(p, unit), plan.UnitClusters(p.set, unit)
+	if !p.clusters[intent.AllClusters] {
+		for _, cluster := range p.set.RecordsOf(clusters) {
+			if !p.hasCluster(cluster) && !scope.hasConsentingCaller(cluster.Path) {
+				return []string{p.checkCluster(cluster.Path.ClusterName())}
+			}
+		}
+	}
+	if unit.Kind() == intent.KindIstioResource { // its claims are its object, which is the same everywhere
+		return nil
+	}
+	for _, equal := range plan.VariantsOf(p.set, unit).Partition(p.set, clusters) {
+		scope.plan = plan.Build(p.set, unit, p.set.Get(equal[0]))
+		configs, _ := generate.Configs(scope.plan)
+		for i := range configs {
+			// Where an admin grants two projects one namespace or Secret, some objects serve both.
+			if !slices.ContainsFunc(configs[i].Origins, func(origin intent.Path) bool { return origin.Project() != p.path }) {
+				faults = append(faults, p.checkObject(&configs[i], scope)...)
+			}
+		}
+		if len(faults) > 0 {
+			break
+		}
+	}
+	return faults
+}

@@ -1,0 +1,153 @@
+package grant
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// advice matches the advice in a refusal.
+var advice = regexp.MustCompile(`"([^"]+)": an admin must add it to spec\.(\w+) of (\S+)$`)
+
+// An admin follows the advice of refusals.
+type admin struct {
+	t     *testing.T
+	set   *state.Set
+	added map[string]bool // the lists of a project that it has added to
+}
+
+// follow grants what a refusal asks for. It reports whether there was such advice.
+func (a *admin) follow(err error) (isFollowed bool) {
+	refusal, ok := errors.AsType[*intent.Error](err)
+	if !ok {
+		return false
+	}
+	for _, v := range refusal.Violations {
+		m := advice.FindStringSubmatch(v.Message)
+		if m == nil {
+			continue
+		}
+		value, list, path := m[1], m[2], intent.Path(m[3])
+		spec := fleettest.CopySpec(path, a.set.Project(path))
+		if list == "ingressPorts" {
+			port, _ := strconv.Atoi(value)
+			spec.IngressPorts = append(spec.IngressPorts, port)
+		} else {
+			to := map[string]*[]string{
+				"clusters": &spec.Clusters, "namespaces": &spec.Namespaces, "hostSuffixes": &spec.HostSuffixes, "externalHosts": &spec.ExternalHosts, "cidrs": &spec.CIDRs,
+				"resourceKinds": &spec.ResourceKinds, "credentialNames": &spec.CredentialNames, "jwksHosts": &spec.JWKSHosts, "clientProjects": &spec.ClientProjects,
+			}[list]
+			*to = append(*to, value)
+		}
+		a.grant(path, spec)
+		a.added[list], isFollowed = true, true
+	}
+	return isFollowed
+}
+
+func (a *admin) grant(project intent.Path, spec *intent.ProjectSpec) {
+	o := &intent.Object{Path: project, Metadata: intent.Metadata{Name: project.Name()}, Spec: spec}
+	a.set = fleettest.MustTransact(a.t, a.set, time.Time{}, intent.Op{Method: intent.Put, Path: project, Object: o})
+}
+
+// newAdmin gives each project of a Set some clusters and nothing else. It returns a write of each unit.
+func newAdmin(t *testing.T, set *state.Set, added map[string]bool, clusters ...string) (a *admin, writes [][]intent.Op) {
+	a = &admin{t, set, added}
+	for _, kind := range []intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound} {
+		for o := range set.List(kind, "") {
+			if a.set.Project(o.Path) == nil {
+				a.grant(o.Path.Project(), &intent.ProjectSpec{Clusters: clusters})
+			}
+			if kind != intent.KindGroup || len(slices.Collect(set.List(intent.KindIstioResource, o.Path))) == 0 {
+				writes = append(writes, []intent.Op{{Method: intent.Put, Path: o.Path, Object: o}})
+			}
+		}
+	}
+	return a, writes
+}
+
+// eachFleet calls a function with the fleets of the generator's goldens, and with random ones.
+func eachFleet(t *testing.T, f func(*testing.T, *state.Set)) {
+	cases, err := filepath.Glob("../generate/testdata/*/in.yaml")
+	if err != nil || len(cases) == 0 {
+		t.Fatalf("no cases: %v", err)
+	}
+	for _, in := range cases {
+		t.Run(filepath.Base(filepath.Dir(in)), func(t *testing.T) { f(t, fleettest.ReadFleet(t, in)) })
+	}
+	for _, seed := range fleettest.FleetSeeds() {
+		t.Run(fmt.Sprint("fleet-seed=", seed), func(t *testing.T) {
+			size := fleettest.FleetSize{Clusters: 6, Groups: 4, PerGroup: 6, Namespaces: 4}
+			f(t, fleettest.RandomFleet(t, fleettest.SeededDice(seed), size, fleettest.NewTally()).Store.Set())
+		})
+	}
+}
+
+// TestClaimsCoverObjects grants each project only the claims of its intents. Their objects must then
+// pass. This fails for a generated field without a rule in fields.go, and for a field of an intent
+// that needs a grant and is missing in claim.go.
+func TestClaimsCoverObjects(t *testing.T) {
+	eachFleet(t, func(t *testing.T, set *state.Set) {
+		a, writes := newAdmin(t, set, map[string]bool{}, intent.AllClusters)
+		for _, ops := range writes {
+			for err := CheckIntents(a.set, ops); err != nil; err = CheckIntents(a.set, ops) {
+				if !a.follow(err) {
+					t.Fatalf("no grant allows an intent: %v", err)
+				}
+			}
+		}
+		for _, ops := range writes {
+			if err := CheckObjects(a.set, ops); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}
+
+// TestObjectsNeedGrants leaves the claims out: the generated objects alone must ask for each kind of grant.
+func TestObjectsNeedGrants(t *testing.T) {
+	added := map[string]bool{}
+	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "outbound-static-tcp"} {
+		a, writes := newAdmin(t, fleettest.ReadFleet(t, "../generate/testdata/"+name+"/in.yaml"), added)
+		for _, ops := range writes {
+			for err := CheckObjects(a.set, ops); err != nil; err = CheckObjects(a.set, ops) {
+				if !a.follow(err) {
+					t.Fatalf("%s: no grant allows an object: %v", name, err)
+				}
+			}
+		}
+	}
+	want := []string{"cidrs", "clusters", "credentialNames", "externalHosts", "hostSuffixes", "ingressPorts", "jwksHosts", "namespaces"}
+	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(added))); diff != "" {
+		t.Errorf("grants (-want +got):\n%s", diff)
+	}
+}
+
+// TestEachKindHasRules names the types that are missing in fields.go, and the kinds of units that the check does not know.
+func TestEachKindHasRules(t *testing.T) {
+	for _, typ := range resource.Types {
+		if kinds[typ.ID].fields == nil {
+			t.Errorf("tenants can't have a %s: give it rules in fields.go", typ.GroupKind())
+		}
+	}
+	for _, kind := range plan.UnitKinds {
+		isChecked := slices.Contains([]intent.Kind{intent.KindGroup, intent.KindInbound, intent.KindOutbound, intent.KindIstioResource}, kind)
+		if !isChecked && slices.Contains(intent.Kinds, kind) {
+			t.Errorf("give the kind %s its claims in claim.go", kind)
+		}
+	}
+}
