@@ -37,7 +37,7 @@ func (r *request) leaveDeletionsToRollouts(command state.Command) (state.Command
 // rollout. An update builds on the stored object, so it would else revert the rollout's change of
 // the fields that it does not mention. resolve returns the operations of the write for a Set.
 func (r *request) preferRolloutContent(ops []intent.Op, resolve func(*state.Set) ([]intent.Op, error)) {
-	for _, o := range r.Set.ActiveRollouts() {
+	for _, o := range r.Set.RolloutsAt(pathsOf(ops)...) {
 		spec := o.Spec.(*intent.RolloutSpec)
 		if spec.Progress.Phase == waves.RollingBack || !slices.ContainsFunc(ops, func(op intent.Op) bool { return spec.Writes(op.Path) }) {
 			continue
@@ -92,6 +92,9 @@ func describeOverlaps(overlaps []state.Overlap, ops []intent.Op, changes []state
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindRollout {
 			continue
+		}
+		if was, is := c.Old.Spec.(*intent.RolloutSpec).Progress, c.New.Spec.(*intent.RolloutSpec).Progress; was.Phase != waves.RollingBack && is.Phase == waves.RollingBack {
+			out = append(out, "rollout "+c.Path.Name()+" is rolled back: "+is.Reason)
 		}
 		var o state.Overlap
 		if i := slices.IndexFunc(overlaps, func(o state.Overlap) bool { return o.Rollout.Path == c.Path }); i >= 0 {

@@ -186,7 +186,10 @@ func (r *request) canAudit(e *state.HistoryEntry) bool {
 
 // rolloutsWithin returns the active rollouts that change an object or anything below it.
 func (r *request) rolloutsWithin(p intent.Path) []*intent.Object {
-	return slices.DeleteFunc(r.Set.ActiveRollouts(), func(o *intent.Object) bool {
+	if p == p.Project() {
+		return slices.DeleteFunc(r.Set.ActiveRollouts(), func(o *intent.Object) bool { return !o.Spec.(*intent.RolloutSpec).HasProject(p) })
+	}
+	return slices.DeleteFunc(r.Set.RolloutsAt(p), func(o *intent.Object) bool {
 		spec := o.Spec.(*intent.RolloutSpec)
 		return !spec.Writes(p) && !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return op.Path.IsWithin(p) })
 	})

@@ -121,7 +121,7 @@ func stagedChanges(was, is *state.Set, changes []state.Change) []state.Change {
 	var paths []intent.Path
 	for _, pair := range [][2]*state.Set{{was, is}, {is, was}} {
 		for rollout, changed := range pair[0].StagedPaths() {
-			if pair[1].StagedPaths()[rollout] == nil || !reflect.DeepEqual(opsOf(was, rollout), opsOf(is, rollout)) {
+			if pair[1].PatchOf(rollout) == nil || !reflect.DeepEqual(opsOf(was, rollout), opsOf(is, rollout)) {
 				paths = append(paths, changed...)
 			}
 		}

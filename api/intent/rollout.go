@@ -2,6 +2,7 @@ package intent
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -15,6 +16,13 @@ type RolloutSpec struct {
 	Progress waves.Progress `json:"progress"`
 	By       string         `json:"by,omitempty"`
 	Confined bool           `json:"confined,omitempty"` // the author may write to some projects only
+
+	// Role bindings must give the author, or one of the author's Groups, the Required roles until the end.
+	Groups   []string          `json:"groups,omitempty"`
+	Required []RoleRequirement `json:"required,omitempty"`
+
+	// Projects is the result of [ProjectsOf] for the operations at the start.
+	Projects []Path `json:"projects"`
 
 	// Ops have no conditions, and lose their objects when the rollout ends.
 	Ops []Op `json:"ops"`
@@ -36,6 +44,26 @@ func (*RolloutSpec) validate(*field.Violations) {}
 
 // RolloutPath returns the path of the rollout that started at a revision.
 func RolloutPath(start Revision) Path { return Path("/v2/rollouts/" + start.String()) }
+
+// RolloutStart returns the revision at which the rollout with a path has started.
+func RolloutStart(rollout Path) Revision {
+	start, _ := strconv.ParseUint(rollout.Name(), 10, 64) // the store has chosen the name
+	return Revision(start)
+}
+
+// ProjectsOf returns the projects that some paths are in, in order. The path "" stands for the
+// objects outside of projects, such as clusters.
+func ProjectsOf(paths []Path) []Path {
+	projects := make([]Path, len(paths))
+	for i, p := range paths {
+		projects[i] = p.Project()
+	}
+	slices.Sort(projects)
+	return slices.Clone(slices.Compact(projects))
+}
+
+// HasProject reports whether the rollout writes in a project, or for "" whether it writes clusters.
+func (r *RolloutSpec) HasProject(project Path) bool { return slices.Contains(r.Projects, project) }
 
 // Writes reports whether the rollout writes or deletes the object at a path.
 func (r *RolloutSpec) Writes(p Path) bool {

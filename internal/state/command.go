@@ -55,7 +55,8 @@ type Command struct {
 	Lease           *intent.Lease           `json:"lease,omitempty"` // in a transaction: the lease that it depends on
 
 	// Basis is the revision at which the proposer has judged the effect of a transaction. If later
-	// changes may alter the effect, the transaction is refused with [ErrOutdated].
+	// changes may alter the effect, the transaction is refused with [ErrOutdated]. For an action on a
+	// rollout, it is the revision at which the proposer has checked the grants.
 	Basis *intent.Revision `json:"basis,omitempty"`
 	// GrantsAt is the revision at which the proposer has checked a tenant's transaction against the
 	// grants of its projects. If these have changed since, it is refused with [ErrOutdated], too.

@@ -62,7 +62,7 @@ func (s *Set) OwnerOf(result *intent.Object, o *intent.KubernetesObject) intent.
 		}
 	}
 	for other := range s.GeneratorResults(cluster) {
-		if _, given := open(s.index).Get(indexKey(byGenerated, o.Key(namespace), other.Path)); given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
+		if _, given := get(s.index, indexKey(byGenerated, o.Key(namespace), other.Path)); given && s.precedes(other.Path.Parent(), result.Path.Parent()) {
 			return other.Path.Parent()
 		}
 	}

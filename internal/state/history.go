@@ -228,6 +228,7 @@ func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginnin
 func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 	tx := begin(s, s.at)
 	tx.next.revision, tx.next.history = r, s.history.until(r)
+	tx.next.journal = journal{} // its stagings would displace the current ones
 	objects := map[intent.Path]*intent.Object{}
 	for e := range s.History() {
 		if e.Revision <= r {

@@ -54,6 +54,8 @@ const (
 	byScopeLabel      indexClass = "scopelabel"    // key of a label → inbound with that scope
 	byKeySet          indexClass = "keyset"        // jwksUri → inbound
 	byActiveRollout   indexClass = "rollout"       // "" → rollout that has not ended
+	byRolloutGroup    indexClass = "rolloutgroup"  // group or cluster → active rollout that writes there
+	byRolloutShare    indexClass = "rolloutshare"  // see shareKeys → rollout
 
 	byRetainedPods   indexClass = "retainedpods"   // see [intent.AppPods.Key] → retention
 	byRetainedHost   indexClass = "retainedhost"   // former global host → retention
@@ -77,7 +79,7 @@ func (s *Set) lookupPrefix(c indexClass, prefix string) iter.Seq[intent.Path] {
 
 //go:noinline
 func (s *Set) scanIndex(prefix string, yield func(intent.Path) bool) {
-	open(s.index).Ascend(prefix, func(key string, p intent.Path) bool { return strings.HasPrefix(key, prefix) && yield(p) })
+	openPrefix(s.index, prefix).Ascend(prefix, func(key string, p intent.Path) bool { return strings.HasPrefix(key, prefix) && yield(p) })
 }
 
 // objectsAt yields the objects at some paths.

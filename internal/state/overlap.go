@@ -25,7 +25,7 @@ type Overlap struct {
 
 // Overlaps returns the overlaps of a write with the active rollouts, oldest first.
 func (s *Set) Overlaps(ops []intent.Op) (out []Overlap) {
-	for _, o := range s.ActiveRollouts() {
+	for _, o := range s.RolloutsAt(pathsOf(ops)...) {
 		if overlap := s.overlapWith(o, ops); len(overlap.Repeated)+len(overlap.Withdrawing)+len(overlap.Overriding) > 0 {
 			out = append(out, overlap)
 		}
@@ -146,7 +146,7 @@ func (tx *txn) amendRollout(c Command, o Overlap) error {
 		reason := fmt.Sprintf("the write of revision %s takes the %s %s out of it", tx.next.revision, first.Kind().Noun(), first)
 		return tx.moveRollout(p, rest, waves.Event{Action: waves.Amend, By: c.By, Reason: reason})
 	}
-	return tx.supersede(p, r, c.By, fmt.Errorf("both write the %s %s", first.Kind().Noun(), first))
+	return tx.supersede(p, r, c, fmt.Errorf("both write the %s %s", first.Kind().Noun(), first))
 }
 
 // opsAfterDeletions returns the operations of a rollout without some objects that they create. s has
@@ -174,6 +174,9 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 			return err
 		}
 	}
+	if err := tx.abortUnauthorizedRollouts(c.By); err != nil {
+		return err
+	}
 	if err := tx.carryRollouts(c); err != nil {
 		return err
 	}
@@ -192,7 +195,7 @@ func (tx *txn) amendRollouts(c Command, overlaps []Overlap) error {
 
 // rolloutThatCreates returns the active rollout that alone has an object, or nil.
 func (s *Set) rolloutThatCreates(p intent.Path) *intent.Object {
-	for _, o := range s.ActiveRollouts() {
+	for _, o := range s.RolloutsAt(p) {
 		if s.Get(p) == nil && slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Ops, func(op intent.Op) bool { return op.Path == p && op.Object != nil }) {
 			return o
 		}

@@ -60,7 +60,7 @@ func (tx *txn) routesRemovedByRollout(c Change) (out []*intent.RetentionSpec) {
 	case phase == waves.Succeeded || was.Progress.Phase == waves.RollingBack:
 	case phase == waves.RollingBack || !reflect.DeepEqual(was.Ops, is.Ops):
 		staged := tx.base.WithRollout(c.Old)
-		out = findRemovedRoutes(staged, tx.next, staged.ChangesTo(tx.next, slices.Concat(staged.stagedPaths[c.Path], tx.changedPaths)))
+		out = findRemovedRoutes(staged, tx.next, staged.ChangesTo(tx.next, slices.Concat(staged.StagedPaths()[c.Path], tx.changedPaths)))
 		for _, r := range out { // the other clusters have never run the app
 			r.Servers = slices.DeleteFunc(r.Servers, func(cluster intent.Path) bool {
 				return !was.Progress.HasReached(cluster.ClusterName()) && !contains(tx.base.ClustersOfApp(r.Pods.Group, r.Pods.App), cluster)

@@ -186,7 +186,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 		}
 	}
 	tx.next.objects, tx.next.index, tx.next.vips = backup.objects, backup.index, backup.vips
-	tx.next.selections = &selections{}
+	tx.next.selections, tx.next.journal = &selections{}, journal{}
 	tx.next.nextVIP = cmp.Or(s.nextVIP, backup.nextVIP)
 	tx.next.retiredAuthorities = mergeRetired(s.retiredAuthorities, backup.retiredAuthorities)
 	for _, k := range intent.AllKinds {

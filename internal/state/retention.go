@@ -33,7 +33,7 @@ func (s *Set) InboundsOfPods(pods intent.AppPods) (out []*intent.Object) {
 
 // Retentions returns the retentions for the pods of an inbound, in path order.
 func (s *Set) Retentions(inbound *intent.Object) []*intent.Object {
-	if s.Len(intent.KindRetention) == 0 {
+	if s.index.reads == nil && s.Len(intent.KindRetention) == 0 { // a staging would depend on all retentions
 		return nil
 	}
 	return slices.Collect(s.objectsAt(s.lookup(byRetainedPods, s.podsOf(inbound).Key())))

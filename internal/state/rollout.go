@@ -3,8 +3,8 @@ package state
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
+	"sort"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -26,11 +26,6 @@ type RolloutControl struct {
 	IfMatch []string     `json:"ifMatch,omitempty"` // as in an Op
 }
 
-const (
-	maxActiveRollouts = 16 // each write applies the operations of all of them
-	maxRollouts       = 100
-)
-
 // Rollouts returns all rollouts that the store keeps, oldest first.
 func (s *Set) Rollouts() []*intent.Object {
 	return slices.SortedFunc(s.List(intent.KindRollout, ""), compareRollouts)
@@ -49,6 +44,27 @@ func (s *Set) ActiveRollouts() []*intent.Object {
 	return out
 }
 
+// RolloutsAt returns the active rollouts that write in the group or the cluster of any of some paths, oldest first.
+func (s *Set) RolloutsAt(paths ...intent.Path) (out []*intent.Object) {
+	for _, p := range paths {
+		for o := range s.objectsAt(s.lookup(byRolloutGroup, string(cmp.Or(p.Group(), p)))) {
+			if !slices.Contains(out, o) {
+				out = append(out, o)
+			}
+		}
+	}
+	slices.SortFunc(out, compareRollouts)
+	return out
+}
+
+func pathsOf(ops []intent.Op) []intent.Path {
+	paths := make([]intent.Path, len(ops))
+	for i, op := range ops {
+		paths[i] = op.Path
+	}
+	return paths
+}
+
 // compareRollouts compares the names as numbers.
 func compareRollouts(a, b *intent.Object) int {
 	return cmp.Or(cmp.Compare(len(a.Path), len(b.Path)), cmp.Compare(a.Path, b.Path))
@@ -57,6 +73,12 @@ func compareRollouts(a, b *intent.Object) int {
 func addRolloutKeys(r *intent.RolloutSpec, add func(indexClass, string)) {
 	if !r.Progress.Phase.IsFinal() {
 		add(byActiveRollout, "")
+		for _, op := range r.Ops {
+			add(byRolloutGroup, string(cmp.Or(op.Path.Group(), op.Path)))
+		}
+	}
+	for _, share := range shareKeys(r) {
+		add(byRolloutShare, string(share))
 	}
 	for _, vip := range r.ReservedVIPs {
 		add(byVIP, vip.V4.String())
@@ -73,7 +95,7 @@ type stagedSets struct {
 // ForCluster returns the Set from which the objects of a cluster are generated: s with the changes
 // of the rollouts that have reached the cluster. Clusters with the same rollouts get the same Set.
 func (s *Set) ForCluster(cluster intent.Path) *Set {
-	if s.stagedPaths != nil {
+	if s.patches != nil {
 		return s
 	}
 	out := s
@@ -94,11 +116,9 @@ func (s *Set) WithRollout(o *intent.Object) *Set {
 	if known := s.staged.byRollout[o.Path]; known != nil {
 		return known
 	}
-	out := s
-	if tx, err := stage(s, o.Spec.(*intent.RolloutSpec)); err == nil {
-		out = tx.next
-		out.revision, out.stagedPaths = s.revision, map[intent.Path][]intent.Path{o.Path: tx.changedPaths}
-		maps.Copy(out.stagedPaths, s.stagedPaths)
+	out, err := s.stageRollout(o)
+	if err != nil {
+		out = s
 	}
 	if s.staged.byRollout == nil {
 		s.staged.byRollout = map[intent.Path]*Set{}
@@ -108,7 +128,13 @@ func (s *Set) WithRollout(o *intent.Object) *Set {
 }
 
 // StagedPaths returns the objects that [Set.WithRollout] has changed in this Set, by rollout.
-func (s *Set) StagedPaths() map[intent.Path][]intent.Path { return s.stagedPaths }
+func (s *Set) StagedPaths() map[intent.Path][]intent.Path {
+	out := make(map[intent.Path][]intent.Path, len(s.patches))
+	for _, p := range s.patches {
+		out[p.rollout] = p.paths
+	}
+	return out
+}
 
 // ChangesTo returns how the objects at some paths differ in another Set, in path order.
 func (s *Set) ChangesTo(next *Set, paths []intent.Path) []Change {
@@ -122,6 +148,7 @@ func stage(s *Set, r *intent.RolloutSpec) (*txn, error) {
 }
 
 func (tx *txn) applyRollout(r *intent.RolloutSpec) error {
+	tx.reservedVIPs = r.ReservedVIPs
 	for host := range r.ReservedVIPs {
 		if !tx.next.needsVIP(host) {
 			tx.vips().Delete(host) // a result of AsOf also has the addresses that hosts got later
@@ -133,11 +160,7 @@ func (tx *txn) applyRollout(r *intent.RolloutSpec) error {
 // startRollout stores the operations of a transaction as a rollout. They had the given effects in a
 // trial.
 func (tx *txn) startRollout(c Command, effects []intent.Effect) error {
-	active := tx.base.ActiveRollouts()
-	if len(active) >= maxActiveRollouts {
-		return intent.Errorf(intent.Conflict, "%d rollouts are in progress, which is the limit: wait for one to end, or abort it", len(active))
-	}
-	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}, By: c.By, Confined: tx.base.isConfined(c)}
+	r := intent.RolloutSpec{Strategy: c.Rollout.Strategy, Progress: waves.Progress{Steps: c.Rollout.Steps}}
 	for i, op := range c.Ops {
 		if tx.diverted[i] != "" {
 			continue
@@ -163,15 +186,15 @@ func (tx *txn) startRollout(c Command, effects []intent.Effect) error {
 	if len(r.Ops) == 0 || len(r.Progress.Steps) == 0 {
 		return intent.Errorf(intent.Conflict, "there is nothing to roll out: another write has just made the same change")
 	}
-	if err := tx.base.checkIndependent(&r, active); err != nil {
+	r.Projects = intent.ProjectsOf(pathsOf(r.Ops))
+	tx.base.setAuthor(&r, c)
+	if err := tx.makeRoomForRollout(&r); err != nil {
+		return err
+	}
+	if err := tx.base.checkIndependent(&r); err != nil {
 		return err
 	}
 	r.KnownFailures = tx.base.reportedFailures(r.Progress.Steps)
-	for _, o := range tx.base.Rollouts() {
-		if tx.next.Len(intent.KindRollout) >= maxRollouts && !slices.Contains(active, o) {
-			tx.replace(o.Path, o, nil)
-		}
-	}
 	return tx.moveRollout(intent.RolloutPath(tx.next.revision), r, waves.Event{Action: waves.Start, By: c.By})
 }
 
@@ -181,17 +204,39 @@ func canRollOut(p intent.Path, e intent.Effect) bool {
 }
 
 // checkIndependent refuses a new rollout that overlaps or contradicts an active one.
-func (s *Set) checkIndependent(r *intent.RolloutSpec, active []*intent.Object) error {
-	for _, o := range active {
+func (s *Set) checkIndependent(r *intent.RolloutSpec) error {
+	refuse := func(o *intent.Object) error {
+		if r.Confined && !slices.ContainsFunc(o.Spec.(*intent.RolloutSpec).Projects, r.HasProject) {
+			return errTaken()
+		}
+		return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
+	}
+	for _, o := range s.RolloutsAt(pathsOf(r.Ops)...) {
 		other := o.Spec.(*intent.RolloutSpec)
-		s = s.WithRollout(o)
-		_, err := stage(s, r) // its text could name objects of another project
-		if err != nil || slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return other.Writes(op.Path) }) ||
+		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return other.Writes(op.Path) }) ||
 			slices.ContainsFunc(other.Ops, func(op intent.Op) bool { return r.Writes(op.Path) }) {
-			return intent.Errorf(intent.Conflict, "rollout %s changes the same objects or claims the same names: wait for it to end, or abort it", o.Path.Name())
+			return refuse(o)
 		}
 	}
-	return nil
+	active := s.ActiveRollouts()
+	sets := make([]*Set, len(active)) // each has the change of one more rollout
+	for i, o := range active {
+		s = s.WithRollout(o)
+		sets[i] = s
+	}
+	isRefused := func(i int) bool {
+		_, err := stage(sets[i], r) // its text could name objects of another project
+		return err != nil
+	}
+	if len(active) == 0 || !isRefused(len(active)-1) {
+		return nil
+	}
+	return refuse(active[sort.Search(len(active)-1, isRefused)])
+}
+
+// errTaken returns the refusal of a tenant's write that contradicts the rollout of others. It names nothing of theirs.
+func errTaken() error {
+	return intent.Errorf(intent.Conflict, "the write claims a name that is taken, or removes an object that is in use: choose another name, try again later, or ask an admin")
 }
 
 // reportedFailures returns the objects that the installers and agents of some clusters complain of.
@@ -223,6 +268,9 @@ func (tx *txn) controlRollout(c Command) (author string, err error) {
 		return "", err
 	}
 	r := o.Spec.(*intent.RolloutSpec)
+	if err := tx.base.checkGrantsBasis(r, c.Basis); err != nil {
+		return "", err
+	}
 	if err := tx.moveRollout(o.Path, *r, waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
 		return "", err
 	}
@@ -241,6 +289,7 @@ func (tx *txn) moveRollout(p intent.Path, r intent.RolloutSpec, e waves.Event) e
 	}
 	if r.Progress.Phase.IsFinal() {
 		r.Ops, r.ReservedVIPs, r.KnownFailures = slices.Clone(r.Ops), nil, nil
+		r.Groups, r.Required = nil, nil
 		for i := range r.Ops {
 			r.Ops[i].Object, r.Ops[i].State = nil, nil
 		}
@@ -253,50 +302,70 @@ func (tx *txn) putRollout(p intent.Path, r intent.RolloutSpec) {
 	tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: intent.Metadata{Name: p.Name()}, Spec: &r}}, tx.next.Get(p))
 }
 
-// carryRollouts checks the active rollouts against the changes of the command. The command always
-// wins, because it may be the repair of an outage: a rollout that no longer fits is superseded.
+// carryRollouts checks the active rollouts against the changes of the command. The command wins,
+// because it may be the repair of an outage: a rollout that no longer fits is superseded.
 func (tx *txn) carryRollouts(c Command) error {
+	tx.next.renewJournal()
 	var together *Set // with the changes of all rollouts so far
+	near := tx.next.RolloutsAt(tx.changedPaths...)
 	for _, o := range tx.next.ActiveRollouts() {
-		r := *o.Spec.(*intent.RolloutSpec)
-		alone, err := stage(tx.next, &r)
-		all := alone
+		r := o.Spec.(*intent.RolloutSpec)
+		all, err := tx.stageWithVIPs(o)
 		if err == nil && together != nil {
-			all, err = stage(together, &r)
+			all, err = together.stageRollout(tx.next.Get(o.Path))
 		}
-		if i := slices.IndexFunc(tx.changedPaths, r.Writes); i >= 0 { // as a side effect of an operation
-			err = fmt.Errorf("both write the %s %s", tx.changedPaths[i].Kind().Noun(), tx.changedPaths[i])
+		if slices.Contains(near, o) {
+			if i := slices.IndexFunc(tx.changedPaths, r.Writes); i >= 0 { // as a side effect of an operation
+				err = fmt.Errorf("both write the %s %s", tx.changedPaths[i].Kind().Noun(), tx.changedPaths[i])
+			}
 		}
 		if err == nil {
-			together = all.next
-			tx.reserveVIPs(o.Path, r, alone)
-			continue
-		}
-		if err := tx.supersede(o.Path, r, c.By, err); err != nil {
+			together = all
+		} else if err := tx.supersede(o.Path, *r, c, err); err != nil {
 			return err
 		}
 	}
+	tx.next.journal.stagings.keepOnly(slices.Concat(tx.base.ActiveRollouts(), tx.next.ActiveRollouts()))
 	return nil
 }
 
-// supersede ends a rollout that the command contradicts.
-func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, by string, contradiction error) error {
+// supersede ends a rollout that the command contradicts. It refuses the write of a tenant instead, if the
+// rollout changes other projects or clusters than the write does.
+func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contradiction error) error {
+	if c.Kind == Transact && tx.base.isConfined(c) {
+		isWritten := map[intent.Path]bool{}
+		for _, op := range c.Ops {
+			isWritten[cmp.Or(op.Path.Project(), op.Path)] = true
+		}
+		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return !isWritten[cmp.Or(op.Path.Project(), op.Path)] }) {
+			return errTaken()
+		}
+	}
 	reason := "the write of revision " + tx.next.revision.String() + " contradicts it: " + contradiction.Error()
-	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: by, Reason: reason})
+	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason})
 }
 
-// reserveVIPs keeps the addresses that a rollout's hosts got in a trial, so that they get the same
-// ones each time and no other host does.
-func (tx *txn) reserveVIPs(p intent.Path, r intent.RolloutSpec, trial *txn) {
-	if !maps.Equal(r.ReservedVIPs, trial.allocatedVIPs) {
-		r.ReservedVIPs, tx.next.nextVIP = trial.allocatedVIPs, trial.next.nextVIP
-		tx.putRollout(p, r)
+// stageWithVIPs returns the next Set with the change of a rollout. It reserves the addresses that the
+// rollout's hosts get, so that they get the same ones each time and no other host does.
+func (tx *txn) stageWithVIPs(o *intent.Object) (*Set, error) {
+	tx.copied = nil // the staged Set shares the trees, so further writes need copies
+	staged, err := tx.next.stageRollout(o)
+	if err != nil || staged.PatchOf(o.Path).isReserved {
+		return staged, err
 	}
+	r := *o.Spec.(*intent.RolloutSpec)
+	r.ReservedVIPs, tx.next.nextVIP = staged.PatchOf(o.Path).allocatedVIPs, staged.nextVIP
+	tx.putRollout(o.Path, r)
+	tx.copied = nil
+	return tx.next.stageRollout(tx.next.Get(o.Path))
 }
 
 // reservedVIP returns the addresses that a host has on the clusters of a rollout.
-func (s *Set) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
-	for _, o := range s.ActiveRollouts() {
+func (tx *txn) reservedVIP(host string) (vip intent.VIP, isReserved bool) {
+	if vip, isReserved = tx.reservedVIPs[host]; isReserved { // its staging must not depend on other rollouts
+		return vip, true
+	}
+	for _, o := range tx.base.ActiveRollouts() {
 		if vip, isReserved = o.Spec.(*intent.RolloutSpec).ReservedVIPs[host]; isReserved {
 			break
 		}

@@ -166,12 +166,19 @@ func (s *Set) Includes(choice intent.ClusterChoice, cluster *intent.Object) bool
 
 func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 	key, cache := newSelectionKey(choice), s.selections
+	reads := s.tree(intent.KindCluster).reads
+	if reads != nil {
+		reads.addChoice(choice, key)
+	}
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	selected := cache.byKey[key]
 	if selected == nil {
 		if cache.byKey == nil || len(cache.byKey) >= maxSelections {
 			cache.byKey = map[selectionKey]*selection{}
+		}
+		if reads != nil {
+			s = s.withReadSet(nil)
 		}
 		selected = &selection{members: s.findMembers(choice, key)}
 		cache.byKey[key] = selected

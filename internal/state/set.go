@@ -45,8 +45,9 @@ type Set struct {
 	history        history         // the newest changes
 	pendingRestore *PendingRestore // nil unless a restore is in progress
 
-	staged      *stagedSets                   // see rollout.go
-	stagedPaths map[intent.Path][]intent.Path // by rollout; nil unless the Set has changes of rollouts
+	staged  *stagedSets // see rollout.go
+	patches []*Patch    // nil unless the Set has changes of rollouts
+	journal journal
 }
 
 // InitialSet returns the Set before the first log entry. It is at the oldest
@@ -99,7 +100,7 @@ func (s *Set) Get(p intent.Path) *intent.Object {
 	if k == "" {
 		return nil
 	}
-	o, _ := open(s.tree(k)).Get(p)
+	o, _ := get(s.tree(k), p)
 	return o
 }
 
@@ -117,7 +118,7 @@ func (s *Set) ListAfter(k intent.Kind, prefix, after intent.Path) iter.Seq[*inte
 //go:noinline
 func (s *Set) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*intent.Object) bool) {
 	start := strings.TrimSuffix(string(prefix), "/") + "/"
-	open(s.tree(k)).Ascend(max(intent.Path(start), after), func(p intent.Path, o *intent.Object) bool {
+	openPrefix(s.tree(k), start).Ascend(max(intent.Path(start), after), func(p intent.Path, o *intent.Object) bool {
 		return strings.HasPrefix(string(p), start) && (p == after || yield(o))
 	})
 }

@@ -23,6 +23,7 @@ type txn struct {
 	evicted   map[intent.Path]bool // the objects that the eviction has deleted
 
 	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
+	reservedVIPs  map[string]intent.VIP      // of the rollout that is being applied
 	allocatedVIPs map[string]intent.VIP      // by host
 	releasedVIPs  []StoredVIP
 }
@@ -33,6 +34,7 @@ func begin(s *Set, at time.Time) *txn {
 	next := *s
 	next.revision++
 	next.staged = &stagedSets{}
+	next.renewJournal()
 	next.at = normalizeTime(at)
 	if next.at.Before(s.at) {
 		next.at = s.at
@@ -54,16 +56,21 @@ func normalizeTime(at time.Time) time.Time {
 	return at
 }
 
-func (tx *txn) tree(k intent.Kind) *btree.Map[intent.Path, *intent.Object] {
+func (tx *txn) tree(k intent.Kind) treeWriter[intent.Path, *intent.Object] {
 	if k == intent.KindCluster {
 		tx.next.selections = &selections{}
 	}
-	return writable(tx, &tx.next.objects[slices.Index(intent.AllKinds, k)])
+	i := slices.Index(intent.AllKinds, k)
+	return newTreeWriter(tx, &tx.next.objects[i], i)
 }
 
-func (tx *txn) index() *btree.Map[string, intent.Path] { return writable(tx, &tx.next.index) }
+func (tx *txn) index() treeWriter[string, intent.Path] {
+	return newTreeWriter(tx, &tx.next.index, indexTree)
+}
 
-func (tx *txn) vips() *btree.Map[string, intent.VIP] { return writable(tx, &tx.next.vips) }
+func (tx *txn) vips() treeWriter[string, intent.VIP] {
+	return newTreeWriter(tx, &tx.next.vips, vipTree)
+}
 
 func (tx *txn) acknowledged() *btree.Map[string, intent.Acknowledgment] {
 	return writable(tx, &tx.next.acknowledged)

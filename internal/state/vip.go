@@ -12,7 +12,7 @@ import (
 //
 //go:noinline
 func (s *Set) VIP(host string) intent.VIP {
-	vip, _ := open(s.vips).Get(host)
+	vip, _ := get(s.vips, host)
 	return vip
 }
 
@@ -49,7 +49,7 @@ func (tx *txn) allocateVIPs(affected affectedObjects) (intent.Path, error) {
 	tx.allocateWantedVIPs()
 	for _, p := range slices.Sorted(maps.Keys(affected)) {
 		host := tx.next.HostWithVIP(tx.next.Get(p))
-		if _, ok := open(tx.next.vips).Get(host); ok || host == "" {
+		if _, ok := get(tx.next.vips, host); ok || host == "" {
 			continue
 		}
 		vip, err := tx.chooseVIP(host)
@@ -144,9 +144,9 @@ func (tx *txn) allocateWantedVIPs() {
 			continue
 		}
 		host := tx.next.HostWithVIP(o)
-		_, hasSome := open(tx.next.vips).Get(host)
+		_, hasSome := get(tx.next.vips, host)
 		isFree := !tx.next.has(byVIP, vip.V4.String()) && !tx.next.has(byVIP, vip.V6.String())
-		if _, isReserved := tx.base.reservedVIP(host); !hasSome && !isReserved && isFree {
+		if _, isReserved := tx.reservedVIP(host); !hasSome && !isReserved && isFree {
 			tx.setVIP(host, vip)
 		}
 	}
@@ -166,7 +166,7 @@ func (tx *txn) setVIP(host string, vip intent.VIP) {
 
 // chooseVIP returns the addresses for a new host: those that a rollout has reserved, or free ones.
 func (tx *txn) chooseVIP(host string) (intent.VIP, error) {
-	if vip, isReserved := tx.base.reservedVIP(host); isReserved {
+	if vip, isReserved := tx.reservedVIP(host); isReserved {
 		return vip, nil
 	}
 	return tx.nextFreeVIP()

@@ -70,7 +70,10 @@ func (l *losses) addRollout(old, next *state.Set, changes []state.Change, o *int
 		}
 	}
 	old = old.WithRollout(o)
-	paths := slices.Concat(old.StagedPaths()[o.Path], next.StagedPaths()[o.Path])
+	var paths []intent.Path
+	if old.PatchOf(o.Path) != next.PatchOf(o.Path) {
+		paths = slices.Concat(old.StagedPaths()[o.Path], next.StagedPaths()[o.Path])
+	}
 	for _, c := range changes {
 		paths = append(paths, c.Path)
 	}
