@@ -218,7 +218,7 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 
 // startWithAccess starts an API that authenticates callers, with the fleet that all
 // tests use, and a caller for each role.
-func startWithAccess(t *testing.T, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
+func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
 	t.Helper()
 	issuer = accesstest.NewIssuer(t)
 	s = start(t, append([]func(*intentapi.Config, *raftstore.Config){func(c *intentapi.Config, _ *raftstore.Config) {

@@ -36,6 +36,9 @@ type Acknowledgment struct {
 // BundleType is the type of the acknowledgment for a whole bundle.
 const BundleType = "bundle"
 
+// BundleKind is the kind of a [FailedObject] that stands for the whole bundle.
+const BundleKind = "Bundle"
+
 // FailedObject is an object of a bundle that could not be applied.
 type FailedObject struct {
 	Kind      string `json:"kind"`

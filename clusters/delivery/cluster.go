@@ -83,13 +83,20 @@ func (e *evidence) status(problems int) response.ClusterStatus {
 // originsOf returns the intents of an object. An object that an installer could not delete has none:
 // it gets the path "", which stands for the whole bundle.
 func originsOf(snap *snapshot.Snapshot, f intent.FailedObject) []intent.Path {
-	origins := []intent.Path{""}
+	if o := objectOf(snap, f); o != nil {
+		return o.Origins
+	}
+	return []intent.Path{""}
+}
+
+// objectOf returns the object of a snapshot that a failure names, or nil.
+func objectOf(snap *snapshot.Snapshot, f intent.FailedObject) (found *resource.Resource) {
 	for _, t := range resource.Types {
 		if o := snap.Resources(t.ID).Get(f.Namespace + "/" + f.Name); t.Kind == f.Kind && o != nil {
-			origins = o.Origins
+			found = o
 		}
 	}
-	return origins
+	return found
 }
 
 // ReadableProblems returns the problems of the intents that canRead allows. Their messages name no

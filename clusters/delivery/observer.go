@@ -26,7 +26,7 @@ type Generators interface {
 	GeneratorReport(context.Context, plugin.Query) plugin.Report
 }
 
-// Observer compares the configuration of clusters with their reports. It has no state but a cache,
+// Observer compares the configuration of clusters with their reports. It has no state but caches,
 // and is safe for concurrent use.
 type Observer struct {
 	Snapshots    *snapshot.Cache
@@ -36,7 +36,8 @@ type Observer struct {
 	Now          func() time.Time
 	BuildTimeout time.Duration // limits each wait for the snapshot cache
 
-	faults doctor.FaultCache
+	faults         doctor.FaultCache
+	changedObjects changedObjectsCache
 }
 
 // notBuiltMessage is the message of a cluster that the snapshot cache has not reached. The cache

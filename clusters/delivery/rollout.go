@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
@@ -20,9 +21,7 @@ import (
 func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.Object) map[string]response.RolloutCluster {
 	spec, isBuilt := rollout.Spec.(*intent.RolloutSpec), o.isBuilt(rollout.Revision())
 	watched := watchedClusters(set, spec)
-	isOutside := func(origin intent.Path) bool { // whoever reads the rollout may read the groups that it changes
-		return !slices.ContainsFunc(spec.Ops, func(op intent.Op) bool { return origin.Group() != "" && origin.Group() == op.Path.Group() })
-	}
+	changed := sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool { return o.changedObjects.of(set, rollout) })
 	v, out := o.newView(ctx, set, watched...), make(map[string]response.RolloutCluster, len(watched))
 	snapshots := map[snapshot.ViewID]*snapshot.Snapshot{}
 	for _, cluster := range watched {
@@ -36,11 +35,15 @@ func (o *Observer) Rollout(ctx context.Context, set *state.Set, rollout *intent.
 			XDSStatus: e.xds, NeedsInstaller: summary.HasAmbientPods(),
 			IsBundleCurrent: e.installer != nil && e.installer.State != response.StatePending,
 			IsReportCurrent: e.isAgentReportCurrent(),
-			CanName: func(f intent.FailedObject) bool {
-				if snapshots[summary.View()] == nil {
-					snapshots[summary.View()] = o.Snapshot(set, cluster)
-				}
-				return !slices.ContainsFunc(originsOf(snapshots[summary.View()], f), isOutside)
+			Attribution: Attribution{
+				Set: set, Rollout: rollout,
+				Changed: func() map[response.ObjectRef]bool { return changed()[cluster] },
+				Snapshot: func() *snapshot.Snapshot {
+					if snapshots[summary.View()] == nil {
+						snapshots[summary.View()] = o.Snapshot(set, cluster)
+					}
+					return snapshots[summary.View()]
+				},
 			},
 		})
 	}
@@ -55,8 +58,7 @@ type RolloutEvidence struct {
 	IsBundleCurrent bool // the last report of its installer is about the current bundle
 	IsReportCurrent bool // the last report of its agent is about the current configuration
 
-	// CanName reports whether the state may name an object. It may belong to another project.
-	CanName func(intent.FailedObject) bool
+	Attribution Attribution
 }
 
 // watchedClusters returns the existing clusters that have got the change of a rollout, even if they
@@ -131,6 +133,7 @@ func (c *confirmation) checkTypes() (latest intent.Revision) {
 		kind, acked := path.Base(t.Type), cmp.Or(t.Acknowledged, &response.VersionAt{})
 		latest = max(latest, acked.Revision)
 		switch no := t.Rejected; {
+		case isLagging(t) && !c.Attribution.changesKind(kind): // an answer is about a whole type
 		case no != nil && t.Sent != nil && no.Version == t.Sent.Version && t.Sent.Revision >= c.since:
 			c.rejection = cmp.Or(c.rejection, kind+": "+no.Message)
 		case no != nil && no.Version == t.Wanted: // it rejected the same before the step
@@ -176,15 +179,15 @@ func (c *confirmation) checkAgent(report intent.Acknowledgment, acknowledged int
 
 func (c *confirmation) checkFailures(complaint string, count int, failures []intent.FailedObject) {
 	for _, f := range failures {
-		if c.rejection != "" || slices.Contains(c.known.Objects, f) {
+		if c.rejection != "" || slices.Contains(c.known.Objects, f) || !c.Attribution.includes(f) {
 			continue
 		}
 		c.rejection = complaint + " an object of another intent: see the cluster's status"
-		if c.CanName(f) {
+		if c.Attribution.canName(f) {
 			c.rejection = fmt.Sprintf("%s %s %s/%s: %s", complaint, f.Kind, f.Namespace, f.Name, f.Message)
 		}
 	}
-	if count > c.known.Count { // reports name only the first ones
-		c.rejection = cmp.Or(c.rejection, fmt.Sprintf("%s %d objects, more than before", complaint, count))
+	if count > max(c.known.Count, len(failures)) && c.Attribution.mayBeOmitted(failures) {
+		c.miss(complaint + " more objects than before, and the report names only some of them")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -93,7 +94,9 @@ func (a *APIServer) classify(ctx context.Context, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &refused):
+	case errors.As(err, &refused) && strings.HasPrefix(refused.ErrStatus.Message, "admission webhook "):
+		return err // a webhook may refuse one object with any code
+	case refused != nil:
 		switch code := refused.ErrStatus.Code; code {
 		case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 			return &UnavailableError{fmt.Errorf("the Kubernetes API server %s answers %d: %w", a.host, code, err)}

@@ -102,7 +102,7 @@ func (i *Installer) Install(ctx context.Context) ([]Result, error) {
 	}
 	results, err := i.apply(ctx, b, false)
 	if err == nil {
-		err = i.Source.Report(ctx, b, results, i.repairs)
+		err = i.Source.Report(ctx, b, orderForReport(b, results), i.repairs)
 	}
 	return results, err
 }
@@ -232,14 +232,14 @@ func (i *Installer) sendReports(ctx context.Context, rounds <-chan *round) {
 		if held, isHeld := errors.AsType[*staleBundleError](r.err); isHeld && held.installed != "" {
 			r = &round{ // the status then shows the reason
 				bundle:  &Bundle{ETag: held.installed, Position: r.bundle.Position},
-				results: []Result{{Kind: "Bundle", Name: "*", Effect: Failed, Message: held.reason}}, repairs: r.repairs,
+				results: []Result{{Kind: intent.BundleKind, Name: "*", Effect: Failed, Message: held.reason}}, repairs: r.repairs,
 			}
 		}
 		if due = nil; r.err != nil {
 			if i.Agent != nil {
 				i.Agent.RoundFailed(r.err)
 			}
-		} else if err := i.Source.Report(ctx, r.bundle, r.results, r.repairs); err != nil {
+		} else if err := i.Source.Report(ctx, r.bundle, orderForReport(r.bundle, r.results), r.repairs); err != nil {
 			due = time.After(i.nextRetry(ctx, retry, fmt.Errorf("report: %w", err)))
 		} else {
 			retry.Reset()

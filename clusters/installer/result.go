@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // Effect is the outcome for an object.
@@ -55,6 +56,26 @@ func (r Result) Object() intent.FailedObject {
 
 func hasFailed(results []Result) bool {
 	return slices.ContainsFunc(results, func(r Result) bool { return r.Effect == Failed })
+}
+
+// orderForReport returns the results with the failures first, in the order of [resource.TakeTurns].
+func orderForReport(b *Bundle, results []Result) []Result {
+	if !hasFailed(results) {
+		return results
+	}
+	projects := map[string]intent.Path{}
+	for _, o := range b.Objects {
+		projects[Result{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName()}.String()] = resource.ProjectOf(o.GetAnnotations())
+	}
+	var failures, rest []Result
+	for _, r := range results {
+		if r.Effect == Failed {
+			failures = append(failures, r)
+		} else {
+			rest = append(rest, r)
+		}
+	}
+	return append(resource.TakeTurns(failures, func(r Result) intent.Path { return projects[r.String()] }), rest...)
 }
 
 // describeFailure returns a message that tells the reason. It has no values of a Secret.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/snapshot"
@@ -145,20 +146,23 @@ func (r *Reader) report(snap *snapshot.Snapshot, asked []*istiod, replicas map[s
 	}
 	out.Surplus, out.SurplusResources = listSurplus(asked)
 	types := slices.SortedFunc(slices.Values(resource.XDSTypes), func(a, b *resource.Type) int { return strings.Compare(a.Kind, b.Kind) })
+	var unused []*resource.Resource
 	for _, t := range types {
 		for o := range snap.XDSResources(t.ID).All() {
 			out.Resources++
-			f, isUnused := findUnused(o, asked, replicas)
-			if !isUnused {
+			if _, isUnused := findUnused(o, asked, replicas); !isUnused {
 				if len(asked) > 0 {
 					out.Accepted++
 				}
 				continue
 			}
-			if len(out.Unused) < maxUnused {
-				out.Unused = append(out.Unused, &agentpb.UnusedResource{Kind: t.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
-			}
+			unused = append(unused, o)
 		}
+	}
+	unused = resource.TakeTurns(unused, func(o *resource.Resource) intent.Path { return resource.ProjectOf(o.Annotations) })
+	for _, o := range unused[:min(len(unused), maxUnused)] {
+		f, _ := findUnused(o, asked, replicas)
+		out.Unused = append(out.Unused, &agentpb.UnusedResource{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name, State: f.state, Reason: f.reason})
 	}
 	return out
 }

@@ -116,19 +116,28 @@ func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Objec
 	return w.awaitProxies(&r.Progress, d, time.Now())
 }
 
-// isAffected reports whether the writes since an older Set may concern the intents of a rollout.
+// isAffected reports whether the writes since an older Set may concern the intents of a rollout. For
+// the writes of other tenants, its cost does not depend on the size of the rollout.
 func (c *Controller) isAffected(old, set *state.Set, o *intent.Object) bool {
+	r := o.Spec.(*intent.RolloutSpec)
 	if old == nil || old.Revision() == set.Revision() {
 		return old == nil
 	}
-	if !reflect.DeepEqual(old.Get(o.Path).Spec.(*intent.RolloutSpec).Ops, o.Spec.(*intent.RolloutSpec).Ops) {
+	if !reflect.DeepEqual(old.Get(o.Path).Spec.(*intent.RolloutSpec).Ops, r.Ops) {
 		return true // a write has amended it
 	}
 	transactions, isKnown := c.config.Store.Since(old.Revision())
+	if !isKnown {
+		return true
+	}
+	written, _ := affected.Units(old, set.WithRollout(o), affected.ChangesOf(transactions))
+	written = slices.DeleteFunc(written, func(p intent.Path) bool { return isOfOtherTenant(set, r.Projects, p) })
+	if len(written) == 0 {
+		return false
+	}
 	next, changes := stagedChange(set, o)
 	own, _ := affected.Units(set, next, changes)
-	written, _ := affected.Units(old, next, affected.ChangesOf(transactions))
-	return !isKnown || slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
+	return slices.ContainsFunc(written, func(p intent.Path) bool { return hasPath(own, p) })
 }
 
 // applyMetric asks Prometheus now and then while a wave soaks, and once more at the end. A wave

@@ -25,9 +25,15 @@ type impact struct {
 	dependencies []traffic.Dependency // between these
 }
 
-func newImpact(old, next *state.Set, changes []state.Change) (*impact, error) {
-	var out impact
-	out.units, _ = affected.Units(old, next, changes)
+// isOfOtherTenant reports whether an intent is in a project that has tenants, and that is not among the
+// projects of a rollout. Whatever these tenants write must not block or end the rollout.
+func isOfOtherTenant(set *state.Set, projects []intent.Path, p intent.Path) bool {
+	return set.Project(p) != nil && !slices.Contains(projects, p.Project())
+}
+
+// newImpact returns the impact of changes on some of the units that they affect.
+func newImpact(old, next *state.Set, changes []state.Change, units []intent.Path) (*impact, error) {
+	out := impact{units: units}
 	out.clusters = snapshot.ChangedClusters(old, next, changes)
 	all, err := traffic.Dependencies(old, next, out.units)
 	if err != nil {
@@ -57,11 +63,16 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 // where they differ from the strategy, which must be valid. There are no steps if no cluster's
 // objects change. A refusal is an [intent.Error].
 func Plan(old, next *state.Set, changes []state.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
-	change, err := newImpact(old, next, changes)
+	units, _ := affected.Units(old, next, changes)
+	change, err := newImpact(old, next, changes, units)
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
 	}
-	if err := change.checkOverlap(old, old.ActiveRollouts()); err != nil {
+	var paths []intent.Path
+	for _, c := range changes {
+		paths = append(paths, c.Path)
+	}
+	if err := change.checkOverlap(old, intent.ProjectsOf(paths), old.ActiveRollouts()); err != nil {
 		return nil, nil, err
 	}
 	chosen, err := change.chooseWaves(old, s.Waves)
@@ -92,13 +103,19 @@ func stagedChange(set *state.Set, rollout *intent.Object) (*state.Set, []state.C
 	return next, set.ChangesTo(next, next.StagedPaths()[rollout.Path])
 }
 
-// checkOverlap refuses a change of a service that another rollout changes, too. The order of
-// each holds only without the other.
-func (i *impact) checkOverlap(set *state.Set, others []*intent.Object) error {
+// checkOverlap refuses a change of some projects that affects a service which another rollout affects,
+// too. The order of each holds only without the other.
+func (i *impact) checkOverlap(set *state.Set, projects []intent.Path, others []*intent.Object) error {
 	for _, o := range others {
+		services := slices.DeleteFunc(slices.Clone(i.units), func(p intent.Path) bool {
+			return p.Kind() != intent.KindInbound || isOfOtherTenant(set, projects, p) || isOfOtherTenant(set, o.Spec.(*intent.RolloutSpec).Projects, p)
+		})
+		if len(services) == 0 {
+			continue
+		}
 		next, changes := stagedChange(set, o)
 		theirs, _ := affected.Units(set, next, changes)
-		if slices.ContainsFunc(theirs, func(p intent.Path) bool { return p.Kind() == intent.KindInbound && hasPath(i.units, p) }) {
+		if slices.ContainsFunc(theirs, func(p intent.Path) bool { return hasPath(services, p) }) {
 			return intent.Errorf(intent.Conflict, "rollout %s affects the same services: wait for it to end, or abort it", o.Path.Name())
 		}
 	}
@@ -181,15 +198,19 @@ func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
 // Clusters that are in no step get the change at the end.
 func Verify(set *state.Set, rollout *intent.Object) error {
 	next, changes := stagedChange(set, rollout)
-	if _, err := admission.ValidateChanges(set, next, changes, nil); err != nil {
+	projects := rollout.Spec.(*intent.RolloutSpec).Projects
+	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(set, projects, p) }
+	_, err := admission.ValidateChanges(set, next, changes, nil)
+	if refusal, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(refusal.Path)) {
 		return err
 	}
-	change, err := newImpact(set, next, changes)
+	units, _ := affected.Units(set, next, changes)
+	change, err := newImpact(set, next, changes, slices.DeleteFunc(units, isIgnored))
 	if err != nil {
 		return err
 	}
 	active := set.ActiveRollouts()
-	if err := change.checkOverlap(set, active[:slices.Index(active, rollout)]); err != nil {
+	if err := change.checkOverlap(set, projects, active[:slices.Index(active, rollout)]); err != nil {
 		return err
 	}
 	steps := rollout.Spec.(*intent.RolloutSpec).Progress.Steps

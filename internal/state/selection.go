@@ -98,6 +98,7 @@ func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
 // key until a cluster changes. The result must depend on the key and the clusters' records alone, and
 // all callers share it. Like the key of a context's value, the key should have a type of its own.
 func SummarizeClusters[T any](s *Set, choice intent.ClusterChoice, key any, summarize func(clusters []*intent.Object) T) T {
+	s.tree(intent.KindCluster).reads.addPrefix("") // a summary may be of more clusters than the choice has
 	selected := s.selectionOf(choice)
 	summary, ok := selected.summaries.Load(key)
 	if !ok {

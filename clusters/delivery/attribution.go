@@ -1,0 +1,126 @@
+package delivery
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// Attribution decides which complaints of a cluster are about a rollout. All projects share a cluster's
+// reports, and the objects of one must neither fail nor delay the rollout of another.
+type Attribution struct {
+	Set     *state.Set
+	Rollout *intent.Object
+
+	// These are called only if the cluster complains or lags.
+	Snapshot func() *snapshot.Snapshot          // returns the cluster's current objects
+	Changed  func() map[response.ObjectRef]bool // returns the objects that the rollout changes there
+}
+
+func (a *Attribution) spec() *intent.RolloutSpec { return a.Rollout.Spec.(*intent.RolloutSpec) }
+
+// changesKind reports whether the rollout changes any object of a kind.
+func (a *Attribution) changesKind(kind string) bool {
+	for ref := range a.Changed() {
+		if ref.Kind == kind {
+			return true
+		}
+	}
+	return false
+}
+
+// includes reports whether a failed object counts against the rollout: it comes from the rollout's
+// projects alone, or the rollout changes it and no other project is responsible for it.
+func (a *Attribution) includes(f intent.FailedObject) bool {
+	if f.Name == "*" { // the failure is about a kind, or about the whole bundle
+		return f.Kind == intent.BundleKind || a.changesKind(f.Kind)
+	}
+	hasOwn, others := false, []intent.Path(nil)
+	for _, origin := range originsOf(a.Snapshot(), f) {
+		switch project := origin.Project(); {
+		case project == "":
+		case a.spec().HasProject(project):
+			hasOwn = true
+		default:
+			others = append(others, origin)
+		}
+	}
+	if hasOwn && len(others) == 0 {
+		return true
+	}
+	// The record of a cluster shapes the objects of all projects.
+	isResponsible := hasOwn || len(others) == 0 || a.spec().HasProject("") && !slices.ContainsFunc(others, a.isNewOfTenant)
+	return isResponsible && a.Changed()[response.ObjectRef{Kind: f.Kind, Namespace: f.Namespace, Name: f.Name}]
+}
+
+// isNewOfTenant reports whether a tenant may have changed an intent since the start of the rollout.
+func (a *Attribution) isNewOfTenant(origin intent.Path) bool {
+	o := a.Set.Get(origin)
+	return a.Set.Project(origin) != nil && (o == nil || o.Revision() > intent.RolloutStart(a.Rollout.Path) || len(a.Set.RolloutsAt(origin)) > 0)
+}
+
+// mayBeOmitted reports whether a report that names only some of its failures may omit one of the rollout.
+// Projects take turns in it, see [resource.TakeTurns], so it has all failures of a project that has missed a turn.
+func (a *Attribution) mayBeOmitted(named []intent.FailedObject) bool {
+	counts, turns := map[intent.Path]int{}, 0
+	for _, f := range named {
+		var project intent.Path
+		if o := objectOf(a.Snapshot(), f); o != nil {
+			project = resource.ProjectOf(o.Annotations)
+		}
+		counts[project]++
+		turns = max(turns, counts[project])
+	}
+	for project, count := range counts {
+		if count >= turns-1 && (project == "" || a.spec().HasProject(project) || a.spec().HasProject("") && a.Set.Project(project) == nil) {
+			return true
+		}
+	}
+	return turns < 2
+}
+
+// canName reports whether the rollout's status may name an object. Its readers may read the groups that it changes.
+func (a *Attribution) canName(f intent.FailedObject) bool {
+	return !slices.ContainsFunc(originsOf(a.Snapshot(), f), func(origin intent.Path) bool {
+		return origin.Group() == "" || !slices.Contains(a.Set.RolloutsAt(origin), a.Rollout)
+	})
+}
+
+// changedObjectsCache keeps the objects that each active rollout changes, which have to be generated.
+type changedObjectsCache struct {
+	mu        sync.Mutex // guards byRollout
+	byRollout map[intent.Path]*changedObjects
+}
+
+type changedObjects struct {
+	rollout   *intent.Object
+	patch     *state.Patch
+	byCluster func() map[intent.Path]map[response.ObjectRef]bool
+}
+
+// of returns the objects that a rollout changes, by cluster. They are generated again after each action on
+// the rollout, and after each write that concerns it.
+func (c *changedObjectsCache) of(set *state.Set, rollout *intent.Object) map[intent.Path]map[response.ObjectRef]bool {
+	staged := set.WithRollout(rollout)
+	c.mu.Lock()
+	known := c.byRollout[rollout.Path]
+	if known == nil || known.rollout != rollout || known.patch != staged.PatchOf(rollout.Path) {
+		known = &changedObjects{rollout, staged.PatchOf(rollout.Path), sync.OnceValue(func() map[intent.Path]map[response.ObjectRef]bool {
+			return snapshot.ChangedObjects(set, staged, set.ChangesTo(staged, staged.StagedPaths()[rollout.Path]))
+		})}
+		if c.byRollout == nil {
+			c.byRollout = map[intent.Path]*changedObjects{}
+		}
+		active := set.ActiveRollouts()
+		maps.DeleteFunc(c.byRollout, func(_ intent.Path, old *changedObjects) bool { return !slices.Contains(active, old.rollout) })
+		c.byRollout[rollout.Path] = known
+	}
+	c.mu.Unlock()
+	return known.byCluster()
+}

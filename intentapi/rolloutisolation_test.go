@@ -1,0 +1,230 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"math"
+	"path"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+var allAtOnce = withStrategy(`{"waves":[{"percent":100}]}`)
+
+func groupOf(project, name string) string {
+	return "/v2/projects/" + project + "/composite-apps/app/v1/deployment-intent-groups/" + name
+}
+
+// putGroupOn returns the operation for a group with the app a on a cluster, in the namespace of its project's name.
+func putGroupOn(project, name, cluster string) string {
+	return putOp(groupOf(project, name), `{"metadata":{"name":"`+name+`"},"spec":{"namespace":"`+project+`","placements":[{"app":"a","clusters":[{"clusterProvider":"acme","cluster":"`+cluster+`"}]}]}}`)
+}
+
+// putService returns the operations for a group on edge-1 with a service of the same name, which has more members in its spec.
+func putService(project, name, members string) []string {
+	intents := groupOf(project, name) + "/traffic-group-intents/t"
+	return []string{
+		putGroupOn(project, name, "edge-1"), putOp(intents, `{"metadata":{"name":"t"}}`),
+		putOp(intents+"/inbound-intents/in", `{"metadata":{"name":"in"},"spec":{"app":"a","appLabel":"app=`+name+`","serviceName":"`+name+`","port":80,"protocol":"HTTP"`+members+`}}`),
+	}
+}
+
+func (s *server) rollOut(ops ...string) string {
+	s.t.Helper()
+	return s.must(202, "POST", "/v2/transactions"+allAtOnce, tx(ops...)).header.Get("Location")
+}
+
+func (s *server) rollout(rollout string) (r response.Rollout) {
+	s.t.Helper()
+	parseInto(s.t, s.must(200, "GET", rollout, "").body, &r)
+	return r
+}
+
+func TestEachProjectHasItsShareOfRollouts(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, shop, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
+	end := func(s *server, rollout string) {
+		s.must(200, "POST", rollout+"/abort", "")
+		s.must(200, "POST", rollout+"/promote", "")
+	}
+	ofBank := bank.rollOut(putService("bank", "first", "")...)
+	end(bank, ofBank)
+	var ofShop []string
+	for i := range 26 {
+		if ofShop = append(ofShop, shop.rollOut(putService("shop", fmt.Sprint("s", i), "")...)); i < 22 {
+			end(shop, ofShop[i])
+		}
+	}
+	shop.must(404, "GET", ofShop[1], "")
+	shop.must(200, "GET", ofShop[2], "")
+	bank.must(200, "GET", ofBank, "")
+
+	fifth := tx(putService("shop", "fifth", "")...)
+	for _, query := range []string{"", "&dryRun=true"} {
+		diff(t, "the fifth rollout", problemJSON(422, "the project shop has reached its quota.rollouts of 4 active rollouts: wait for one to end, abort one, or ask an admin to raise the quota"),
+			shop.do("POST", "/v2/transactions"+allAtOnce+query, fifth).problem(t))
+	}
+	bank.rollOut(putService("bank", "second", "")...)
+	for i := range 17 {
+		root.rollOut(putService("shop", fmt.Sprint("admin", i), "")...)
+	}
+	root.grant("shop", `"namespaces":["shop"],"quota":{"rollouts":5}`)
+	shop.must(202, "POST", "/v2/transactions"+allAtOnce, fifth)
+}
+
+func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, shop, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
+	for _, project := range []string{"shop", "bank"} {
+		root.grant(project, `"namespaces":["`+project+`"],"hostSuffixes":["shared.example"]`)
+	}
+	const name = `,"globalName":"api.shared.example"`
+	rollout := bank.rollOut(putService("bank", "api", name)...)
+	before := bank.must(200, "GET", rollout, "").header.Get("ETag")
+	for _, query := range []string{"", "?dryRun=true", allAtOnce} {
+		diff(t, "the same name with "+query, problemJSON(409, "the write claims a name that is taken, or removes an object that is in use: choose another name, try again later, or ask an admin"),
+			shop.do("POST", "/v2/transactions"+query, tx(putService("shop", "api", name)...)).problem(t))
+	}
+	diff(t, "the version of the rollout", before, bank.must(200, "GET", rollout, "").header.Get("ETag"))
+	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "other", name)...))
+	diff(t, "after a write of its own project", "Superseded", string(bank.rollout(rollout).Phase))
+}
+
+func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, colleague := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	author, user, team := s.withToken(issuer.Token("ann", "team")), `{"user":"`+issuer.URL+`#ann"}`, `{"group":"`+issuer.URL+`#team"}`
+	bind := func(role, project, subject string) string {
+		return putOp("/v2/role-bindings/ann", `{"metadata":{"name":"ann"},"spec":{"role":"`+role+`","project":"`+project+`","subjects":[`+subject+`]}}`)
+	}
+	lost := "its author " + issuer.URL + "#ann no longer has the role "
+	for i, tc := range []struct{ before, after, reason string }{
+		{bind("editor", "shop", user), op("DELETE", "/v2/role-bindings/ann", ""), lost + "editor of project shop or admin"},
+		{bind("editor", "shop", user), bind("viewer", "shop", user), lost + "editor of project shop or admin"},
+		{bind("editor", "shop", team), bind("editor", "bank", team), lost + "editor of project shop or admin"},
+		{bind("editor", "shop", team), bind("editor", "shop", `{"group":"others"}`), lost + "editor of project shop or admin"},
+		{bind("editor", "*", user), bind("editor", "shop", user), lost + "admin or editor of all projects"},
+		{bind("editor", "shop", user), bind("editor", "shop", team), ""},
+		{bind("editor", "shop", user), op("DELETE", "/v2/projects/shop", ""), "the project shop was deleted, and grants nothing any more"},
+	} {
+		root.must(200, "POST", "/v2/transactions", tx(tc.before))
+		old, name := root.bundles(""), fmt.Sprint("s", i)
+		rollout := author.rollOut(putService("shop", name, "")...)
+		author.must(200, "POST", rollout+"/pause", "")
+		var write response.Transaction
+		parseInto(t, root.must(200, "POST", "/v2/transactions", tx(tc.after)).body, &write)
+		if tc.reason == "" {
+			colleague.must(200, "POST", rollout+"/resume", "")
+			diff(t, "with the role by another binding", "Succeeded", colleague.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
+			continue
+		}
+		diff(t, "the last warning", "rollout "+path.Base(rollout)+" is rolled back: "+tc.reason, write.Warnings[len(write.Warnings)-1])
+		root.must(200, "POST", "/v2/transactions", tx(tc.before))
+		colleague.must(409, "POST", rollout+"/resume", "")
+		root.must(200, "POST", rollout+"/promote", "")
+		got := colleague.rollout(rollout)
+		diff(t, "the end", "RolledBack: "+tc.reason, fmt.Sprint(got.Phase, ": ", got.Reason))
+		diff(t, "the bundles", old, root.bundles(""))
+		root.must(404, "GET", groupOf("shop", name), "")
+	}
+}
+
+// TestFailuresCountForTheirOwnProject has a cluster complain of objects during a rollout of the project bank.
+func TestFailuresCountForTheirOwnProject(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
+	root.must(200, "POST", "/v2/transactions", tx(append(putService("bank", "old", ""), putService("bank", "kept", "")...)...))
+	rollout := bank.rollOut(append(putService("bank", "api", ""), op("DELETE", groupOf("bank", "old"), `,"cascade":true`))...)
+	root.waitForSnapshots()
+	connection := root.connect("edge-1", "sotw")
+	root.acknowledgeAll(connection, "edge-1")
+	stateOfCluster := func() string {
+		c := bank.rollout(rollout).Clusters["acme/edge-1"]
+		return strings.TrimSpace(fmt.Sprint(c.State, " ", c.Message))
+	}
+	failed := func(kind, namespace, name string) string {
+		return fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no"}`, kind, namespace, name)
+	}
+	ofShop, madeUp := failed("AuthorizationPolicy", "shop", "basket"), failed("Service", "bank", "unknown")
+	const refusal = "Rejected the installer could not apply "
+	for _, tc := range []struct{ objects, want string }{
+		{ofShop, "InSync"},
+		{madeUp, "InSync"},
+		{failed("Secret", "", "*"), "InSync"},
+		{strings.Repeat(ofShop+",", 30) + ofShop, "InSync"},
+		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply more objects than before, and the report names only some of them"},
+		{ofShop + "," + failed("AuthorizationPolicy", "bank", "api"), refusal + "AuthorizationPolicy bank/api: no"},
+		{failed("AuthorizationPolicy", "bank", "old"), refusal + "an object of another intent: see the cluster's status"},
+		{failed("AuthorizationPolicy", "bank", "kept"), refusal + "an object of another intent: see the cluster's status"},
+		{"", "InSync"},
+	} {
+		bundle := root.must(200, "GET", edge1+"/bundle", "")
+		root.must(204, "POST", edge1+"/reports", `{"revision":`+bundle.header.Get("Meshwright-Revision")+`,"hash":`+bundle.header.Get("ETag")+`,"objects":[`+tc.objects+`]}`)
+		diff(t, "the state with "+tc.objects, tc.want, stateOfCluster())
+	}
+
+	root.must(201, "PUT", canaryPath, canary)
+	root.waitForSnapshots()
+	snap := s.snapshots.Build(s.store.Set(), edge1)
+	for _, typ := range []resource.TypeID{resource.VirtualService, resource.Sidecar} {
+		name, version := resource.Types[typ].GroupKind(), snap.XDSResources(typ).Version()
+		connection.Sent(name, version, snap.Revision)
+		connection.Rejected(name, version, "no")
+	}
+	diff(t, "the state after the rejection of a type that only the shop has", "InSync", stateOfCluster())
+}
+
+// startWaitingRollouts starts four rollouts of the project shop, each with some groups and some services. It
+// returns a function that makes a write of the project bank, waits for its snapshots, and reads its status.
+func startWaitingRollouts(t testing.TB, groups, services int) (write func()) {
+	s, issuer := startWithAccess(t)
+	shop, bank := s.withToken(issuer.Token("editor")), s.withToken(issuer.Token("editor-elsewhere"))
+	for r := range 4 {
+		var ops []string
+		for i := range groups {
+			ops = append(ops, putGroupOn("shop", fmt.Sprint("g", r, "-", i), "edge-1"))
+		}
+		for i := range services {
+			ops = append(ops, putService("shop", fmt.Sprint("s", r, "-", i), "")...)
+		}
+		shop.rollOut(ops...)
+	}
+	count := 0
+	write = func() {
+		count++
+		bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "api", fmt.Sprintf(`,"globalName":"v%d.bank.example"`, count))...))
+		s.waitForSnapshots()
+		bank.must(200, "GET", groupOf("bank", "api")+"/status", "")
+	}
+	write()
+	return write
+}
+
+// TestWriteDoesNotPayForOtherRollouts counts the allocations of the whole node. Its background work adds some at
+// times, so the cheapest write counts.
+func TestWriteDoesNotPayForOtherRollouts(t *testing.T) {
+	cost := func(size int) float64 {
+		write, least := startWaitingRollouts(t, size, size), math.Inf(1)
+		for range 3 {
+			least = min(least, testing.AllocsPerRun(1, write))
+		}
+		return least
+	}
+	if small, large := cost(1), cost(50); large > 1.2*small {
+		t.Errorf("a write takes %.0f allocations beside small rollouts, and %.0f beside large ones", small, large)
+	}
+}
+
+func BenchmarkWriteBesideRollouts(b *testing.B) {
+	for _, groups := range []int{1, 1000} {
+		b.Run(fmt.Sprint("groups=", groups), func(b *testing.B) {
+			write := startWaitingRollouts(b, groups, 0)
+			b.ReportAllocs()
+			for b.Loop() {
+				write()
+			}
+		})
+	}
+}
