@@ -33,7 +33,7 @@ func putService(project, name, members string) []string {
 
 func (s *server) rollOut(ops ...string) string {
 	s.t.Helper()
-	return s.must(202, "POST", "/v2/transactions"+allAtOnce, tx(ops...)).header.Get("Location")
+	return s.must(202, "POST", "/v2/transactions"+allAtOnce+"&confirm=true", tx(ops...)).header.Get("Location")
 }
 
 func (s *server) rollout(rollout string) (r response.Rollout) {
@@ -88,7 +88,7 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 			shop.do("POST", "/v2/transactions"+query, tx(putService("shop", "api", name)...)).problem(t))
 	}
 	diff(t, "the version of the rollout", before, bank.must(200, "GET", rollout, "").header.Get("ETag"))
-	bank.must(200, "POST", "/v2/transactions", tx(putService("bank", "other", name)...))
+	bank.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("bank", "other", name)...))
 	diff(t, "after a write of its own project", "Superseded", string(bank.rollout(rollout).Phase))
 }
 

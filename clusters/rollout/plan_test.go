@@ -181,14 +181,14 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 	client.Group = &intent.GroupRef{Project: "p", CompositeApp: "ca", Version: "v1", Group: "g0"}
 	for hasTenants, want := range map[bool]string{
 		true:  "<nil>, <nil>",
-		false: "edge/c3 now has to get the change before edge/c2, because of calls to svc0.games.mesh.internal, rollout 8 affects the same services: wait for it to end, or abort it",
+		false: "edge/c1 now has to get the change before edge/c2, because of calls to svc0.games.mesh.internal, rollout 8 affects the same services: wait for it to end, or abort it",
 	} {
 		store := fleettest.Fleet(t, 5)
 		rollout := start(t, store, firstWave("c2"), place(t, []int{0}, []int{1, 2}))
 		if hasTenants {
 			store.MustApply(t, fleettest.PutOp(t, intent.ProjectPath("games"), &intent.ProjectSpec{}))
 		}
-		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 3, 3)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
+		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
 			fleettest.PutOp(t, inbound, fleettest.InboundSpec(0)), fleettest.PutOp(t, inbound+"/clients/c", client))
 		_, _, err := startCommand(store.Set(), waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}, fleettest.PutOp(t, inbound+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET")))
 		if got := fmt.Sprint(Verify(store.Set(), store.Set().Get(rollout)), ", ", err); got != want {
