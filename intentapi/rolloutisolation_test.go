@@ -136,6 +136,16 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 	s, issuer := startWithAccess(t)
 	root, bank := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
 	root.must(200, "POST", "/v2/transactions", tx(append(putService("bank", "old", ""), putService("bank", "kept", "")...)...))
+	policyOf := func(group string) response.ObjectRef {
+		for o := range s.snapshots.Build(s.store.Set(), edge1).Resources(resource.AuthorizationPolicy).All() {
+			if strings.HasPrefix(string(o.Origins[0]), group) {
+				return response.ObjectRef{Kind: o.Type.Kind, Namespace: o.Namespace, Name: o.Name}
+			}
+		}
+		t.Fatalf("%s has no policy", group)
+		return response.ObjectRef{}
+	}
+	deleted := policyOf(groupOf("bank", "old"))
 	rollout := bank.rollOut(append(putService("bank", "api", ""), op("DELETE", groupOf("bank", "old"), `,"cascade":true`))...)
 	root.waitForSnapshots()
 	connection := root.connect("edge-1", "sotw")
@@ -144,20 +154,21 @@ func TestFailuresCountForTheirOwnProject(t *testing.T) {
 		c := bank.rollout(rollout).Clusters["acme/edge-1"]
 		return strings.TrimSpace(fmt.Sprint(c.State, " ", c.Message))
 	}
-	failed := func(kind, namespace, name string) string {
-		return fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no"}`, kind, namespace, name)
+	failed := func(o response.ObjectRef) string {
+		return fmt.Sprintf(`{"kind":%q,"namespace":%q,"name":%q,"state":"Failed","message":"no"}`, o.Kind, o.Namespace, o.Name)
 	}
-	ofShop, madeUp := failed("AuthorizationPolicy", "shop", "basket"), failed("Service", "bank", "unknown")
+	ofShop, madeUp := failed(policyOf(groupPath)), failed(response.ObjectRef{Kind: "Service", Namespace: "bank", Name: "unknown"})
+	added := policyOf(groupOf("bank", "api"))
 	const refusal = "Rejected the installer could not apply "
 	for _, tc := range []struct{ objects, want string }{
 		{ofShop, "InSync"},
 		{madeUp, "InSync"},
-		{failed("Secret", "", "*"), "InSync"},
+		{failed(response.ObjectRef{Kind: "Secret", Name: "*"}), "InSync"},
 		{strings.Repeat(ofShop+",", 30) + ofShop, "InSync"},
 		{strings.Repeat(madeUp+",", 30) + madeUp, "Pending the installer could not apply more objects than before, and the report names only some of them"},
-		{ofShop + "," + failed("AuthorizationPolicy", "bank", "api"), refusal + "AuthorizationPolicy bank/api: no"},
-		{failed("AuthorizationPolicy", "bank", "old"), refusal + "an object of another intent: see the cluster's status"},
-		{failed("AuthorizationPolicy", "bank", "kept"), refusal + "an object of another intent: see the cluster's status"},
+		{ofShop + "," + failed(added), refusal + "AuthorizationPolicy bank/" + added.Name + ": no"},
+		{failed(deleted), refusal + "an object of another intent: see the cluster's status"},
+		{failed(policyOf(groupOf("bank", "kept"))), refusal + "an object of another intent: see the cluster's status"},
 		{"", "InSync"},
 	} {
 		bundle := root.must(200, "GET", edge1+"/bundle", "")

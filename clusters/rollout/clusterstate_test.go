@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -11,12 +12,16 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestRolloutState checks which reports of agents and installers confirm a change.
 func TestRolloutState(t *testing.T) {
 	const before, after = 1, 100 // revisions
-	cluster, known, fresh := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}, intent.FailedObject{Kind: "AuthorizationPolicy", Namespace: "shop", Name: "svc0", Message: "no"}
+	cluster, known := fleettest.ClusterPath(0), intent.FailedObject{Kind: "Sidecar", Name: "old"}
+	snap := snapshot.New(snapshot.Config{}).Build(fleettest.Fleet(t, 2).Set(), cluster)
+	policy := slices.Collect(snap.Resources(resource.AuthorizationPolicy).All())[0]
+	fresh := intent.FailedObject{Kind: "AuthorizationPolicy", Namespace: "shop", Name: policy.Name, Message: "no"}
 	refusedBefore := response.TypeStatus{Wanted: "bad", Sent: &response.VersionAt{Version: "bad", Revision: before}, Rejected: &response.Rejection{Version: "bad"}}
 	agent := func(revision intent.Revision, synced int, unused intent.FailedObject) intent.Acknowledgment {
 		report := &intent.AgentReport{Istiods: []intent.Istiod{{Proxies: 2, SyncedProxies: synced}}, Unused: []intent.UnusedObject{{FailedObject: unused}}}
@@ -41,12 +46,12 @@ func TestRolloutState(t *testing.T) {
 		{waves.Accepted, failing(intent.AgentReport{}), "InSync "}, // an agent that is not told to read back
 		{waves.ProxiesInSync, failing(intent.AgentReport{Istiods: []intent.Istiod{{}}, ReadError: "the second is down"}), "Unverified the second is down"},
 		{waves.Accepted, agent(after, 0, known), "InSync "},
-		{waves.Accepted, agent(after, 2, fresh), "Rejected istiod does not use AuthorizationPolicy shop/svc0: no"},
+		{waves.Accepted, agent(after, 2, fresh), "Rejected istiod does not use AuthorizationPolicy shop/" + policy.Name + ": no"},
 		{waves.ProxiesInSync, agent(after, 1, known), "Pending its agent has not seen all proxies in sync"},
 		{waves.ProxiesInSync, agent(after, 2, known), "InSync "},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failed: 21, Failures: []intent.FailedObject{known}}, "Pending the installer could not apply more objects than before, and the report names only some of them"},
 		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: before}, "Pending its installer has not applied the bundle"},
-		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Rejected the installer could not apply AuthorizationPolicy shop/svc0: no"},
+		{waves.Acknowledged, intent.Acknowledgment{Type: intent.BundleType, Revision: after, Failures: []intent.FailedObject{fresh}}, "Rejected the installer could not apply AuthorizationPolicy shop/" + policy.Name + ": no"},
 	} {
 		store, strategy := fleettest.Fleet(t, 2), firstWave("c0")
 		report := func(a intent.Acknowledgment, at time.Duration) {
@@ -63,7 +68,7 @@ func TestRolloutState(t *testing.T) {
 			XDSStatus: response.XDSStatus{Connectivity: response.Connected, ViaAgent: true, Types: []response.TypeStatus{{Wanted: "newer", Acknowledged: &response.VersionAt{Revision: after}}, refusedBefore}},
 			Attribution: delivery.Attribution{
 				Set: store.Set(), Rollout: store.Set().Get(rollout),
-				Snapshot: func() *snapshot.Snapshot { return snapshot.New(snapshot.Config{Source: store}).Build(store.Set(), cluster) },
+				Snapshot: func() *snapshot.Snapshot { return snap },
 				Changed:  func() map[response.ObjectRef]bool { return nil },
 			},
 		})
