@@ -47,6 +47,11 @@ func TestReportConfirmsOnlyASentBundle(t *testing.T) {
 			diff(t, "the state after a report of "+what, response.StateDisconnected, state())
 		}
 	}
+	installer.reportBundle(204, edge1, sent, failure)
+	diff(t, "the state after the failure of an object that was never sent", response.StateInSync, state())
+
+	installer.reportBundle(204, edge1, sentBundle{sent.revision, old.hash}, "")
+	diff(t, "the state before the honest report", response.StateDisconnected, state())
 	// The honest report is late, as that of a busy cluster always is.
 	root.must(200, "PUT", accessPath, `{"metadata":{"name":"read"},"spec":{"action":"ALLOW","url":["/other/*"],"access":["GET"]}}`)
 	if installer.fetchBundle(edge1).hash == sent.hash {

@@ -190,6 +190,15 @@ func TestApprovalIsOfTheProposalThatTheAdminSaw(t *testing.T) {
 	diff(t, "waiting for a new cluster of the same name", []string(nil), c.waiting())
 }
 
+// TestProposalSurvivesRestore restores a backup with a denied proposal into a new store.
+func TestProposalSurvivesRestore(t *testing.T) {
+	c, restored := startClaims(t), claims{root: start(t)}
+	c.send(`"region":"north"`)
+	c.root.must(204, "POST", decisionsPath+c.proposal().Key+"/deny", "")
+	restored.root.must(200, "POST", "/v2/backup?store="+restored.root.store.Set().StoreID(), c.root.must(200, "GET", "/v2/backup", "").body, "Content-Type: application/octet-stream")
+	diff(t, "proposal", c.proposal(), restored.proposal())
+}
+
 // TestAllowance checks which claims an admin's allowance lets pass.
 func TestAllowance(t *testing.T) {
 	c := startClaims(t)
