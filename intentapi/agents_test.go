@@ -77,7 +77,7 @@ func TestJoinTokenRefuses(t *testing.T) {
 	for _, validFor := range []string{"", "1", "-1h", "169h"} {
 		s.must(422, "POST", clustersPath+"/edge-1/join-tokens", `{"spec":{"validFor":"`+validFor+`"}}`)
 	}
-	s.must(404, "POST", clustersPath+"/none/revoke-agents", "")
+	s.must(404, "PUT", clustersPath+"/none/quarantine", "")
 	s.must(400, "POST", "/v2/transactions", tx(op("PUT", agentPath, `,"body":{"metadata":{"name":"agent"},"spec":{}}`)))
 }
 
@@ -99,17 +99,17 @@ func TestConcurrentJoinTokens(t *testing.T) {
 	diff(t, "tokens", n, len(s.store.Set().Agent(intent.ClusterPath("acme", "edge-1")).JoinTokens))
 }
 
-// TestAgentDecisions revokes the agents of a cluster twice within a second, and permits
-// deletions.
+// TestAgentDecisions revokes the agents of a cluster twice within a second, by a quarantine and its
+// end, and accepts the timeline.
 func TestAgentDecisions(t *testing.T) {
 	s := start(t)
 	s.cluster("edge-1")
 	s.must(201, "POST", clustersPath+"/edge-1/join-tokens", `{}`)
 	agent := func() intent.AgentSpec { return s.store.Set().Agent(intent.ClusterPath("acme", "edge-1")) }
 	var last time.Time
-	for range 2 {
+	for _, method := range []string{"PUT", "DELETE"} {
 		now := time.Now().Truncate(time.Second)
-		s.must(200, "POST", clustersPath+"/edge-1/revoke-agents", "")
+		s.must(200, method, clustersPath+"/edge-1/quarantine", "")
 		if from := agent().CertificatesValidFrom; from.Before(now) || !from.After(last) || len(agent().JoinTokens) > 0 {
 			t.Errorf("revoked at %s, after %s: %+v", now, last, agent())
 		}

@@ -296,6 +296,9 @@ func TestRoles(t *testing.T) {
 			default:
 				t.Errorf("%s %s without a credential: %d, want %d or 401", method, path, got, want)
 			}
+			if strings.HasSuffix(template, "/quarantine") { // the cluster's roles must count for the other requests
+				root.status("DELETE", path, "")
+			}
 			fmt.Fprintf(&table, "%s %s\n\t%s\n", method, template, strings.Join(allowed, " "))
 		}
 	}

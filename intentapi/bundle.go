@@ -1,6 +1,7 @@
 package intentapi
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"encoding/base64"
 	"fmt"
@@ -102,7 +103,7 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 	var unchanged *rest.Response
 	for {
 		advanced := r.Snapshots.Advanced()
-		if snap := r.Snapshots.Snapshot(p); snap == nil || snap != last {
+		if snap := r.Snapshots.Snapshot(p); snap == nil || snap != last || r.Store.Set().IsQuarantined(p) {
 			resp, err := r.buildBundle(p, q, known)
 			if err == nil {
 				err = r.Authorize(r.Store.Set()) // the caller may have lost its role while it waited
@@ -201,12 +202,30 @@ func completeMetadata(p intent.Path, body any) (keepsMetadata bool) {
 // The ETag is a hash of the objects themselves: so it costs nothing to find out that
 // nothing has changed, and the status can tell whether an installer has the latest bundle.
 func (r *request) buildBundle(p intent.Path, q bundle.Query, known []string) (*rest.Response, error) {
-	revision, set := r.Snapshots.Revision(), r.Store.Set()
-	snap := r.Delivery.Snapshot(set, p)
-	if snap == nil || set.Get(p) == nil {
-		return nil, objectNotFound(p)
+	revision := r.Snapshots.Revision()
+	snap, err := r.deliverableSnapshot(p)
+	if err != nil {
+		return nil, err
 	}
 	return r.bundleResponse(snap, q, known, revision)
+}
+
+// deliverableSnapshot returns the current objects of a cluster. A quarantined one has none, and gets an error:
+// an empty bundle would take the policies from its pods.
+func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error) {
+	set := r.Store.Set()
+	record := set.Get(p)
+	if record == nil {
+		return nil, objectNotFound(p)
+	}
+	if err := r.requireBuild(record.Revision()); err != nil { // that may be the revision of a release
+		return nil, err
+	}
+	snap := r.Delivery.Snapshot(set, p)
+	if snap == nil {
+		return nil, objectNotFound(p)
+	}
+	return snap, cmp.Or(set.CheckQuarantine(p), r.Store.Set().CheckQuarantine(p)) // the snapshot may be newer than set
 }
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.

@@ -76,12 +76,22 @@ func (r *request) continuedSet(cluster intent.Path) (*state.Set, error) {
 	return r.earlierSet(cluster, intent.Revision(revision))
 }
 
-// buildEarlierBundle returns the bundle that a cluster had at a revision.
+// buildEarlierBundle returns the bundle that a cluster had at a revision, without the private keys that it
+// no longer gets: whoever has the cluster now may not have had it then.
 func (r *request) buildEarlierBundle(p intent.Path, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
 	set, err := r.earlierSet(p, revision)
 	if err != nil {
 		return nil, err
 	}
+	snap := r.Snapshots.Build(set, p)
+	if snap == nil {
+		return nil, objectNotFound(p)
+	}
+	q.WithholdOldSecrets(snap, r.Snapshots.Build(r.Store.Set(), p))
 	r.Set = set
-	return r.bundleResponse(r.Snapshots.Build(set, p), q, known, revision)
+	resp, err := r.bundleResponse(snap, q, known, revision)
+	if err == nil && len(q.Withheld) > 0 {
+		resp.Warnings = []string{"the bundle lacks the Secrets that the cluster no longer gets: " + strconv.Itoa(len(q.Withheld))}
+	}
+	return resp, err
 }

@@ -47,7 +47,7 @@ func approveAgent(r *request) (*rest.Response, error) {
 		case request.SharedToken != "" && !canReplace:
 			return nil, intent.Errorf(intent.Conflict, "the cluster %s is registered already, and this site would get its configuration and Secrets in the place of its agent: if that is right, approve it with --replace, or replace=true", cluster.ClusterName())
 		default:
-			r.revokeCertificates(cluster, &agent)
+			agent.CertificatesValidFrom = r.Set.NextRevocation(cluster, r.CommandTime())
 		}
 		agent.JoinTokens = r.withApproval(agent.JoinTokens, p.Name())
 		return append(ops, r.Set.PutAgent(cluster, agent)), nil

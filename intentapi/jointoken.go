@@ -84,7 +84,7 @@ func addCluster(r *request) (*rest.Response, error) {
 		}
 		answer.Script, answer.Warnings, err = charts.Script(cmp.Or(stored, record), r.invitation(answer))
 		if slices.ContainsFunc(r.Set.Agent(record.Path).JoinTokens, isUsed) {
-			answer.Warnings = append(answer.Warnings, "an agent of the cluster has joined before: if it is to be replaced, first run `meshwright cluster revoke "+answer.Cluster+"`, and then add the cluster again")
+			answer.Warnings = append(answer.Warnings, "an agent of the cluster has joined before: its certificate stays valid until you run `meshwright cluster quarantine "+answer.Cluster+"`")
 		}
 		return answer, ops, err
 	})
@@ -140,7 +140,7 @@ func (r *request) newJoinToken(authority *access.Authority, cluster intent.Path,
 	agent := r.Set.Agent(cluster)
 	agent.JoinTokens = r.withoutOldTokens(agent.JoinTokens)
 	if len(agent.JoinTokens) >= maxJoinTokens {
-		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has %d join tokens, which is the limit: wait until some have expired, or revoke all of them together with the certificates of its agents", maxJoinTokens)
+		return nil, nil, intent.Errorf(intent.Conflict, "the cluster has %d join tokens, which is the limit: wait until some have expired", maxJoinTokens)
 	}
 	token, hash := access.NewJoinToken(cluster)
 	agent.JoinTokens = append(agent.JoinTokens, intent.JoinToken{Hash: hash, ExpiresAt: expiresAt})

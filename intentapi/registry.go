@@ -110,9 +110,9 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return "", nil, err
 	}
-	snap := r.Delivery.Snapshot(r.Set, p)
-	if snap == nil {
-		return "", nil, objectNotFound(p)
+	snap, err := r.deliverableSnapshot(p)
+	if err != nil {
+		return "", nil, err
 	}
 	q := bundle.Query{Channel: intent.DeliverBundle}
 	version := q.Version(snap)
@@ -128,8 +128,8 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ClusterName(), err)
 	}
-	repo.Version = version
-	if isKept {
+	repo.Version, repo.SecretsVersion = version, (&bundle.Query{Kinds: []string{"Secret"}}).Version(snap)
+	if isKept && old.SecretsVersion == repo.SecretsVersion { // else it may have a key that the cluster has lost
 		repo.Keep(old)
 	}
 	r.repositories.Add(p, repo)

@@ -78,6 +78,9 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 		if !known {
 			return "", errUnknownCluster
 		}
+		if s.config.Store.Set().IsQuarantined(cluster) {
+			return "", errQuarantined
+		}
 		if err := s.checkUnauthenticated(cluster); err != nil {
 			return "", err
 		}

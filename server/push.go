@@ -48,7 +48,7 @@ func (s *stream) push(published bool) error {
 
 // currentSnapshot returns the desired state of a cluster. It returns nil while that is not
 // known. While no snapshot is ready, it also returns a channel that is closed when that may
-// have changed. The error says that the cluster was deleted: its edges keep their configuration,
+// have changed. The error says that the cluster was deleted or is quarantined: its edges keep their configuration,
 // and are never sent an empty configuration.
 func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, changed <-chan struct{}, err error) {
 	cache := s.config.Snapshots
@@ -58,8 +58,17 @@ func (s *Server) currentSnapshot(cluster intent.Path) (snap *snapshot.Snapshot, 
 			return nil, changed, nil
 		}
 	}
+	built := cache.Revision() // before the snapshot, which may be newer
 	snap = cache.Snapshot(cluster)
-	if snap == nil && s.config.Store.Set().Get(cluster) == nil {
+	switch record := s.config.Store.Set().Get(cluster); { // after the snapshot, which is never newer than the store
+	case record.IsQuarantined():
+		return nil, nil, errQuarantined
+	case snap != nil && record != nil && record.Revision() > built && snap.Summary().Len() == 0: // it may be from before a release
+		if changed = cache.Advanced(); cache.Revision() == built {
+			return nil, changed, nil
+		}
+		return s.currentSnapshot(cluster)
+	case snap == nil && record == nil:
 		return nil, nil, errClusterDeleted
 	}
 	if snap != nil && !snap.IsComplete() {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/snapshot"
@@ -133,4 +134,52 @@ func TestNoOlderRevisionIsSent(t *testing.T) {
 	}
 	want := []string{newer.Resources(resource.VirtualService).Version(), newer.Resources(resource.Gateway).Version(), newer.Resources(resource.VirtualService).Version()}
 	diff(t, "versions sent", want, sent)
+}
+
+// TestQuarantinedClusterKeepsItsConfiguration checks that the streams end without the empty snapshot, which would
+// take the policies from the cluster's pods, and that no new stream gets it.
+func TestQuarantinedClusterKeepsItsConfiguration(t *testing.T) {
+	m := newStore(t)
+	m.apply(t, route(t, "r", "one", "a"))
+	h := startServer(t, m, func(c *Config) { c.AdmissionTimeout = time.Millisecond })
+	c := h.connect(t, "a.example:15010")
+	c.Ask(virtualServices)
+	c.Ack(c.Next())
+	if err := m.Run(state.Command{Kind: state.Quarantine, At: time.Now(), Quarantine: &state.QuarantineChange{Cluster: clusterPath("a")}}); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if r, isSent := <-c.Responses; isSent {
+			t.Fatalf("a response was sent: %v", r)
+		}
+		diff(t, "the end of the stream", codes.Unauthenticated, c.End())
+		c = h.connect(t, "a.example:15010")
+		c.Ask(virtualServices)
+	}
+}
+
+// TestSnapshotOfEndedQuarantine gives a server a store in which a cluster is released, and snapshots that are still from
+// its quarantine.
+func TestSnapshotOfEndedQuarantine(t *testing.T) {
+	behind, ahead := newStore(t), newStore(t)
+	change := func(m *memoryStore, isRelease bool) {
+		if err := m.Run(state.Command{Kind: state.Quarantine, At: time.Now(), Quarantine: &state.QuarantineChange{Cluster: clusterPath("a"), IsRelease: isRelease}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, m := range []*memoryStore{behind, ahead} {
+		m.apply(t, route(t, "r", "one", "a"))
+		change(m, false)
+	}
+	change(ahead, true)
+	h := startServer(t, behind, func(c *Config) { c.Store = ahead })
+	snap, changed, err := h.server.currentSnapshot(clusterPath("a"))
+	if snap != nil || changed == nil || err != nil {
+		t.Fatalf("a stream gets the snapshot %v and the error %v, and should wait", snap, err)
+	}
+	change(behind, true)
+	h.waitUntilBuilt(t)
+	if snap, _, err = h.server.currentSnapshot(clusterPath("a")); snap == nil || snap.Resources(resource.VirtualService).Len() != 1 {
+		t.Errorf("after the release a stream gets the snapshot %v and the error %v", snap, err)
+	}
 }

@@ -72,8 +72,12 @@ type ClusterChoice struct {
 	Selector *Selector    `json:"selector,omitempty"`
 }
 
-// Includes reports whether the choice names a cluster or selects it by label.
+// Includes reports whether the choice names a cluster or selects it by label. No choice includes a
+// quarantined cluster.
 func (c ClusterChoice) Includes(cluster *Object) bool {
+	if cluster.IsQuarantined() {
+		return false
+	}
 	if len(c.Clusters) == 0 {
 		return c.Selector.Matches(cluster.Metadata.Labels)
 	}

@@ -22,6 +22,7 @@ type Metadata struct {
 	Generation      int64     `json:"generation,omitempty"`      // counts changes of spec
 	CreatedAt       time.Time `json:"createdAt,omitzero"`
 	UpdatedAt       time.Time `json:"updatedAt,omitzero"`
+	QuarantinedAt   time.Time `json:"quarantinedAt,omitzero"` // of a cluster; no write of the object changes it
 }
 
 // FieldManager is a client that has set fields of an object.

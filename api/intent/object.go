@@ -29,6 +29,9 @@ type Object struct {
 // Kind returns the kind of the object.
 func (o *Object) Kind() Kind { return o.Path.Kind() }
 
+// IsQuarantined reports whether the object, which may be nil, is the record of a quarantined cluster.
+func (o *Object) IsQuarantined() bool { return o != nil && !o.Metadata.QuarantinedAt.IsZero() }
+
 // Revision returns the revision that last changed the object.
 func (o *Object) Revision() Revision {
 	n, _ := strconv.ParseUint(o.Metadata.ResourceVersion, 10, 64) // written by Apply

@@ -16,6 +16,9 @@ type ObjectState struct {
 	// conflicting objects.
 	CreatedAt time.Time `json:"createdAt,omitzero"`
 
+	// QuarantinedAt is when a cluster was quarantined.
+	QuarantinedAt time.Time `json:"quarantinedAt,omitzero"`
+
 	// VirtualAddresses are those of an inbound's global name or an outbound's host. The store gives
 	// it others if they are in use. They may be outside the ranges of its settings, which hold for
 	// new addresses.
@@ -26,6 +29,9 @@ type ObjectState struct {
 // or nil.
 func (s *ObjectState) Validate(p Path) error {
 	var v field.Violations
+	if !s.QuarantinedAt.IsZero() && p.Kind() != KindCluster {
+		v.In("quarantinedAt").Add("is only for a cluster")
+	}
 	if vip, at := s.VirtualAddresses, v.In("virtualAddresses"); vip != nil {
 		if p.Kind() != KindInbound && p.Kind() != KindOutbound || !vip.V4.Is4() || !vip.V6.Is6() || !vip.V4.IsGlobalUnicast() || !vip.V6.IsGlobalUnicast() {
 			at.Add("must be the IPv4 and the IPv6 address of an inbound or outbound intent")

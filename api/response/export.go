@@ -25,6 +25,6 @@ type Document struct {
 func (o *Object) Document(path intent.Path) Document {
 	m := o.Metadata
 	m.ResourceVersion, m.Generation, m.ManagedFields = "", 0, nil
-	m.CreatedAt, m.UpdatedAt = time.Time{}, time.Time{}
+	m.CreatedAt, m.UpdatedAt, m.QuarantinedAt = time.Time{}, time.Time{}, time.Time{}
 	return Document{Anchor: path, Metadata: m, Spec: o.Spec}
 }

@@ -6,6 +6,7 @@ type State string
 
 // These are the states.
 const (
+	StateQuarantined   State = "Quarantined"   // an admin has shut the whole cluster out
 	StateRejected      State = "Rejected"      // istiod, the agent or the installer rejects or ignores a part of it
 	StateUnverified    State = "Unverified"    // nothing shows that it has reached istiod or the API server
 	StateIncomplete    State = "Incomplete"    // a part of it could not be generated
@@ -19,4 +20,4 @@ const (
 )
 
 // ClusterStates lists the states that a whole cluster can have, the worst first.
-var ClusterStates = []State{StateRejected, StateUnverified, StateIncomplete, StateMisconfigured, StatePending, StateDisconnected, StateNeverSeen, StateUnknown, StateInSync}
+var ClusterStates = []State{StateQuarantined, StateRejected, StateUnverified, StateIncomplete, StateMisconfigured, StatePending, StateDisconnected, StateNeverSeen, StateUnknown, StateInSync}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -57,7 +58,9 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	if len(e.lagging) > 0 && len(e.lagging) < len(out.Connections) { // the fleet's status has no addresses, so that it can group clusters
 		out.Message = strings.TrimPrefix(out.Message+"; the istiod at "+e.lagging[0].Address+" is behind the others", "; ")
 	}
-	out.Pending = e.pendingChanges(o.newHistory(set, ""), snap, canRead)
+	if out.State != response.StateQuarantined {
+		out.Pending = e.pendingChanges(o.newHistory(set, ""), snap, canRead)
+	}
 	canReadOne := func(p intent.Path) bool { return canRead(p) }
 	out.Problems = ReadableProblems(problems, canReadOne)
 	out.Warnings = ReadableProblems(slices.Concat(e.dataPlaneWarnings(), snap.Warnings(set), o.describeRetentions(ctx, set, "", cluster)), canReadOne)
@@ -69,6 +72,11 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 func (e *evidence) status(problems int) response.ClusterStatus {
 	out := response.ClusterStatus{
 		Cluster: e.summary.Cluster.ClusterName(), Revision: e.summary.Revision, Delivery: e.summary.Delivery, XDSStatus: e.xds, Lag: e.lag(),
+	}
+	if record := e.set.Get(e.summary.Cluster); record.IsQuarantined() { // its last reports say nothing about it now
+		out.State, out.Message, out.Lag = response.StateQuarantined, "an admin shut it out at "+record.Metadata.QuarantinedAt.Format(time.RFC3339), response.Lag{}
+		out.Types = []response.TypeStatus{}
+		return out
 	}
 	out.State, out.Message = e.clusterState(out.Lag, problems)
 	if e.installer != nil {

@@ -38,7 +38,7 @@ func (o *Observer) Confirmed(ctx context.Context, set *state.Set, clusters ...in
 func (o *Observer) Behind(ctx context.Context, set *state.Set) (behind []intent.Path) {
 	stored := o.newStoredProgress(set, o.WaitForBuild(ctx, set.Revision()))
 	for cluster := range set.List(intent.KindCluster, "") {
-		if !stored.isSettled(cluster.Path) && len(set.Acknowledged(cluster.Path)) > 0 {
+		if !cluster.IsQuarantined() && !stored.isSettled(cluster.Path) && len(set.Acknowledged(cluster.Path)) > 0 {
 			behind = append(behind, cluster.Path)
 		}
 	}

@@ -51,7 +51,7 @@ func newFleetDesc(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	fleetClusters     = newFleetDesc("clusters", "Clusters, by connectivity: Connected, Disconnected, NeverSeen. Only the leader exports the metrics of the fleet.", "connectivity")
-	fleetStates       = newFleetDesc("cluster_states", "Clusters, by state: Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync.", "state")
+	fleetStates       = newFleetDesc("cluster_states", "Clusters, by state: Quarantined, Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync.", "state")
 	fleetDisconnected = newFleetDesc("disconnected_clusters", "Clusters that were connected once and have been disconnected for longer than 5m, 1h and 1d.", "longer_than")
 	fleetBehind       = newFleetDesc("behind_clusters", "Connected clusters that have not acknowledged their current configuration.")
 	fleetInstallers   = newFleetDesc("installers", "Clusters whose installer has reported, by the state of their bundle: InSync, Pending, Rejected.", "state")
@@ -112,7 +112,7 @@ func (c *fleetCollector) Collect(metrics chan<- prometheus.Metric) {
 		switch status.Connectivity {
 		case response.Disconnected:
 			for i, p := range disconnectedPeriods {
-				if now.Sub(status.Since) > p.period {
+				if now.Sub(status.Since) > p.period && !o.IsQuarantined() {
 					disconnected[i]++
 				}
 			}

@@ -41,6 +41,9 @@ func (r *removal) formerClusters(affected []intent.Path) (out []intent.Path) {
 		last = plan.ClustersOf(r.history.setAt(r.deletedAt-1), r.path)
 	}
 	for o := range r.set.List(intent.KindCluster, "") {
+		if o.IsQuarantined() { // it will confirm nothing, so nobody may wait for it
+			continue
+		}
 		_, isAffected := slices.BinarySearch(affected, o.Path)
 		if _, wasAffected := slices.BinarySearch(last, o.Path); wasAffected || !isAffected && !r.isSettled(o.Path) && r.mayHaveIntent(o.Path) {
 			out = append(out, o.Path)

@@ -62,11 +62,11 @@ type RolloutEvidence struct {
 }
 
 // watchedClusters returns the existing clusters that have got the change of a rollout, even if they
-// have lost it since.
+// have lost it since. It leaves out quarantined ones.
 func watchedClusters(set *state.Set, r *intent.RolloutSpec) (out []intent.Path) {
 	for _, step := range r.Progress.Steps {
 		for _, name := range step.Clusters {
-			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && set.Get(cluster) != nil {
+			if cluster := intent.ParseClusterName(name); step.StartRevision > 0 && set.Get(cluster) != nil && !set.IsQuarantined(cluster) {
 				out = append(out, cluster)
 			}
 		}

@@ -96,7 +96,7 @@ func decideStep(set *state.Set, r *intent.RolloutSpec, states map[string]Cluster
 	case len(awaited) > 0:
 		return wait("it waits for %s", listClusters(set, awaited))
 	case confirmed == 0 && len(missing) == 0:
-		return Decision{waves.Abort, "the clusters that should try the change were deleted"}
+		return Decision{waves.Abort, "the clusters that should try the change were deleted or quarantined"}
 	case confirmed == 0:
 		return Decision{waves.Abort, "no cluster has confirmed the change, and " + missing[0] + " " + states[missing[0]].failure(s)}
 	case len(missing) > 0:
@@ -124,7 +124,7 @@ func decideRollback(set *state.Set, r *intent.RolloutSpec, states map[string]Clu
 	return Decision{waves.Promote, listClusters(set, step.Clusters) + " went back"}
 }
 
-// unconfirmed returns those of some clusters that have not confirmed. Deleted ones have no state.
+// unconfirmed returns those of some clusters that have not confirmed. Deleted and quarantined ones have no state.
 func unconfirmed(names []string, states map[string]ClusterState) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		c, exists := states[name]

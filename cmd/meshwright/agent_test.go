@@ -102,6 +102,13 @@ func (r agentProcess) waitUntilReady() {
 	waitForPage(r.t, r.url+"/readyz", `{"status":"ready"}`)
 }
 
+// revoke revokes the credentials of a cluster by a quarantine, which it ends at once.
+func (h *testHub) revoke(cluster string) {
+	h.t.Helper()
+	h.mustRun("", "cluster", "quarantine", cluster)
+	h.mustRun("", "cluster", "release", cluster)
+}
+
 // replaceFile replaces a file at once, as Kubernetes does with those of a Secret.
 func replaceFile(t *testing.T, path, text string) {
 	t.Helper()
@@ -131,7 +138,7 @@ func TestJoinInBackground(t *testing.T) {
 	t.Parallel()
 	h := startHub(t)
 	dir := h.joinAgent()
-	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	h.revoke("edge/shop-1")
 	token := h.newToken("edge/shop-1")
 	h.stop()
 
@@ -168,7 +175,7 @@ func TestJoinTokenFileIsReadAgain(t *testing.T) {
 	r := h.startAgent(dir, nil, "--join-token-file", "token")
 	r.waitForLog("the join token can't be read", "no such file")
 	r.waitUntilConnected("edge/shop-1")
-	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	h.revoke("edge/shop-1")
 	waitForPage(t, r.url+"/status", "revoked")
 
 	file := filepath.Join(dir, "token")

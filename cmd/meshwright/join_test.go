@@ -169,7 +169,10 @@ func TestRefusedAgent(t *testing.T) {
 	site.waitUntilConnected("edge/shop-1")
 	h.checkRequests()
 
-	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	h.mustRun("", "cluster", "quarantine", "edge/shop-1")
+	site.waitForLog("the agent's certificate could not be renewed", "the cluster edge/shop-1 is quarantined")
+	h.checkRequests()
+	h.mustRun("", "cluster", "release", "edge/shop-1")
 	key = site.waitForKey()
 	waitForPage(t, status(), "the hub refuses its agent: the agent's certificate was revoked")
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-1", Key: key, Reason: "the agent's certificate was revoked"})

@@ -295,7 +295,7 @@ func provokeMissingCertificate(t *testing.T) {
 func provokeRevokedToken(t *testing.T) {
 	h := startHub(t)
 	token := h.newToken("edge/shop-1")
-	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	h.revoke("edge/shop-1")
 	checkFailure(t, h.startAgent(t.TempDir(), nil, "--join-token", token).wait(), cli.ExitRefused, "the hub refuses the join token", "it was revoked")
 }
 
@@ -327,7 +327,7 @@ func provokeDamagedConfiguration(t *testing.T) {
 func provokeLostHub(t *testing.T) {
 	h := startHub(t)
 	r := h.startAgent(h.joinAgent(), nil)
-	h.mustRun("", "cluster", "revoke", "edge/shop-1")
+	h.revoke("edge/shop-1")
 	waitForPage(t, r.url+"/status", `"connected":false`, "was revoked: start the agent with a new join token")
 	h.stop()
 	waitForPage(t, r.url+"/status", `"connected":false`, "connection refused")

@@ -19,11 +19,16 @@ func (c *Client) CreateJoinToken(ctx context.Context, cluster intent.Path, valid
 	return token, err
 }
 
-// RevokeAgents revokes the join tokens of a cluster and the certificates of its agents, and
-// returns its agent record.
-func (c *Client) RevokeAgents(ctx context.Context, cluster intent.Path) (agent intent.AgentSpec, err error) {
-	err = c.doJSON(ctx, Request{Method: http.MethodPost, Path: string(cluster) + "/revoke-agents"}, &response.Object{Spec: &agent})
-	return agent, err
+// Quarantine shuts a cluster out, unless it is already, and returns the private keys that it had.
+func (c *Client) Quarantine(ctx context.Context, cluster intent.Path) (done response.Quarantine, err error) {
+	err = c.doJSON(ctx, Request{Method: http.MethodPut, Path: string(cluster) + "/quarantine"}, &done)
+	return done, err
+}
+
+// Release ends the quarantine of a cluster.
+func (c *Client) Release(ctx context.Context, cluster intent.Path) (done response.Release, err error) {
+	err = c.doJSON(ctx, Request{Method: http.MethodDelete, Path: string(cluster) + "/quarantine"}, &done)
+	return done, err
 }
 
 // AcceptOptions name the clusters to accept, or else select them.

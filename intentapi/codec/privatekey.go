@@ -149,3 +149,11 @@ func privateKey(o *intent.Object) string {
 
 // HasPrivateKey reports whether an object has a private key.
 func HasPrivateKey(o *intent.Object) bool { return privateKey(o) != "" }
+
+// KeyFingerprint returns the fingerprint that clients see in the place of an object's private key, or "".
+func KeyFingerprint(o *intent.Object) string {
+	if key := privateKey(o); key != "" {
+		return fingerprint(key)
+	}
+	return ""
+}

@@ -687,6 +687,7 @@ components:
         generation: { type: integer, readOnly: true, description: 'The number of times that spec has changed. Ignored in a write.' }
         createdAt: { type: string, format: date-time, readOnly: true, description: Ignored in a write. }
         updatedAt: { type: string, format: date-time, readOnly: true, description: Ignored in a write. }
+        quarantinedAt: { type: string, format: date-time, readOnly: true, description: 'Since when a cluster is quarantined. Ignored in a write.' }
         managedFields:
           type: array
           readOnly: true
@@ -1884,6 +1885,7 @@ components:
         It counts only in a write that creates the object, which then takes the role admin.
       properties:
         createdAt: { type: string, format: date-time, description: 'When the object was created. Istio prefers the older of two objects that conflict.' }
+        quarantinedAt: { type: string, format: date-time, description: 'Since when the cluster is quarantined.' }
         virtualAddresses:
           type: object
           additionalProperties: false
@@ -2007,6 +2009,33 @@ components:
               properties:
                 timeline: { type: string }
                 revision: { type: integer }
+    Quarantine:
+      type: object
+      required: [cluster, since, keys, hasAllKeys, warnings]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: provider/cluster }
+        since: { type: string, format: date-time, description: 'When the quarantine began.' }
+        keys:
+          type: array
+          description: 'The private keys of all intents whose apps have run on the cluster, as far back as the history goes.'
+          items:
+            type: object
+            required: [fingerprint, intent, usedBy]
+            additionalProperties: false
+            properties:
+              fingerprint: { type: string, description: 'The text that intents show in the place of the key.' }
+              intent: { type: string, description: 'The path of the intent that gave the key to the cluster. It may be gone.' }
+              usedBy: { type: array, items: { type: string }, description: 'The paths of the objects that have the key now.' }
+        hasAllKeys: { type: boolean, description: 'Whether the history reaches back to the registration of the cluster.' }
+        warnings: { type: array, items: { type: string }, description: 'The ways in which the cluster may still have an effect.' }
+    Release:
+      type: object
+      required: [cluster, warnings]
+      additionalProperties: false
+      properties:
+        cluster: { type: string, description: provider/cluster }
+        warnings: { type: array, items: { type: string }, description: 'The warnings of the write, and the role bindings that count again.' }
     Acceptance:
       type: object
       required: [timeline, revision, clusters]
@@ -2790,13 +2819,13 @@ components:
             at: { type: string, format: date-time }
     SyncState:
       type: string
-      enum: [Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync]
+      enum: [Quarantined, Rejected, Unverified, Incomplete, Misconfigured, Pending, Disconnected, NeverSeen, Unknown, InSync]
       description: |
         The state of a cluster in a word. The cluster needs attention in every state but InSync. A cluster that is present has
         the first of these states that applies.
         Rejected: it rejects or ignores a part of its configuration. Unverified: nothing shows that the istiod behind its agent
         has the configuration, or that its bundle was applied. Incomplete: a part of its configuration could not be generated.
-        Misconfigured: its diagnosis has an error.
+        Misconfigured: its diagnosis has an error. Quarantined: an admin has shut it out, whether or not it is present.
         Pending: it has not confirmed its current configuration yet. Disconnected: it is not connected. NeverSeen: it never was.
         Unknown: this node has not built its configuration yet. InSync: it has confirmed its current configuration.
     Connectivity: { type: string, enum: [Connected, Disconnected, NeverSeen] }

@@ -57,7 +57,7 @@ func (a *Authority) IdentifyAgent(certificate *x509.Certificate, now time.Time) 
 }
 
 // IsRevoked reports whether a certificate that gives the role edge does not count any more,
-// by the content of a store: its cluster's agents were revoked after it was issued. The
+// by the content of a store: its cluster is quarantined, or had a revocation after it was issued. The
 // certificate of an agent is also revoked when its cluster is deleted, and when it is not of
 // the current authority, which is nil if there is none.
 func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
@@ -65,8 +65,10 @@ func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
 	switch {
 	case i.edgeCluster == "":
 		return false
+	case set.IsQuarantined(cluster):
+		return true
 	case i.agentAuthority == nil:
-		return i.issuedAt.Before(set.Agent(cluster).CertificatesValidFrom)
+		return i.issuedAt.Before(set.RevokedBefore(cluster))
 	case authority == nil || !slices.ContainsFunc(authority.Certificates, i.agentAuthority.Equal):
 		return true
 	}

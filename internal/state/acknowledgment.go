@@ -92,7 +92,7 @@ func (s *Set) acknowledge(c Command) (*Set, Result, error) {
 		n.At = normalizeTime(n.At)
 		key := acknowledgmentKey(n.Cluster, n.Type)
 		known, ok := open(tx.next.acknowledged).Get(key)
-		if n.Cluster.Kind() != intent.KindCluster || s.Get(n.Cluster) == nil || ok && !supersedes(n, known) {
+		if n.Cluster.Kind() != intent.KindCluster || s.Get(n.Cluster) == nil || s.IsQuarantined(n.Cluster) || ok && !supersedes(n, known) {
 			continue
 		}
 		tx.acknowledged().Set(key, n)
@@ -141,6 +141,7 @@ func (tx *txn) forgetInstallation(cluster intent.Path) {
 }
 
 // deletionType is the type of the tombstone that takes the place of a deleted cluster's acknowledgments.
+// Its time is that of [Set.RevokedBefore].
 const deletionType = "deleted"
 
 // IsDeletedCluster reports whether a cluster was deleted, and has not been created again.
@@ -156,5 +157,5 @@ func (tx *txn) forgetAcknowledgments(cluster intent.Path) {
 	for _, typ := range slices.AppendSeq([]string{intent.ProposalType, intent.DenialType}, maps.Keys(tx.next.Acknowledged(cluster))) {
 		tx.acknowledged().Delete(acknowledgmentKey(cluster, typ))
 	}
-	tx.acknowledged().Set(acknowledgmentKey(cluster, deletionType), intent.Acknowledgment{Cluster: cluster, Type: deletionType})
+	tx.rememberRevocation(cluster, tx.base.RevokedBefore(cluster))
 }

@@ -16,9 +16,12 @@ func (s *Set) Agent(cluster intent.Path) intent.AgentSpec {
 	return intent.AgentSpec{}
 }
 
-// HasAgent reports whether the store has any trace of an agent of a cluster.
+// HasAgent reports whether the store has any trace of an agent of a cluster. A revocation alone is
+// none, because each quarantine makes one.
 func (s *Set) HasAgent(cluster intent.Path) bool {
-	return s.AgentReport(cluster).Agent != nil || s.Get(intent.AgentPath(cluster)) != nil
+	agent := s.Agent(cluster)
+	hasOnlyRevocation := !agent.CertificatesValidFrom.IsZero() && len(agent.JoinTokens) == 0 && agent.Accepted == intent.Acceptance{}
+	return s.AgentReport(cluster).Agent != nil || s.Get(intent.AgentPath(cluster)) != nil && !hasOnlyRevocation
 }
 
 // HasJoinedAgent reports whether an agent of a cluster has joined, or has ever reported. Unlike for
@@ -32,7 +35,7 @@ func (s *Set) HasJoinedAgent(cluster intent.Path) bool {
 // issued no certificate that is valid for a cluster. It is not earlier than the cluster
 // itself: the agents of a deleted cluster do not belong to a new one of the same name.
 func (s *Set) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
-	from := s.Agent(cluster).CertificatesValidFrom
+	from := s.RevokedBefore(cluster)
 	if o := s.Get(cluster); o != nil && o.Metadata.CreatedAt.After(from) {
 		from = o.Metadata.CreatedAt.Truncate(time.Second) // certificates have no fractions of seconds
 	}

@@ -77,6 +77,9 @@ func TestRestoreRevocations(t *testing.T) {
 	revoke := func(s *Set, n int) *Set {
 		return mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{s.PutAgent(cluster, intent.AgentSpec{CertificatesValidFrom: hour(n)})}})
 	}
+	remove := func(s *Set) *Set {
+		return restore(t, mustApply(t, s, Command{Kind: Transact, Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}}))
+	}
 	old, other := NewSet(), NewSet()
 	old.storeID, other.storeID = "old", "other"
 	old = register(old, 1)
@@ -85,11 +88,16 @@ func TestRestoreRevocations(t *testing.T) {
 		store, backup *Set
 		want          int
 	}{
-		"registered in a new store":     {register(other, 5), old, 1},
-		"registered again":              {register(old, 5), old, 5},
-		"registered again, and changed": {changed, old, 5},
-		"revoked in the backup":         {revoke(register(other, 5), 0), revoke(old, 2), 2},
-		"revoked in the new store":      {revoke(register(other, 5), 6), revoke(old, 2), 6},
+		"registered in a new store":      {register(other, 5), old, 1},
+		"registered again":               {register(old, 5), old, 5},
+		"registered again, and changed":  {changed, old, 5},
+		"revoked in the backup":          {revoke(register(other, 5), 0), revoke(old, 2), 2},
+		"revoked in the new store":       {revoke(register(other, 5), 6), revoke(old, 2), 6},
+		"deleted":                        {remove(old), old, 1},
+		"revoked and deleted":            {remove(revoke(old, 2)), old, 2},
+		"revoked, and deleted twice":     {remove(register(revoke(old, 2), 5)), old, 2},
+		"revoked, and lost in a restore": {mustRestore(t, revoke(old, 2), other), old, 2},
+		"deleted in an earlier backup":   {mustRestore(t, remove(register(other, 5)), remove(revoke(old, 2))), old, 2},
 	} {
 		if got := mustRestore(t, test.store, test.backup).AgentCertificatesValidFrom(cluster); !got.Equal(hour(test.want)) {
 			t.Errorf("%s: valid from %s, want %s", name, got, hour(test.want))

@@ -55,7 +55,7 @@ type Result struct {
 // If the error is [ErrUnknownCommand], the node must stop.
 func (s *Set) Apply(c Command) (*Set, Result, error) {
 	switch c.Kind {
-	case Transact, ControlRollout, Acquire:
+	case Transact, ControlRollout, Quarantine, Acquire:
 		if err := s.CheckFence(); err != nil {
 			return s, Result{Revision: s.revision}, err
 		}
@@ -96,7 +96,7 @@ func (s *Set) Apply(c Command) (*Set, Result, error) {
 	return s.applyChanges(c)
 }
 
-// applyChanges applies a Transact, Configure or ControlRollout command.
+// applyChanges applies a Transact, Configure, ControlRollout or Quarantine command.
 func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	tx := begin(s, c.At)
 	r := Result{Revision: tx.next.revision}
@@ -105,6 +105,8 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	switch c.Kind {
 	case Configure:
 		err = tx.configure(c.Settings)
+	case Quarantine:
+		err = tx.changeQuarantine(c.Quarantine)
 	case ControlRollout:
 		c.By, err = tx.controlRollout(c)
 	default:

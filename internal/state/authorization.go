@@ -7,7 +7,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// RoleBindings yields the role bindings of a user and its groups. A binding
+// RoleBindings yields the role bindings of a user and its groups that are in force. A binding
 // that names several of them is yielded several times.
 func (s *Set) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBindingSpec] {
 	return func(yield func(*intent.RoleBindingSpec) bool) {
@@ -17,12 +17,17 @@ func (s *Set) RoleBindings(user string, groups []string) iter.Seq[*intent.RoleBi
 		}
 		for _, subject := range subjects {
 			for p := range s.lookup(bySubject, subjectKey(subject)) {
-				if !yield(s.Get(p).Spec.(*intent.RoleBindingSpec)) {
+				if b := s.Get(p).Spec.(*intent.RoleBindingSpec); s.IsInForce(b) && !yield(b) {
 					return
 				}
 			}
 		}
 	}
+}
+
+// IsInForce reports whether a role binding counts. One for a quarantined cluster does not.
+func (s *Set) IsInForce(b *intent.RoleBindingSpec) bool {
+	return b.Cluster == "" || !s.IsQuarantined(intent.ParseClusterName(b.Cluster))
 }
 
 // subjectKey returns the index value of the subject. A user and a group may have the
@@ -71,6 +76,9 @@ func (s *Set) authorize(c Command) error {
 
 // IsEdge reports whether a user, or one of its groups, is bound to the role edge for a cluster.
 func (s *Set) IsEdge(user string, groups []string, cluster intent.Path) bool {
+	if s.IsQuarantined(cluster) {
+		return false
+	}
 	isBound := func(subject intent.Subject) bool { return s.has(byEdge, cluster.ClusterName()+"/"+subjectKey(subject)) }
 	return isBound(intent.Subject{User: user}) || slices.ContainsFunc(groups, func(g string) bool { return isBound(intent.Subject{Group: g}) })
 }

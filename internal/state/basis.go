@@ -97,7 +97,7 @@ func (s *Set) isApart(c Change, projects map[intent.Path]bool) bool {
 // add adds a change, whose result is in a Set.
 func (f *footprint) add(set *Set, c Change) {
 	kind, isReplaced := c.Path.Kind(), c.Old != nil && c.New != nil
-	if isReplaced && reflect.DeepEqual(c.Old.Spec, c.New.Spec) && (kind != intent.KindCluster || maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels)) {
+	if isReplaced && !c.ChangesQuarantine() && reflect.DeepEqual(c.Old.Spec, c.New.Spec) && (kind != intent.KindCluster || maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels)) {
 		return
 	}
 	switch kind {

@@ -29,7 +29,8 @@ const (
 	Release     CommandKind = "release"   // ends Lease; keeps the revision
 	Fence       CommandKind = "fence"     // records that Successor has replaced the store; keeps the revision
 
-	ControlRollout CommandKind = "rollout" // applies Control
+	ControlRollout CommandKind = "rollout"    // applies Control
+	Quarantine     CommandKind = "quarantine" // applies Quarantine
 )
 
 // Command is one entry of the replicated log. It has everything that Apply must
@@ -66,6 +67,8 @@ type Command struct {
 
 	Rollout *RolloutPlan    `json:"rollout,omitempty"` // in a transaction: clusters get its changes in waves
 	Control *RolloutControl `json:"control,omitempty"`
+
+	Quarantine *QuarantineChange `json:"quarantine,omitempty"`
 
 	// ID is the client's idempotency key, if it sent one. A command whose ID was
 	// applied before is not applied again. Previews must not have one.

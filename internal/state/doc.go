@@ -22,6 +22,8 @@
 // A command that removes routes which other clusters may still use makes a retention for them
 // (removedroutes.go, retention.go).
 //
+// A quarantined cluster is in no choice of clusters, and has no roles (quarantine.go).
+//
 // Log entries are encoded commands, and snapshots and backups consist of [Record] values.
 // All members of a store must know the format of both (format.go).
 package state

@@ -8,7 +8,7 @@ import (
 
 // StateOf returns the state of an object.
 func (s *Set) StateOf(o *intent.Object) *intent.ObjectState {
-	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt}
+	state := intent.ObjectState{CreatedAt: o.Metadata.CreatedAt, QuarantinedAt: o.Metadata.QuarantinedAt}
 	if vip := s.VIP(s.HostWithVIP(o)); vip.V4.IsValid() {
 		state.VirtualAddresses = &vip
 	}
@@ -39,6 +39,7 @@ func (tx *txn) restoreState(o *intent.Object, state *intent.ObjectState) {
 	if !state.CreatedAt.IsZero() {
 		o.Metadata.CreatedAt = normalizeTime(state.CreatedAt)
 	}
+	o.Metadata.QuarantinedAt = normalizeTime(state.QuarantinedAt)
 	if state.VirtualAddresses != nil {
 		tx.wantedVIPs[o.Path] = *state.VirtualAddresses
 	}

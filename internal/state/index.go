@@ -27,7 +27,7 @@ const (
 	byOutboundVIP     indexClass = "outvip"       // outside host that needs virtual addresses → outbound
 	byEntryHost       indexClass = "entryhost"    // host of a ServiceEntry → Istio resource
 	byAuthority       indexClass = "authority"    // name at which an istiod connects → cluster
-	byLabel           indexClass = "label"        // key=value → cluster
+	byLabel           indexClass = "label"        // key=value → cluster, unless it is quarantined
 	byCluster         indexClass = "cluster"      // cluster → group or Istio resource that names it
 	bySelecting       indexClass = "selecting"    // "" → group or Istio resource with a selector
 	byClientGroup     indexClass = "clientgroup"  // group → client of another group's service
@@ -112,7 +112,9 @@ func (s *Set) keysOf(o *intent.Object) []string {
 			add(byAuthority, a)
 		}
 		for k, v := range o.Metadata.Labels {
-			add(byLabel, k+"="+v)
+			if !o.IsQuarantined() {
+				add(byLabel, k+"="+v)
+			}
 		}
 	case *intent.GroupSpec:
 		if cloud := logicalCloudOf(o); cloud != "" {

@@ -76,12 +76,15 @@ func (s *Set) IsChosenByName(cluster intent.Path) bool { return s.has(byCluster,
 // by name or by label.
 func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {
+		c := s.Get(cluster)
+		if c.IsQuarantined() {
+			return
+		}
 		for p := range s.lookup(byCluster, string(cluster)) {
 			if !yield(s.Get(p)) {
 				return
 			}
 		}
-		c := s.Get(cluster)
 		if c == nil {
 			return
 		}

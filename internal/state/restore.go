@@ -197,6 +197,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 			}
 		}
 	}
+	tx.keepQuarantines()
 	tx.keepAgents(backup)
 	tx.keepJoinRequests()
 	tx.keepRetentions()
@@ -207,6 +208,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 		tx.breakHistory()
 	}
 	tx.mergeAcknowledgments(backup)
+	tx.keepRevocations(backup)
 	tx.mergeCommands(backup)
 	return nil
 }
@@ -216,7 +218,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 func (tx *txn) restoreObject(o, old *intent.Object) *intent.Object {
 	sameSpec := old != nil && reflect.DeepEqual(old.Spec, o.Spec)
 	now := old
-	if !sameSpec || !sameUserMetadata(old.Metadata, o.Metadata) || tx.hasOtherVIP(old) ||
+	if !sameSpec || !sameUserMetadata(old.Metadata, o.Metadata) || tx.hasOtherVIP(old) || old.IsQuarantined() != o.IsQuarantined() ||
 		o.Kind() == intent.KindCluster && !old.Metadata.CreatedAt.Equal(o.Metadata.CreatedAt) { // it decides which agents are valid
 		changed := *o
 		now = &changed

@@ -66,7 +66,9 @@ func (s *Set) FormerServers(r *intent.RetentionSpec) []intent.Path {
 		return nil
 	}
 	current := s.ClustersOfApp(r.Pods.Group, r.Pods.App)
-	return slices.DeleteFunc(slices.Clone(r.Servers), func(cluster intent.Path) bool { return s.Get(cluster) == nil || contains(current, cluster) })
+	return slices.DeleteFunc(slices.Clone(r.Servers), func(cluster intent.Path) bool {
+		return s.Get(cluster) == nil || s.IsQuarantined(cluster) || contains(current, cluster)
+	})
 }
 
 // hostClaims are the classes of the index by which an intent gives a host a meaning.

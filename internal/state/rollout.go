@@ -314,7 +314,7 @@ func (tx *txn) carryRollouts(c Command) error {
 		if err == nil && together != nil {
 			all, err = together.stageRollout(tx.next.Get(o.Path))
 		}
-		if slices.Contains(near, o) {
+		if slices.Contains(near, o) && c.Kind != Quarantine { // no write of the record changes its quarantine
 			if i := slices.IndexFunc(tx.changedPaths, r.Writes); i >= 0 { // as a side effect of an operation
 				err = fmt.Errorf("both write the %s %s", tx.changedPaths[i].Kind().Noun(), tx.changedPaths[i])
 			}

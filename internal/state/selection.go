@@ -88,8 +88,8 @@ func newSelectionKey(choice intent.ClusterChoice) selectionKey {
 	return key
 }
 
-// SelectClusters returns the existing clusters that a choice names or selects, in path order. All callers
-// get the same slice, so they must not modify it, or the choice. They may append to it.
+// SelectClusters returns the existing clusters that a choice names or selects, except quarantined ones, in path order.
+// All callers get the same slice, so they must not modify it, or the choice. They may append to it.
 func (s *Set) SelectClusters(choice intent.ClusterChoice) []intent.Path {
 	return s.selectionOf(choice).paths
 }
@@ -210,7 +210,7 @@ func (s *Set) findClusters(choice intent.ClusterChoice) []intent.Path {
 	for _, r := range choice.Clusters {
 		if r.ClusterLabel != "" {
 			out = append(out, s.LabeledClusters(r.ClusterProvider, r.ClusterLabel)...)
-		} else if p := r.Path(); s.Get(p) != nil {
+		} else if p := r.Path(); s.Get(p) != nil && !s.IsQuarantined(p) {
 			out = append(out, p)
 		}
 	}

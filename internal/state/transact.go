@@ -62,6 +62,9 @@ func (tx *txn) applyOp(op intent.Op) (*intent.Object, intent.Effect, error) {
 	if err := checkConditions(op, old); err != nil {
 		return nil, "", err
 	}
+	if err := tx.checkQuarantineHolds(op, old); err != nil {
+		return nil, "", err
+	}
 	if op.Method == intent.Delete {
 		return nil, intent.Deleted, tx.delete(op, old)
 	}
@@ -160,14 +163,14 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	keepAuthorityKeys(&o, old)
 	m := &o.Metadata
 	m.ResourceVersion, m.Generation = "", 0
-	m.CreatedAt, m.UpdatedAt = time.Time{}, time.Time{}
+	m.CreatedAt, m.UpdatedAt, m.QuarantinedAt = time.Time{}, time.Time{}, time.Time{}
 	sameSpec := old != nil && reflect.DeepEqual(old.Spec, o.Spec)
 	if sameSpec && sameUserMetadata(old.Metadata, *m) {
 		return old
 	}
 	m.Generation, m.CreatedAt = 1, tx.next.at
 	if old != nil {
-		m.Generation, m.CreatedAt = old.Metadata.Generation, old.Metadata.CreatedAt
+		m.Generation, m.CreatedAt, m.QuarantinedAt = old.Metadata.Generation, old.Metadata.CreatedAt, old.Metadata.QuarantinedAt
 		if !sameSpec {
 			m.Generation++
 		}

@@ -97,6 +97,11 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 			return err
 		}
 		tx.addAffectedByIngress(c, inbounds, resources)
+		if c.ChangesQuarantine() {
+			for o := range tx.next.SelectingCluster(c.Path) {
+				tx.addAffected(o, c.Path, inbounds, resources)
+			}
+		}
 		if c.Old == nil || !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
 			for o := range tx.next.SelectingByLabel(c.New.Metadata.Labels) {
 				tx.addAffected(o, c.Path, inbounds, resources)

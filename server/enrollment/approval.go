@@ -25,6 +25,9 @@ const (
 // requestApproval stores the join request of an agent, unless it has one. It returns the refusal
 // for the agent. sharedToken is the ID of its token, or "".
 func (s *Server) requestApproval(ctx context.Context, set *state.Set, a *applicant, reason, sharedToken string) error {
+	if err := checkQuarantine(set, a.cluster); err != nil {
+		return err
+	}
 	request := set.JoinRequest(a.requestPath(), a.now)
 	if request == nil {
 		request = &intent.JoinRequestSpec{Reason: reason, Address: a.address, SharedToken: sharedToken, ExpiresAt: a.now.Add(requestLifetime)}
@@ -70,5 +73,14 @@ func (s *Server) createRequest(ctx context.Context, set *state.Set, a *applicant
 		return fmt.Errorf("store a join request: %w", err)
 	}
 	s.config.Logger.WarnContext(ctx, "an agent waits for approval", "cluster", a.cluster.ClusterName(), "key", a.fingerprint, "peer", a.address, "reason", request.Reason)
+	return nil
+}
+
+// checkQuarantine refuses the agents of a quarantined cluster. The code has them ask again, so that an admin
+// can approve them after a release.
+func checkQuarantine(set *state.Set, cluster intent.Path) error {
+	if set.IsQuarantined(cluster) {
+		return refusef(codes.FailedPrecondition, "the cluster %s is quarantined", cluster.ClusterName())
+	}
 	return nil
 }

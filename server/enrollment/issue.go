@@ -51,6 +51,9 @@ func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey
 	if err := set.CheckFence(); err != nil { // the successor may have revoked the agent
 		return nil, err
 	}
+	if err := checkQuarantine(set, cluster); err != nil {
+		return nil, err
+	}
 	authority, err := s.authority(set)
 	if err != nil {
 		return nil, err

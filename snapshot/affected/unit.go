@@ -2,6 +2,7 @@ package affected
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"reflect"
 	"slices"
@@ -101,8 +102,12 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 		}
 	}
 	if c.Old != nil && c.New != nil {
-		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
+		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) || c.ChangesQuarantine() {
 			f.clusters[c.Path] = true
+		}
+		if c.ChangesQuarantine() {
+			f.addChoosers(old.SelectingCluster(c.Path))
+			f.addChoosers(next.SelectingCluster(c.Path))
 		}
 		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
 			return
@@ -110,13 +115,17 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 		f.addScopedInbounds(next, c.Old, c.New)
 		f.addScopedInbounds(next, c.New, c.Old)
 	}
-	for _, set := range []*state.Set{old, next} {
-		for o := range set.SelectingByLabel(labels...) {
-			if o.Kind() == intent.KindIstioResource {
-				f.units[o.Path] = true
-			} else {
-				f.groups[o.Path] = true
-			}
+	f.addChoosers(old.SelectingByLabel(labels...))
+	f.addChoosers(next.SelectingByLabel(labels...))
+}
+
+// addChoosers adds groups and Istio resources whose clusters may have changed.
+func (f *finder) addChoosers(objects iter.Seq[*intent.Object]) {
+	for o := range objects {
+		if o.Kind() == intent.KindIstioResource {
+			f.units[o.Path] = true
+		} else {
+			f.groups[o.Path] = true
 		}
 	}
 }

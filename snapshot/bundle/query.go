@@ -3,7 +3,9 @@
 package bundle
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -23,10 +25,39 @@ type Query struct {
 	Format  string
 	Kinds   []string // those to include, or with a minus those to leave out
 	Channel intent.Delivery
+
+	Withheld []*resource.Resource // [Query.Objects] leaves these out
 }
 
 // ETag returns the entity tag of a bundle in the requested format.
-func (q *Query) ETag(snap *snapshot.Snapshot) string { return q.Version(snap) + etagSuffixes[q.Format] }
+func (q *Query) ETag(snap *snapshot.Snapshot) string {
+	version := q.Version(snap)
+	if len(q.Withheld) > 0 {
+		sum := sha256.New()
+		for _, o := range q.Withheld {
+			sum.Write(o.Hash[:])
+		}
+		version += fmt.Sprintf("-%.8x", sum.Sum(nil))
+	}
+	return version + etagSuffixes[q.Format]
+}
+
+// WithholdOldSecrets leaves out the requested Secrets of an earlier snapshot that the current one, which may be nil,
+// lacks or has with other content.
+func (q *Query) WithholdOldSecrets(earlier, current *snapshot.Snapshot) {
+	for o := range earlier.Objects() {
+		if o.Type.ID != resource.Secret || !q.Includes(earlier.Summary(), o.Type) {
+			continue
+		}
+		var now *resource.Resource
+		if current != nil {
+			now = current.Resources(resource.Secret).Get(o.FullName())
+		}
+		if now == nil || now.Version != o.Version {
+			q.Withheld = append(q.Withheld, o)
+		}
+	}
+}
 
 // Includes reports whether objects of a type are requested for a cluster.
 func (q *Query) Includes(cluster *snapshot.Summary, t *resource.Type) bool {
@@ -93,7 +124,7 @@ func (q *Query) includesKind(kind string) bool {
 func (q *Query) Objects(snap *snapshot.Snapshot) ([]map[string]any, error) {
 	objects, summary := []map[string]any{}, snap.Summary()
 	for o := range snap.Objects() {
-		if q.Includes(summary, o.Type) {
+		if q.Includes(summary, o.Type) && !slices.Contains(q.Withheld, o) {
 			object, err := o.Manifest()
 			if err != nil {
 				return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ClusterName(), err)

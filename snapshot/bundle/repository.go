@@ -38,11 +38,12 @@ const (
 
 // Repository is the registry's content for one cluster. It is immutable.
 type Repository struct {
-	Version    string                   // changes with the objects
-	tags       map[string]digest.Digest // of manifests
-	blobs      map[digest.Digest]Blob   // manifests, too
-	signatures map[digest.Digest]oci.Descriptor
-	previous   *Repository // for clients that had begun to pull when the bundle changed; it has no previous one
+	Version        string                   // changes with the objects
+	SecretsVersion string                   // changes with the Secrets among them
+	tags           map[string]digest.Digest // of manifests
+	blobs          map[digest.Digest]Blob   // manifests, too
+	signatures     map[digest.Digest]oci.Descriptor
+	previous       *Repository // for clients that had begun to pull when the bundle changed; it has no previous one
 }
 
 // Blob is a file of a repository.

@@ -74,7 +74,7 @@ func ClusterVariants(set *state.Set) VariantFunc {
 			return OwnVariant(cluster)
 		}
 		t := newTraits(make(traits, 0, 512), cluster).addGateways(cluster)
-		if set.IsChosenByName(cluster.Path) {
+		if set.IsChosenByName(cluster.Path) || cluster.IsQuarantined() { // its labels don't decide
 			return append(t, choicesOf(set, cluster)...).variant()
 		}
 		labels := traits(nil).addText(cluster.Path.Segment(2))

@@ -63,6 +63,9 @@ func compareCall(key callKey, before, after *survey, groups *clusterGroups) []re
 		}
 		if !isListed {
 			is = unlistedWay(key, cluster, before, after)
+			if !mayBePossible(&is) && isStillAdmitted(key, intent.ParseClusterName(cluster), before, after) {
+				is.Problems = append(is.Problems, notEnforced)
+			}
 		}
 		if isUndeclared(&from) && len(is.DecidedBy) == 0 && slices.Equal(is.Problems, []string{allowsNothing}) {
 			is.Problems = []string{onlyClients}
@@ -226,6 +229,9 @@ func describeChange(c *response.CallChange, caller string) string {
 	case response.StaysPossible:
 		return text + " can still call " + service + ": " + strings.Join(c.Now, "; ")
 	case response.BecomesImpossible:
+		if slices.Contains(c.Before, notEnforced) {
+			return text + " loses its route to " + service + ": " + strings.Join(c.Before, "; ")
+		}
 		return text + " can no longer call " + service + ": " + strings.Join(c.Before, "; ")
 	}
 	text += " calls " + service + " differently."

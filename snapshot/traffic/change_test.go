@@ -48,7 +48,8 @@ func TestCompare(t *testing.T) {
 			"any app on edge/c0 and edge/c1 can now call svc0.shop.svc.cluster.local:8080: all calls are allowed; goes to its own cluster; uses mutual TLS",
 		}},
 		{"the client goes", []intent.Op{fleettest.RemoveOp(in + "/clients/c")}, []string{
-			"g0/client on edge/c1 and edge/c3 can no longer call svc0.shop.mesh.internal:8080: no intent declares it as a client any more",
+			"g0/client on edge/c1 loses its route to svc0.shop.mesh.internal:8080: no intent declares it as a client any more; " + notEnforced,
+			"g0/client on edge/c3 can no longer call svc0.shop.mesh.internal:8080: no intent declares it as a client any more",
 			"any app in namespace shop on edge/c3 can no longer call svc0.shop.mesh.internal:8080: no client calls it by this name from there any more",
 		}},
 		{"the server goes", []intent.Op{fleettest.RemoveOp(in)}, []string{

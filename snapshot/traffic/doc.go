@@ -13,6 +13,7 @@
 //	rawobject.go           finds raw objects, and the pods that they select
 //	access.go              the verdict of a service's pods; evaluation.go has AuthorizationPolicy,
 //	                       audit.go its dry runs, and peerauthentication.go the TLS mode
+//	enforcement.go         callers without a route whose identity is admitted
 //	unevaluated.go         raw objects that route calls or extend proxies
 //	comparison.go          finds the units and clusters that a write concerns; change.go has its
 //	                       effect on calls, drain.go on open connections, and note.go the rest

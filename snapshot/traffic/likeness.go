@@ -84,6 +84,10 @@ func (l *likeness) kindOf(cluster intent.Path) int {
 			key.places[i], domains[i] = l.placeOf(record, l.variants[i](record)), record.Spec.(*intent.ClusterSpec).TrustDomain
 		}
 	}
+	if len(l.sets) > 1 && !l.hasSamePlaces && domains[1] == "" { // a pattern may match the trust domain of a deleted cluster
+		_, suffix, _ := strings.Cut(domains[0], ".")
+		key.places[1].trustDomain = suffix
+	}
 	key.keepsDomain = domains[0] == domains[1]
 	id, isKnown := l.ids[key]
 	if !isKnown {

@@ -101,6 +101,9 @@ func (c *serviceCalls) wayOf(from caller, cluster intent.Path, port intent.Servi
 	r := c.from(cluster)
 	routes := r.OfCaller(from.Caller, port)
 	way := c.newWay(r, routes, port, cluster, from.identityOn(c.set, cluster), from.Client)
+	if from.Client != "" && len(c.reach.ServersFor(cluster)) == 0 && c.admitsIdentity(from.identityOn(c.set, cluster), cluster, port) {
+		way.Problems = append(slices.Clip(way.Problems), notEnforced) // it is out of scope
+	}
 	if from.Client != "" || mayBePossible(&way) {
 		c.addRawRoutes(&way, r, pods{cluster: cluster, namespace: from.Namespace, labels: from.Labels}, r.Host, routes)
 	}

@@ -30,12 +30,13 @@ type survey struct {
 	raw      map[rawKey][]resource.Config
 	policies map[podsKey][]object
 	verdicts map[verdictKey]verdict
+	exposed  map[intent.Path][]intent.Path // by inbound, see [serviceCalls.exposedServers]
 }
 
 func newSurvey(set *state.Set, f *fleet) *survey {
 	return &survey{
 		fleet: f, set: set, nodes: map[string]response.TrafficNode{}, calls: map[callKey]*callWays{},
-		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{},
+		raw: map[rawKey][]resource.Config{}, policies: map[podsKey][]object{}, verdicts: map[verdictKey]verdict{}, exposed: map[intent.Path][]intent.Path{},
 	}
 }
 

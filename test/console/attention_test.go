@@ -95,6 +95,21 @@ func TestMisconfiguredEdge(t *testing.T) {
 	p.checkAccessibility("a misconfigured edge in the dark")
 }
 
+func TestQuarantinedEdge(t *testing.T) {
+	node := meshwright.Start(t)
+	node.Run(t, "", "apply", "-f", filepath.Join("..", "..", "deploy", "example", "fleet.yaml"))
+	p := newPage(t, browser(t), 1400, 900)
+	p.open(node.URL())
+	p.see("2 were never seen")
+	node.Run(t, "", "cluster", "quarantine", "edge/shop-1")
+	p.see("1 is quarantined")
+	p.checkAccessibility("fleet with a quarantined edge")
+	p.click("edge/shop-1")
+	p.see("shut it out at")
+	p.setColors("dark")
+	p.checkAccessibility("a quarantined edge in the dark")
+}
+
 // TestDeletionOnOfflineEdge deletes a client while its edge is away. The pages have to show that the edge
 // still has it, until it returns.
 func TestDeletionOnOfflineEdge(t *testing.T) {

@@ -46,7 +46,7 @@ func TestPrepareCluster(t *testing.T) {
 	_, key := authority.ServerFiles()
 	certificate := testfile.Read(t, authority.CAFile)
 	testfile.Write(t, filepath.Join(shell.Dir, "ca.crt"), testfile.Read(t, key)+certificate)
-	shell.Exec(t, "make -f $ISTIO/tools/certs/Makefile.selfsigned.mk root-ca shop-1-cacerts")
+	shell.Exec(t, "sh deploy/istiod/ca.sh add shop-1 cluster.local")
 	for _, block := range doctest.Blocks(t, "docs/cluster.md") {
 		shell.Run(t, block.Commands...)
 	}

@@ -37,9 +37,8 @@ func moduleFile(t testing.TB, module, name string) string {
 // installIstio gives the cluster a CA below the mesh's root, and starts istiod as its chart would.
 func (c *Cluster) installIstio(t testing.TB) {
 	t.Helper()
-	c.Run(t, fmt.Sprintf(`mkdir -p etc/cacerts; cd etc/cacerts; cp %s/root-cert.pem .
-		%s -subj /O=%s -CA root-cert.pem -CAkey %[1]s/root-key.pem -keyout ca-key.pem -out ca-cert.pem
-		cat ca-cert.pem root-cert.pem >cert-chain.pem`, c.mesh.dir, makeCertificate, c.Name))
+	c.mesh.RunCA(t, "add", c.Name, c.TrustDomain)
+	c.Run(t, "mkdir -p etc/cacerts; cp "+c.mesh.dir+"/"+c.Name+"/{ca-cert,ca-key,root-cert,cert-chain}.pem etc/cacerts")
 	c.writeFile(t, "bootstrap.json", testfile.Read(t, IstioFile(t, "tools/packaging/common/envoy_bootstrap.json")))
 	chart := renderChart(t, "istio-control/istio-discovery", c.values(t, "--config-source", strings.TrimPrefix(c.ConfigSource, "xds://")),
 		upstreamEnvoySettings, "configmap.yaml", "deployment.yaml")

@@ -1,7 +1,6 @@
 package mesh
 
 import (
-	"crypto/tls"
 	"fmt"
 	"os"
 	"os/exec"
@@ -20,12 +19,14 @@ type Mesh struct {
 	HubIP string // at which the clusters reach the hub, and any other server of the test process
 
 	number int          // tells its addresses from those of other meshes
-	dir    string       // has the root CA and the file of names
+	dir    string       // has the CAs and the file of names
 	atEnd  func(func()) // registers a function for the end of the mesh
 
 	nodeIPs    []string           // at which the hub's nodes serve xDS
 	nodes      []*meshwright.Node // of a replicated hub
 	agentFlags []string           // lead an agent to a replicated hub
+
+	caMu sync.Mutex // guards the CAs in dir
 
 	mu       sync.Mutex // guards the fields below
 	clusters map[string]*Cluster
@@ -66,7 +67,7 @@ func start(t testing.TB, atEnd func(func()), flags ...string) *Mesh {
 	return m
 }
 
-// newMesh makes the network and the root CA of a mesh that has no hub yet.
+// newMesh makes the network of a mesh that has no hub yet.
 func newMesh(t testing.TB, atEnd func(func())) *Mesh {
 	t.Helper()
 	if os.Getenv(insideVariable) == "" {
@@ -78,12 +79,9 @@ func newMesh(t testing.TB, atEnd func(func())) *Mesh {
 	m.dir = t.TempDir()
 	// A bridge takes the lowest address of its ports unless it has one, and its neighbors would lose it.
 	runInRoot(t, fmt.Sprintf(`ip link add %s address 02:00:00:00:%02x:fe up type bridge; ip address add %s/24 dev %[1]s
-		cd %[4]s; touch hosts; %s -subj /O=root -keyout root-key.pem -out root-cert.pem`, m.bridge(), n, m.HubIP, m.dir, makeCertificate))
+		touch %[4]s/hosts`, m.bridge(), n, m.HubIP, m.dir))
 	return m
 }
-
-// makeCertificate begins the command that makes a key and its certificate, by default that of a CA.
-const makeCertificate = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30"
 
 func (m *Mesh) bridge() string { return fmt.Sprint("wan", m.number) }
 
@@ -142,19 +140,6 @@ func (m *Mesh) TryApply(t testing.TB, documents string, flags ...string) (string
 func (m *Mesh) Trust(t testing.TB, caFile string) {
 	t.Helper()
 	runInRoot(t, "mkdir -p /etc/ssl/certs; cat "+caFile+" >>/etc/ssl/certs/ca-certificates.crt")
-}
-
-// Certificate returns a certificate below the mesh's root CA for any identity, TRUST-DOMAIN/ns/NAMESPACE/sa/ACCOUNT.
-func (m *Mesh) Certificate(t testing.TB, identity string) tls.Certificate {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "certificate.pem")
-	runInRoot(t, fmt.Sprintf(`cd %s; %s -subj /O=pod -CA root-cert.pem -CAkey root-key.pem -keyout %[3]s.key -out %[3]s \
-		-addext basicConstraints=CA:FALSE -addext subjectAltName=URI:spiffe://%s`, m.dir, makeCertificate, file, Expand(t, identity)))
-	certificate, err := tls.LoadX509KeyPair(file, file+".key")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return certificate
 }
 
 // AddName publishes a name in the DNS outside the clusters. Clusters know it within a second.

@@ -146,7 +146,8 @@ func (p *Pod) startProxy(t testing.TB, kind string, env ...string) {
 		"ISTIO_META_CLUSTER_ID="+c.Name, "ISTIO_META_NETWORK="+c.Name, "ISTIO_META_NODE_NAME=node",
 		"PROXY_CONFIG="+toJSON(t, merged(c.proxy, map[string]any{"binaryPath": runDir + "/bin/envoy", "concurrency": 1})))
 	// Envoy opens /dev/stdout for its access log, which only the pipe's owner may do.
-	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain+"\n")
+	p.writeFile(t, "proxy.sh", "chown 1337 /proc/$$/fd/1\nexec "+
+		c.withCRLVolume("setpriv --reuid 1337 --regid 1337 --clear-groups pilot-agent proxy "+kind+" --domain "+p.Namespace+".svc."+c.record.ClusterDomain)+"\n")
 	var restarts int
 	var startedAt time.Time
 	start := func() { p.agent, startedAt = p.start(owner{t, t.Cleanup}, "bash proxy.sh", env...), time.Now() }

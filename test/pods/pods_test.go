@@ -164,7 +164,7 @@ const istiodConfig = "kubectl -n istio-system exec deployment/istiod -- istiod r
 
 // installAgent makes the empty cluster a member by the script that `cluster add` prints.
 func (s *site) installAgent(t *testing.T) {
-	s.follow(t, "root-ca shop-1-cacerts")
+	s.follow(t, "ca.sh add shop-1")
 	s.follow(t, "cluster add edge/shop-1")
 	s.follow(t, "sh join.sh")
 	s.follow(t, "apply -f deploy/example/fleet.yaml\n$ meshwright status")

@@ -51,6 +51,9 @@ func sharedEffect(c *response.CallChange) string {
 	case response.BecomesPossible:
 		return from + " become possible: " + now
 	case response.BecomesImpossible:
+		if strings.Contains(c.Text, " loses its route to ") { // no policy refuses them
+			return from + " lose their routes: " + before
+		}
 		return from + " become impossible: " + before
 	case response.CallsDiffer:
 		if from += " change."; now != "" {

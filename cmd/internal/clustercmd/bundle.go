@@ -86,7 +86,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &f, "The output format.")
 	cmd.Flags().StringVar(&kinds, "kinds", "", "Print only objects of these `kinds`: ServiceEntry,... A minus leaves a kind out: -Namespace.")
-	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this `revision` of the store.")
+	cmd.Flags().Uint64Var(&revision, "revision", 0, "Print the bundle as it was at this `revision` of the store, without the Secrets that the cluster no longer gets.")
 	cmd.Flags().StringVar(&out, "out", "", "Write the objects to files in this `directory`, with a kustomization.yaml.")
 	cmd.Flags().StringVar(&verifyKey, "verify-key", "", "PEM `file` of the public key. Refuse a bundle that was not signed with it.")
 	cmd.Flags().StringVar(&signature, "signature", "", "Write the signature of the bundle, 64 bytes, to this `file`.")

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -13,16 +12,13 @@ import (
 	"github.com/meshwright/meshwright/intentapi/client"
 )
 
-const clusterLong = `Add clusters, print the values for their Istio, and manage their agents: which may join, whose certificates stay valid,
+const clusterLong = `Add clusters, print the values for their Istio, quarantine them, and manage their agents: which may join,
 and whether they apply the updates that they hold back.`
 
 const tokenLong = `Print a join token for an agent. The agent exchanges it for a certificate, which it renews by itself. A token is good
 for one agent. The server can't show it again.
 
 The token alone goes to standard output, and the rest to standard error.`
-
-const revokeLong = `Revoke the certificates of a cluster's agents, and its join tokens. The agents lose their connection at once, and the
-cluster keeps the configuration that it has. To let an agent in again, start it with a new join token, or approve it.`
 
 func newCluster(conn *cli.Connection) *cobra.Command {
 	cmd := &cobra.Command{
@@ -34,9 +30,7 @@ func newCluster(conn *cli.Connection) *cobra.Command {
 		RunE:    cli.ShowHelp,
 	}
 	cmd.AddCommand(newAdd(conn), newSharedTokens(conn), newRequests(conn), newApprove(conn), newDeny(conn), newValues(conn), newJoinToken(conn),
-		newAgentChange(conn, "revoke", (*client.Client).RevokeAgents, "Revoke the certificates of a cluster's agents", revokeLong, func(agent intent.AgentSpec) string {
-			return "revoked the certificates that were issued before " + cli.FormatTime(agent.CertificatesValidFrom)
-		}),
+		newQuarantine(conn), newRelease(conn),
 		newAccept(conn))
 	return cmd
 }
@@ -69,34 +63,6 @@ func newJoinToken(conn *cli.Connection) *cobra.Command {
 	}
 	cmd.Flags().DurationVar(&validFor, "valid-for", time.Hour, "How long the token can be used, at most 168h.")
 	return conn.AddTo(cmd)
-}
-
-// agentChange is a method of the client that changes the agent record of a cluster.
-type agentChange func(*client.Client, context.Context, intent.Path) (intent.AgentSpec, error)
-
-// newAgentChange makes a command that changes the agent record of a cluster.
-// describe returns the confirmation to print.
-func newAgentChange(conn *cli.Connection, name string, change agentChange, short, long string, describe func(intent.AgentSpec) string) *cobra.Command {
-	return conn.AddTo(&cobra.Command{
-		Use:               name + " PROVIDER/CLUSTER",
-		Short:             short,
-		Long:              long,
-		Example:           "  meshwright cluster " + name + " edge/shop-1",
-		Args:              cobra.ExactArgs(1),
-		ValidArgsFunction: cli.CompletePath(conn),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, cluster, err := openCluster(conn, args[0])
-			if err != nil {
-				return err
-			}
-			agent, err := change(c, cmd.Context(), cluster)
-			if err != nil {
-				return err
-			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", args[0], describe(agent))
-			return err
-		},
-	})
 }
 
 // openCluster returns a client, and the path of the cluster that an argument names.

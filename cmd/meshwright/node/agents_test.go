@@ -91,7 +91,7 @@ func joinToken(t *testing.T, n *Node) string {
 	return answer.Token
 }
 
-// TestAgent lets an agent join, revokes it, lets it join again, and deletes its cluster.
+// TestAgent lets an agent join, quarantines its cluster, lets it join again, and deletes its cluster.
 func TestAgent(t *testing.T) {
 	servers := accesstest.NewAuthority(t)
 	c, log := testConfig(t), &process.Log{}
@@ -111,10 +111,14 @@ func TestAgent(t *testing.T) {
 	note("joins", first.join(n, token))
 	note("another one with its token", second.join(n, token))
 	stream := subscribe("is served", first)
-	mustCall(t, n, 200, "POST", clusterURL+"/revoke-agents", "")
+	unused := joinToken(t, n)
+	mustCall(t, n, 200, "PUT", clusterURL+"/quarantine", "")
 	_, err := stream.Recv()
-	note("is revoked", status.Code(err).String())
+	note("is quarantined", status.Code(err).String())
 	subscribe("comes back", first)
+	note("another one with an unused token", second.join(n, unused))
+	mustCall(t, n, 200, "DELETE", clusterURL+"/quarantine", "")
+	subscribe("comes back after the release", first)
 	note("joins again with the revoked certificate", first.join(n, joinToken(t, n)))
 	stream = subscribe("is served again", first)
 	mustCall(t, n, 204, "DELETE", clusterURL, "")
@@ -126,8 +130,10 @@ func TestAgent(t *testing.T) {
 		"joins: OK",
 		"another one with its token: FailedPrecondition",
 		"is served: OK",
-		"is revoked: Unauthenticated",
+		"is quarantined: Unauthenticated",
 		"comes back: Unauthenticated",
+		"another one with an unused token: Unauthenticated",
+		"comes back after the release: Unauthenticated",
 		"joins again with the revoked certificate: OK",
 		"is served again: OK",
 		"its cluster is deleted: true",
@@ -231,7 +237,7 @@ func TestAgentOfSeveralHubs(t *testing.T) {
 	if answer != "OK" {
 		t.Fatalf("the agent got %s", answer)
 	}
-	mustCall(t, nodes[0], 200, "POST", clusterURL+"/revoke-agents", "")
+	mustCall(t, nodes[0], 200, "PUT", clusterURL+"/quarantine", "")
 	if _, err := stream.Recv(); status.Code(err).String() != "Unauthenticated" {
 		t.Errorf("the stream of the revoked agent: %v", err)
 	}

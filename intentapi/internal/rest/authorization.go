@@ -21,7 +21,11 @@ func (r *Request) Authorize(set *state.Set) error {
 	if r.Caller.HasRole(set, needed) {
 		return nil
 	}
-	return intent.MissingRole(r.Caller.Name, needed)
+	refusal := intent.MissingRole(r.Caller.Name, needed)
+	if slices.Contains(needed.Roles, intent.Installer) && set.IsQuarantined(intent.ParseClusterName(needed.Cluster)) {
+		refusal.Detail += ", and the roles of a quarantined cluster don't count"
+	}
+	return refusal
 }
 
 // routeRequirement returns the roles that allow the request, for the project or cluster

@@ -4,6 +4,7 @@ import { send, Problem } from './api.js';
 
 /** The states of an edge, the worst first. */
 export const states = {
+  Quarantined: { label: 'Quarantined', icon: 'cross', phrase: (n) => `${n === 1 ? 'is' : 'are'} quarantined` },
   Rejected: { label: 'Rejected', icon: 'cross', phrase: (n) => `${n === 1 ? 'rejects' : 'reject'} configuration` },
   Unverified: { label: 'Unverified', icon: 'question', phrase: (n) => `${n === 1 ? 'is' : 'are'} unverified` },
   Incomplete: { label: 'Incomplete', icon: 'warning', phrase: (n) => `${n === 1 ? 'has' : 'have'} generation problems` },

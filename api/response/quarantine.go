@@ -1,0 +1,30 @@
+package response
+
+import (
+	"time"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// Quarantine describes a quarantined cluster, and the work that remains for its admin.
+type Quarantine struct {
+	Cluster string       `json:"cluster"` // provider/cluster
+	Since   time.Time    `json:"since"`
+	Keys    []ExposedKey `json:"keys"`
+	// HasAllKeys is false if the history does not reach back to the cluster's registration.
+	HasAllKeys bool     `json:"hasAllKeys"`
+	Warnings   []string `json:"warnings"` // about the gaps in the quarantine
+}
+
+// ExposedKey is a private key that a cluster could download.
+type ExposedKey struct {
+	Fingerprint string        `json:"fingerprint"` // as intents show it
+	Intent      intent.Path   `json:"intent"`      // that has given it to the cluster, and may be gone
+	UsedBy      []intent.Path `json:"usedBy"`      // the objects that have the key now
+}
+
+// Release is the outcome of the end of a quarantine.
+type Release struct {
+	Cluster  string   `json:"cluster"` // provider/cluster
+	Warnings []string `json:"warnings"`
+}

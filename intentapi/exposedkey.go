@@ -1,0 +1,82 @@
+package intentapi
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/codec"
+	"github.com/meshwright/meshwright/internal/state"
+)
+
+// exposedKeys lists the private keys of all intents whose apps have run on a cluster, as far back as the history goes.
+// It builds no bundle, so it also has a key for which the cluster had no gateway.
+func exposedKeys(ctx context.Context, set *state.Set, cluster intent.Path) ([]response.ExposedKey, error) {
+	type exposure struct {
+		fingerprint string
+		intent      intent.Path
+	}
+	found := map[exposure]bool{}
+	add := func(set *state.Set) {
+		for _, o := range intentsWithKeysOn(set.ForCluster(cluster), cluster) {
+			found[exposure{codec.KeyFingerprint(o), o.Path}] = true
+		}
+	}
+	earlier := set
+	for e := range set.History() {
+		kind := e.Path.Kind()
+		if e.Revision <= earlier.Revision() && (e.Path == cluster || kind == intent.KindGroup || kind == intent.KindRollout || codec.HasPrivateKey(e.Before)) {
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
+			earlier, _ = earlier.AsOf(e.Revision - 1)
+			add(earlier)
+		}
+	}
+	users := map[string][]intent.Path{}
+	for _, kind := range []intent.Kind{intent.KindInbound, intent.KindOutbound, intent.KindGenerator} {
+		for o := range set.List(kind, "") {
+			if fingerprint := codec.KeyFingerprint(o); fingerprint != "" {
+				users[fingerprint] = append(users[fingerprint], o.Path)
+			}
+		}
+	}
+	keys := []response.ExposedKey{}
+	for e := range found {
+		keys = append(keys, response.ExposedKey{Fingerprint: e.fingerprint, Intent: e.intent, UsedBy: append([]intent.Path{}, users[e.fingerprint]...)})
+	}
+	slices.SortFunc(keys, func(a, b response.ExposedKey) int {
+		return cmp.Or(cmp.Compare(a.Intent, b.Intent), cmp.Compare(a.Fingerprint, b.Fingerprint))
+	})
+	return keys, nil
+}
+
+// intentsWithKeysOn returns the intents that have a private key, and whose app is placed on a cluster.
+func intentsWithKeysOn(set *state.Set, cluster intent.Path) (out []*intent.Object) {
+	for group := range set.SelectingCluster(cluster) {
+		add := func(o *intent.Object, app string) {
+			if codec.HasPrivateKey(o) && set.IsAppOnCluster(group.Path, app, set.Get(cluster)) {
+				out = append(out, o)
+			}
+		}
+		for o := range set.List(intent.KindInbound, group.Path) {
+			add(o, o.Spec.(*intent.InboundSpec).App)
+		}
+		for o := range set.List(intent.KindOutbound, group.Path) {
+			add(o, o.Spec.(*intent.OutboundSpec).App)
+		}
+	}
+	return out
+}
+
+// isImported reports whether a cluster is older than the revision that has registered it, because it came from an export.
+func isImported(set *state.Set, record *intent.Object, registration intent.Revision) bool {
+	for e := range set.HistoryOf(record.Path) {
+		if e.Revision == registration {
+			return record.Metadata.CreatedAt.Before(e.At)
+		}
+	}
+	return false
+}

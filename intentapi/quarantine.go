@@ -1,0 +1,146 @@
+package intentapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
+)
+
+// quarantineCluster shuts a cluster out. It passes by [request.commit], because no validation, confirmation or
+// limit may delay it.
+func quarantineCluster(r *request) (*rest.Response, error) {
+	cluster, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	command := state.Command{Kind: state.Quarantine, Quarantine: &state.QuarantineChange{Cluster: cluster}}
+	r.SetAuthor(&command)
+	done, err := r.Propose(command)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.WaitUntil(r.Store.Changed, func() bool { return r.Store.Set().Revision() >= done.Revision }); err != nil {
+		return nil, err
+	}
+	set := r.Store.Set()
+	record := set.Get(cluster)
+	if !record.IsQuarantined() {
+		return nil, intent.Errorf(intent.Conflict, "another request has released the cluster %s at once: see `meshwright audit`", cluster.ClusterName())
+	}
+	answer := response.Quarantine{Cluster: cluster.ClusterName(), Since: record.Metadata.QuarantinedAt, Warnings: quarantineGaps(set, record)}
+	if answer.Keys, err = exposedKeys(r.Context, set, cluster); err != nil {
+		return nil, err
+	}
+	since, isRegistration := set.ExactSince(cluster)
+	if answer.HasAllKeys = isRegistration && !isImported(set, record, since); !answer.HasAllKeys {
+		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history has the cluster's configuration only from revision %s on: also replace the keys of services that ran there earlier", since))
+	}
+	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
+}
+
+// releaseCluster ends a quarantine.
+func releaseCluster(r *request) (*rest.Response, error) {
+	cluster, err := r.Path()
+	if err != nil {
+		return nil, err
+	}
+	if err := r.catchUp(); err != nil {
+		return nil, err
+	}
+	command := state.Command{Kind: state.Quarantine, Quarantine: &state.QuarantineChange{Cluster: cluster, IsRelease: true}}
+	r.SetAuthor(&command)
+	next, trial, err := r.Set.Apply(command)
+	if err != nil {
+		return nil, err
+	}
+	if len(trial.Changes) == 0 {
+		return nil, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined", cluster.ClusterName())
+	}
+	warnings, err := admission.ValidateChanges(r.Set, next, trial.Changes, r.CanRead)
+	if err != nil {
+		return nil, err
+	}
+	done, err := r.Propose(command)
+	if err != nil {
+		return nil, err
+	}
+	answer := response.Release{Cluster: cluster.ClusterName(), Warnings: append([]string{}, warnings...)}
+	for _, o := range bindingsOfCluster(next, cluster) {
+		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the role binding %s counts again: delete it if its subjects' credentials were stolen", o.Path.Name()))
+	}
+	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
+}
+
+// quarantineGaps returns a sentence for each way in which a quarantined cluster may still have an effect.
+func quarantineGaps(set *state.Set, record *intent.Object) []string {
+	gaps, spec := []string{}, record.Spec.(*intent.ClusterSpec)
+	var twins, holding []intent.Path
+	for o := range set.List(intent.KindCluster, "") {
+		if o.IsQuarantined() {
+			continue
+		}
+		if o.Spec.(*intent.ClusterSpec).TrustDomain == spec.TrustDomain {
+			twins = append(twins, o.Path)
+		}
+		if report := set.AgentReport(o.Path).Agent; report != nil && report.HeldBack != "" {
+			holding = append(holding, o.Path)
+		}
+	}
+	if len(twins) > 0 {
+		gaps = append(gaps, fmt.Sprintf("it shares the trust domain %s with %s, so services can't tell its workloads from theirs, and still admit them", spec.TrustDomain, listClusters(set, twins)))
+	}
+	if len(holding) > 0 {
+		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, whose agents hold back updates: see `meshwright cluster accept --help`", listClusters(set, holding)))
+	}
+	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
+		gaps = append(gaps, "its own external-dns publishes its names: revoke its credential at the DNS provider, and delete its records there")
+	}
+	for _, name := range otherBindingsOfSubjects(set, record.Path) {
+		gaps = append(gaps, fmt.Sprintf("a subject of its roles also has the role binding %s, which still counts: replace that subject's credential", name))
+	}
+	return append(gaps, "its mesh CA still issues certificates, with which it can call services that are open to the mesh, and may forge identities: revoke the CA, see docs/security.md")
+}
+
+// bindingsOfCluster returns the bindings of the roles installer and edge for a cluster.
+func bindingsOfCluster(set *state.Set, cluster intent.Path) []*intent.Object {
+	return slices.DeleteFunc(slices.Collect(set.List(intent.KindRoleBinding, "")), func(o *intent.Object) bool {
+		return o.Spec.(*intent.RoleBindingSpec).Cluster != cluster.ClusterName()
+	})
+}
+
+// otherBindingsOfSubjects names the first role bindings that count, and share a subject with one for a quarantined cluster.
+func otherBindingsOfSubjects(set *state.Set, cluster intent.Path) (names []string) {
+	const most = 10
+	isExposed := map[intent.Subject]bool{}
+	for _, o := range bindingsOfCluster(set, cluster) {
+		for _, subject := range o.Spec.(*intent.RoleBindingSpec).Subjects {
+			isExposed[subject] = true
+		}
+	}
+	for o := range set.List(intent.KindRoleBinding, "") {
+		b := o.Spec.(*intent.RoleBindingSpec)
+		if len(names) < most && set.IsInForce(b) && slices.ContainsFunc(b.Subjects, func(s intent.Subject) bool { return isExposed[s] }) {
+			names = append(names, o.Path.Name())
+		}
+	}
+	return names
+}
+
+// listClusters names a few clusters, and describes more by their labels.
+func listClusters(set *state.Set, clusters []intent.Path) string {
+	if len(clusters) > response.MaxNamedClusters {
+		return set.DescribeClusters(clusters)
+	}
+	var names []string
+	for _, cluster := range clusters {
+		names = append(names, cluster.ClusterName())
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,238 @@
+package intentapi_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"oras.land/oras-go/v2/registry/remote/auth"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+)
+
+const (
+	quarantineOfEdge1 = edge1 + "/quarantine"
+	edge1WithIngress  = `{"metadata":{"name":"edge-1"},"spec":{"network":"n1","gateways":[
+		{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]},{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`
+
+	sharedDomainWarning = "it shares the trust domain cluster.local with acme/edge-2, so services can't tell its workloads from theirs, and still admit them"
+	meshCAWarning       = "its mesh CA still issues certificates, with which it can call services that are open to the mesh, and may forge identities: revoke the CA, see docs/security.md"
+)
+
+// quarantine quarantines edge-1, and returns the answer without its time.
+func (s *server) quarantine() (answer response.Quarantine) {
+	s.t.Helper()
+	parseInto(s.t, s.must(200, "PUT", quarantineOfEdge1, "").body, &answer)
+	answer.Since = time.Time{}
+	return answer
+}
+
+// placeBasket moves the app basket to some clusters. Its client stays on edge-2.
+func placeBasket(clusters ...string) string {
+	return `{"metadata":{"name":"production"},"spec":{"namespace":"shop","serviceAccounts":{"web":"web"},"placements":[
+		{"app":"basket","clusters":[{"clusterProvider":"acme","cluster":"` + strings.Join(clusters, `"},{"clusterProvider":"acme","cluster":"`) + `"}]},
+		{"app":"web","clusters":[{"clusterProvider":"acme","cluster":"edge-2"}]}]}}`
+}
+
+// TestQuarantineEndsRoles tries each door of a cluster's installer and edge, before, during and after a quarantine.
+func TestQuarantineEndsRoles(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, installer, edge := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer")), s.withToken(issuer.Token("edge"))
+	revision := root.currentRevision()
+	doors := func() map[string]int {
+		return map[string]int{
+			"bundle":           installer.do("GET", edge1+"/bundle", "").status,
+			"earlier bundle":   installer.do("GET", edge1+"/bundle?revision="+revision, "").status,
+			"registry":         installer.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
+			"record":           installer.do("POST", edge1+"/bundle?dryRun=true", `{"spec":{"network":"n1"}}`).status,
+			"edge's status":    edge.do("GET", edge1+"/status", "").status,
+			"edge's bundle":    edge.do("GET", edge1+"/bundle", "").status,
+			"admin's bundle":   root.do("GET", edge1+"/bundle", "").status,
+			"admin's registry": root.do("GET", "/v2/bundles/acme/edge-1/manifests/latest", "").status,
+			"another cluster":  s.withToken(issuer.Token("installer-elsewhere")).do("GET", clustersPath+"/edge-2/bundle", "").status,
+		}
+	}
+	open := map[string]int{
+		"bundle": 200, "earlier bundle": 200, "registry": 200, "record": 200, "edge's status": 200, "edge's bundle": 403,
+		"admin's bundle": 200, "admin's registry": 200, "another cluster": 200,
+	}
+	diff(t, "before", open, doors())
+	root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"also"},"spec":{"role":"viewer","project":"bank","subjects":[{"user":"`+issuer.URL+`#installer"}]}}`)
+	before := root.bundles("")
+	held := make(chan reply, 1)
+	go func() { held <- installer.raw("GET", edge1+"/bundle?watch=true", "", "If-None-Match: "+before[0]) }()
+	root.waitForHeldRequest()
+
+	want := response.Quarantine{Cluster: "acme/edge-1", Keys: []response.ExposedKey{}, HasAllKeys: true, Warnings: []string{
+		sharedDomainWarning, "a subject of its roles also has the role binding also, which still counts: replace that subject's credential", meshCAWarning,
+	}}
+	last := s.store.Set().Revision()
+	diff(t, "the answer", want, root.quarantine())
+	diff(t, "the answer to a repetition", want, root.quarantine())
+	diff(t, "the number of writes", last+1, s.store.Set().Revision())
+	diff(t, "the held request", 409, (<-held).status)
+	diff(t, "during the quarantine", map[string]int{
+		"bundle": 403, "earlier bundle": 403, "registry": 403, "record": 403, "edge's status": 403, "edge's bundle": 403,
+		"admin's bundle": 409, "admin's registry": 409, "another cluster": 200,
+	}, doors())
+	diff(t, "the state", "Quarantined", root.must(200, "GET", edge1+"/status", "").member(t, "state"))
+	root.must(409, "POST", edge1+"/join-tokens", `{}`)
+	if bundle := root.must(200, "GET", clustersPath+"/edge-2/bundle", "").body; strings.Contains(bundle, "192.0.2.1") {
+		t.Errorf("another cluster still has its gateway: %s", bundle)
+	}
+
+	var release response.Release
+	parseInto(t, root.must(200, "DELETE", quarantineOfEdge1, "").body, &release)
+	diff(t, "the last warnings of the release", []string{
+		"the role binding edge counts again: delete it if its subjects' credentials were stolen",
+		"the role binding installer counts again: delete it if its subjects' credentials were stolen",
+	}, release.Warnings[len(release.Warnings)-2:])
+	diff(t, "after the release", open, doors())
+	diff(t, "the bundles", before, root.bundles(""))
+}
+
+// TestOnlyReleaseEndsQuarantine writes a quarantined cluster's record in every other way.
+func TestOnlyReleaseEndsQuarantine(t *testing.T) {
+	s := start(t)
+	withoutCluster := s.must(200, "GET", "/v2/backup", "").body
+	s.fleet()
+	first := s.must(200, "GET", edge1, "")
+	const moved = `{"metadata":{"name":"edge-1"},"spec":{"trustDomain":"elsewhere.example"}}`
+	s.must(200, "PUT", edge1+"?confirm=true", moved)
+	withOtherDomain := s.must(200, "GET", "/v2/backup", "").body
+	s.must(200, "PUT", edge1+"?confirm=true", edge1WithIngress)
+	earlier := s.must(200, "GET", "/v2/backup", "").body
+	s.quarantine()
+	quarantined, exported := s.must(200, "GET", "/v2/backup", "").body, s.must(200, "GET", "/v2/export?path="+edge1, "")
+	for _, write := range []struct {
+		name               string
+		status             int
+		method, path, body string
+	}{
+		{"its file", 200, "PUT", edge1, edge1WithIngress},
+		{"an earlier answer", 200, "PUT", edge1, first.body},
+		{"a rollback", 200, "POST", edge1 + "/rollback", `{"resourceVersion":` + first.header.Get("ETag") + `}`},
+		{"another trust domain", 409, "PUT", edge1 + "?confirm=true", moved},
+		{"a deletion", 409, "POST", "/v2/transactions?confirm=true", tx(op("DELETE", groupPath, `,"cascade":true`), op("DELETE", edge1))},
+		{"an earlier backup", 200, "POST", s.restorePath(), earlier},
+		{"a backup with another trust domain", 200, "POST", s.restorePath(), withOtherDomain},
+		{"a backup without it", 200, "POST", s.restorePath() + "&confirm=true", withoutCluster},
+	} {
+		s.must(write.status, write.method, write.path, write.body)
+		domain := s.must(200, "GET", edge1, "").member(t, "spec").(map[string]any)["trustDomain"]
+		diff(t, "after "+write.name, "Quarantined cluster.local", fmt.Sprint(s.must(200, "GET", edge1+"/status", "").member(t, "state"), " ", domain))
+	}
+	s.must(200, "DELETE", quarantineOfEdge1, "")
+	s.must(200, "POST", s.restorePath()+"&confirm=true", quarantined)
+	s.must(409, "GET", edge1+"/bundle", "")
+
+	other, document := start(t), exported.member(t, "documents").([]any)[0].(map[string]any)
+	body := encode(t, map[string]any{"metadata": document["metadata"], "spec": document["spec"]})
+	other.must(200, "POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`, body, `,"state":`, encode(t, document["state"]))))
+	other.must(409, "GET", edge1+"/bundle", "")
+	diff(t, "whether another store knows its keys", false, other.quarantine().HasAllKeys)
+}
+
+// TestQuarantineListsKeys gives a cluster three keys: one is replaced, one leaves with its service, and one comes only in a
+// rollout. A fourth never gets there.
+func TestQuarantineListsKeys(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(200, "PUT", edge1, edge1WithIngress)
+	write := func(status int, query string) response.ExposedKey {
+		certificate, key, _ := keyPair(t)
+		s.must(status, "PUT", inboundPath+query, exposed(certificate, key))
+		return response.ExposedKey{Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(key))), Intent: inboundPath, UsedBy: []intent.Path{}}
+	}
+	byFingerprint := func(keys ...response.ExposedKey) map[string]response.ExposedKey {
+		out := map[string]response.ExposedKey{}
+		for _, key := range keys {
+			out[key.Fingerprint] = key
+		}
+		return out
+	}
+	replaced, left := write(200, "?confirm=true"), write(200, "?confirm=true")
+	staged := write(202, serverFirst)
+	s.must(200, "PUT", inboundPath, s.must(200, "GET", inboundPath, "").body) // ends the rollout
+	s.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2"))
+	stillUsed := left
+	stillUsed.UsedBy = []intent.Path{inboundPath}
+	answer := s.quarantine()
+	diff(t, "the keys", byFingerprint(replaced, stillUsed, staged), byFingerprint(answer.Keys...))
+	diff(t, "whether these are all", true, answer.HasAllKeys)
+
+	backup := s.must(200, "GET", "/v2/backup", "").body
+	s.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-1", "edge-2"))
+	write(200, "?confirm=true")
+	diff(t, "the keys after a replacement", byFingerprint(replaced, left, staged), byFingerprint(s.quarantine().Keys...))
+
+	s.must(200, "POST", s.restorePath(), backup)
+	diff(t, "the warnings after a restore", []string{sharedDomainWarning, meshCAWarning, "the list of keys may be incomplete, because the history has the " +
+		"cluster's configuration only from revision " + s.currentRevision() + " on: also replace the keys of services that ran there earlier"}, s.quarantine().Warnings)
+}
+
+// TestFormerKeysAreGone asks for a key in earlier bundles and in the registry: while the cluster has it, after it was
+// replaced, and after its service has left.
+func TestFormerKeysAreGone(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
+	root.must(200, "PUT", edge1, edge1WithIngress)
+	repo := s.repository("acme/edge-1", auth.Credential{Username: "any", Password: issuer.Token("installer")})
+	for _, change := range []func(){
+		func() {
+			certificate, key, _ := keyPair(t)
+			root.must(200, "PUT", inboundPath, exposed(certificate, key))
+		},
+		func() { root.must(200, "PUT", groupPath+"?confirm=true", placeBasket("edge-2")) },
+	} {
+		certificate, key, _ := keyPair(t)
+		root.must(200, "PUT", inboundPath+"?confirm=true", exposed(certificate, key))
+		earlier := edge1 + "/bundle?revision=" + root.currentRevision()
+		manifest, _, _ := pull(t, repo, "manifests")
+		layer := "/v2/bundles/acme/edge-1/blobs/" + manifest.Layers[0].Digest.String()
+		describe := func() string {
+			r := installer.must(200, "GET", earlier, "")
+			return fmt.Sprintf("key %t, warnings %q, layer %d", strings.Contains(r.body, key), r.header.Values("Warning"), installer.raw("GET", layer, "").status)
+		}
+		diff(t, "before the change", `key true, warnings [], layer 200`, describe())
+		change()
+		diff(t, "after the change", `key false, warnings ["299 - \"the bundle lacks the Secrets that the cluster no longer gets: 1\""], layer 404`, describe())
+	}
+}
+
+// TestQuarantineDuringRollout quarantines a server that a rollout writes, and that the next wave depends on.
+func TestQuarantineDuringRollout(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.must(201, "POST", clustersPath, `{"metadata":{"name":"edge-3"},"spec":{"network":"n3","gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.3"]}]}}`)
+	s.must(200, "PUT", groupPath, placeBasket("edge-1", "edge-3"))
+	rollout := s.must(202, "POST", "/v2/transactions"+withStrategy(`{"waves":[{"clusters":["acme/edge-1","acme/edge-3"]}]}`),
+		tx(op("PUT", canaryPath, `,"body":`+canary), op("PUT", edge1, `,"body":`+edge1WithIngress))).header.Get("Location")
+	describe := func() string {
+		r, bundle := s.must(200, "GET", rollout, ""), s.must(200, "GET", clustersPath+"/edge-2/bundle", "").body
+		return fmt.Sprintf("%v: %v; the client calls edge-1 %t, edge-3 %t", r.member(t, "phase"), r.member(t, "message"), strings.Contains(bundle, "192.0.2.1"), strings.Contains(bundle, "192.0.2.3"))
+	}
+	diff(t, "before", "Progressing: it waits for acme/edge-1, acme/edge-3, which clients on other clusters need; the client calls edge-1 true, edge-3 true", describe())
+	s.quarantine()
+	diff(t, "in the first wave", "Progressing: it waits for acme/edge-3, which clients on other clusters need; the client calls edge-1 false, edge-3 true", describe())
+	s.must(200, "POST", rollout+"/promote", "")
+	diff(t, "in the second wave", "Progressing: it waits for acme/edge-2; the client calls edge-1 false, edge-3 true", describe())
+	diff(t, "the phase", "Succeeded", s.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
+	s.must(409, "GET", edge1+"/bundle", "")
+}
+
+// TestReleaseIsValidated gives a quarantined cluster two Istio resources of one name.
+func TestReleaseIsValidated(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	s.quarantine()
+	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
+	s.must(201, "POST", tgPath+"/istio-resources", policy)
+	s.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
+	s.must(409, "DELETE", quarantineOfEdge1, "")
+	s.must(204, "DELETE", tgPath+"/istio-resources/y", "")
+	s.must(200, "DELETE", quarantineOfEdge1, "")
+}

@@ -1,0 +1,114 @@
+package snapshot
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/plan"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+func toggleQuarantine(t *testing.T, m *fleettest.MemoryStore, cluster intent.Path) {
+	t.Helper()
+	change := &state.QuarantineChange{Cluster: cluster, IsRelease: m.Set().IsQuarantined(cluster)}
+	if err := m.Run(state.Command{Kind: state.Quarantine, At: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), Quarantine: change}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestQuarantineReachesAllClusters quarantines and releases the clusters of random fleets. The cache must miss no
+// cluster that changes, and a quarantined one has no objects.
+func TestQuarantineReachesAllClusters(t *testing.T) {
+	const clusters = 7
+	for _, seed := range fleettest.FleetSeeds() {
+		roll := fleettest.SeededDice(seed)
+		m := fleettest.RandomFleet(t, roll, fleettest.FleetSize{Clusters: clusters, Groups: 3, PerGroup: 3, Namespaces: 2}, fleettest.NewTally()).Store
+		cache := newBuiltCache(m)
+		first, second := fleettest.ClusterPath(roll("first", clusters)), fleettest.ClusterPath(roll("second", clusters))
+		for _, path := range []intent.Path{first, second, first} {
+			toggleQuarantine(t, m, path)
+			cache.buildAll(m.Set())
+			fresh := newBuiltCache(m)
+			for cluster := range m.Set().List(intent.KindCluster, "") {
+				want, got := fresh.Snapshot(cluster.Path), cache.Snapshot(cluster.Path)
+				if diff := cmp.Diff(describeSnapshot(want), describeSnapshot(got)) + cmp.Diff(want.Problems(""), got.Problems("")); diff != "" {
+					t.Fatalf("fleet-seed=%d: %s after a change of %s (-built at once +kept current):\n%s", seed, cluster.Path, path, diff)
+				}
+				if n := got.Summary().Len(); cluster.IsQuarantined() && n > 0 {
+					t.Fatalf("fleet-seed=%d: the quarantined %s has %d objects", seed, cluster.Path, n)
+				}
+			}
+		}
+	}
+}
+
+// TestQuarantineLeavesPatterns checks that a data center excepts a quarantined shop from its pattern.
+func TestQuarantineLeavesPatterns(t *testing.T) {
+	m := fleettest.Shops(t, fleettest.Chain{Shops: 4, HasTrustDomains: true})
+	cache := newBuiltCache(m)
+	countExclusions := func() (n int) {
+		cache.buildAll(m.Set())
+		for o := range cache.Snapshot(fleettest.DataCenterPath(0)).Objects() {
+			if o.Type.ID == resource.AuthorizationPolicy && strings.Contains(string(o.Encoded), "*.shops.example/") {
+				n += strings.Count(string(o.Encoded), "shop-2.shops.example/")
+			}
+		}
+		return n
+	}
+	for _, want := range []int{fleettest.CentralServices, 0} {
+		toggleQuarantine(t, m, fleettest.ShopPath(2))
+		if got := countExclusions(); got != want {
+			t.Errorf("%d policies with the pattern except the shop, want %d", got, want)
+		}
+	}
+}
+
+// TestQuarantineLeavesNames checks the clusters to which an external name leads, and those that a retention keeps.
+func TestQuarantineLeavesNames(t *testing.T) {
+	m := fleettest.Clusters(t, 4)
+	for i, address := range []string{"203.0.113.1", "203.0.113.2"} {
+		spec := fleettest.ClusterSpec(i)
+		spec.DNS = &intent.DNSZone{Provider: intent.ProviderRFC2136}
+		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{address}})
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
+	}
+	place := func(servers ...int) *intent.GroupSpec {
+		spec := fleettest.GroupSpec("shop", 0, 3)
+		spec.Placements[0].Clusters = fleettest.ClusterRefs(servers...)
+		return spec
+	}
+	inbound := fleettest.InboundSpec(0)
+	inbound.ExternalSupport, inbound.ExternalName = true, "shop.example"
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, place(0, 1, 2)), append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))...)...)
+	if err := m.Run(state.Command{Kind: state.Acknowledge, Acknowledgments: []intent.Acknowledgment{{Cluster: fleettest.ClusterPath(3), Type: "t", Version: "v"}}}); err != nil {
+		t.Fatal(err)
+	}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0), place(0, 1)))
+	describe := func() (out []string) {
+		set := m.Set()
+		records, _ := plan.DNSRecords(set, "shop.example")
+		out = records[0].Targets
+		for o := range set.List(intent.KindRetention, "") {
+			r := o.Spec.(*intent.RetentionSpec)
+			for _, cluster := range append(set.FormerServers(r), set.RetentionCallers(r)...) {
+				out = append(out, cluster.Name())
+			}
+		}
+		return out
+	}
+	for _, step := range []struct {
+		cluster int
+		want    string
+	}{{3, "203.0.113.1 203.0.113.2 c2"}, {3, "203.0.113.1 203.0.113.2 c2 c3"}, {0, "203.0.113.2 c2 c3"}, {2, "203.0.113.2"}} {
+		toggleQuarantine(t, m, fleettest.ClusterPath(step.cluster))
+		if got := strings.Join(describe(), " "); got != step.want {
+			t.Errorf("after a change of c%d: %s, want %s", step.cluster, got, step.want)
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package traffic
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/plan"
+)
+
+// Policies judge identities, which name a trust domain and no cluster. A caller that only lacks a route
+// can make one: it then gets through if other clusters share its trust domain, or a pattern matches that.
+
+// notEnforced is among the problems of calls that have no route, and that no policy refuses.
+const notEnforced = "this is not enforced, because the service admits its identity"
+
+// admitsIdentity reports whether an instance admits an identity, and workloads on a cluster could connect to it.
+// The cluster need not be registered.
+func (c *serviceCalls) admitsIdentity(id identity, cluster intent.Path, port intent.ServicePort) bool {
+	if !c.inbound.Spec.(*intent.InboundSpec).HasSidecar() {
+		return false
+	}
+	admits := func(server intent.Path) bool {
+		v := c.verdictAt(c.from(server), server, port, id, "")
+		return allowsAny(&v.Access)
+	}
+	return contains(c.servers, cluster) && admits(cluster) || slices.ContainsFunc(c.exposedServers(), admits)
+}
+
+// exposedServers returns one of each kind of the servers whose east-west gateways lead to the service.
+func (c *serviceCalls) exposedServers() []intent.Path {
+	out, isKnown := c.exposed[c.inbound.Path]
+	if isKnown {
+		return out
+	}
+	// Unless the scope is shared, all servers have the same callers, apart from themselves.
+	if c.reach.Scope().IsShared() || slices.ContainsFunc(c.servers[:min(2, len(c.servers))], c.hasRemoteCallers) {
+		for _, kind := range c.divide(c.servers) {
+			if plan.HasEastWestGateway(c.set.Get(kind[0])) && c.hasRemoteCallers(kind[0]) {
+				out = append(out, kind[0])
+			}
+		}
+	}
+	c.exposed[c.inbound.Path] = out
+	return out
+}
+
+func (c *serviceCalls) hasRemoteCallers(server intent.Path) bool {
+	for client := range c.set.List(intent.KindClient, c.inbound.Path) {
+		if slices.ContainsFunc(c.reach.RemoteCallersOf(client, server), func(caller intent.Path) bool { return caller != server }) {
+			return true
+		}
+	}
+	return false
+}
+
+// isStillAdmitted reports whether a change ends the calls of a client from a cluster, and the service admits the
+// identity that they had.
+func isStillAdmitted(key callKey, cluster intent.Path, before, after *survey) bool {
+	call := before.calls[key]
+	inbound := after.set.Get(call.intent)
+	if before.nodes[key.from].Kind != response.NodeApp || key.identity == "" || before.set.Get(cluster) == nil || inbound == nil {
+		return false
+	}
+	c, ports := after.newServiceCalls(inbound), inbound.Spec.(*intent.InboundSpec).AllPorts()
+	isSame := func(other caller) bool {
+		return other.Namespace == call.caller.Namespace && other.account == call.caller.account
+	}
+	if client := after.set.Get(call.caller.Client); client != nil && contains(after.set.ClientClusters(client), cluster) && slices.ContainsFunc(c.callersOf(client), isSame) {
+		return false // it is still a client, and has only lost one of the service's names
+	}
+	i := slices.IndexFunc(ports, func(p intent.ServicePort) bool { return p.Port == key.port })
+	return i >= 0 && c.admitsIdentity(call.caller.identityOn(before.set, cluster), cluster, ports[i])
+}

@@ -1,0 +1,69 @@
+package traffic
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+)
+
+// TestUnenforcedClusters takes a client from c1 in several ways, while it stays on three other clusters. The plan may say
+// that c1 can no longer call only if the policies on c0 refuse its identity.
+func TestUnenforcedClusters(t *testing.T) {
+	const (
+		refused   = "g0/client on edge/c1 can no longer call svc0.shop.mesh.internal:8080: "
+		admitted  = "g0/client on edge/c1 loses its route to svc0.shop.mesh.internal:8080: "
+		hasLeft   = "the app does not run there any more"
+		outside   = "its calls fail, because the scope is region and the service runs on no cluster that has the same value as this one: place app server on one, or widen the scope"
+		onlyRoute = "; " + notEnforced
+	)
+	for _, test := range []struct {
+		domains, change, want string
+	}{
+		{"shared", "label", admitted + hasLeft + onlyRoute},
+		{"shared", "deletion", admitted + hasLeft + onlyRoute},
+		{"shared", "region", admitted + outside + onlyRoute},
+		{"own", "label", refused + hasLeft},
+		{"own", "deletion", refused + hasLeft},
+		{"own", "region", refused + outside},
+		{"pattern", "label", refused + hasLeft},
+		{"pattern", "deletion", admitted + hasLeft + onlyRoute},
+		{"pattern", "region", refused + outside},
+	} {
+		cluster := func(i int, region, tier string) intent.Op {
+			spec := fleettest.ClusterSpec(i)
+			spec.Region = region
+			switch {
+			case test.domains == "pattern" && i > 0:
+				spec.TrustDomain = fmt.Sprintf("c%d.shops.example", i)
+			case test.domains != "shared":
+				spec.TrustDomain = fmt.Sprintf("c%d.example", i)
+			}
+			return fleettest.PutOp(t, fleettest.ClusterPath(i), spec, "tier", tier)
+		}
+		store := fleettest.NewMemoryStore()
+		store.MustApply(t, cluster(0, "r1", "center"), cluster(1, "r1", "shop"), cluster(2, "r1", "shop"), cluster(3, "r1", "shop"), cluster(4, "r1", "shop"))
+		group, inbound := fleettest.GroupSpec("shop", 0, 1), fleettest.InboundSpec(0)
+		group.Placements[1] = intent.Placement{App: "client", Selector: &intent.Selector{MatchLabels: map[string]string{"tier": "shop"}}}
+		inbound.Scope = intent.ScopeRegion
+		store.MustApply(t, fleettest.GroupOps(t, 0, group)...)
+		store.MustApply(t, append(fleettest.ServiceOps(t, 0, 0), fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound))...)
+		old, next, changes := store.MustChange(t, map[string]intent.Op{
+			"label": cluster(1, "r1", "closed"), "deletion": fleettest.RemoveOp(fleettest.ClusterPath(1)), "region": cluster(1, "r2", "shop"),
+		}[test.change])
+		got, err := Compare(old, next, changes, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var texts []string
+		for _, c := range got {
+			texts = append(texts, c.Text)
+		}
+		if diff := cmp.Diff([]string{test.want}, texts); diff != "" {
+			t.Errorf("%s trust domains, %s (-want +got):\n%s", test.domains, test.change, diff)
+		}
+	}
+}
