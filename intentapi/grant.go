@@ -1,7 +1,9 @@
 package intentapi
 
 import (
+	"cmp"
 	"errors"
+	"reflect"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -18,7 +20,7 @@ func (r *request) applyGranted(command state.Command) (*state.Set, state.Result,
 	}
 	var missing error
 	if err == nil {
-		missing = grant.CheckIntents(next, changingOps(command.Ops, result))
+		missing = cmp.Or(grant.CheckIntents(next, changingOps(command.Ops, result)), checkAmendedRollouts(next, command.Ops, result.Changes))
 	} else if refusal, ok := errors.AsType[*intent.Error](err); ok && refusal.Kind != intent.Precondition && refusal.Kind != intent.Forbidden {
 		missing = grant.CheckOperations(r.Set, command.Ops)
 	}
@@ -33,6 +35,28 @@ func (r *request) applyGranted(command state.Command) (*state.Set, state.Result,
 		missing = state.ErrOutdated
 	}
 	return next, result, missing
+}
+
+// checkAmendedRollouts checks the rest of each tenant's rollout that a write takes objects out of. The rest
+// may have fit only together with these, such as an intent with the move of its group. A deletion takes
+// out everything below its object too, so it needs no check.
+func checkAmendedRollouts(next *state.Set, ops []intent.Op, changes []state.Change) error {
+	if !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Object != nil }) {
+		return nil
+	}
+	for _, c := range changes {
+		if c.Path.Kind() != intent.KindRollout || c.Old == nil || c.New == nil {
+			continue
+		}
+		was, is := c.Old.Spec.(*intent.RolloutSpec), c.New.Spec.(*intent.RolloutSpec)
+		if !is.Confined || is.Progress.Phase.IsFinal() || reflect.DeepEqual(was.Ops, is.Ops) {
+			continue
+		}
+		if grant.CheckIntents(next.WithRollout(c.New), is.Ops) != nil { // its text could name objects of another project
+			return intent.Errorf(intent.Forbidden, "the write takes objects out of rollout %s, whose rest would then need more than its project is granted: abort the rollout first", c.Path.Name())
+		}
+	}
+	return nil
 }
 
 // checkGeneratedObjects refuses a tenant's command whose objects exceed the grants. It notes in the

@@ -269,6 +269,20 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 	diff(t, "revision", before, root.store.Set().Revision())
 }
 
+// TestAmendedRolloutNeedsGrants hides an intent in a rollout behind the move of its group, and then takes the move out.
+func TestAmendedRolloutNeedsGrants(t *testing.T) {
+	root, tenant := startWithTenant(t)
+	shared := bankGroups + "/shared"
+	policy := shared + "/traffic-group-intents/traffic/istio-resources/x"
+	root.must(201, "PUT", shared, group("shared", "shop"))
+	root.putSpec(201, shared+"/traffic-group-intents/traffic", "")
+	rollout := tenant.must(202, "POST", "/v2/transactions?confirm=true&rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), tx(
+		op("PUT", shared, `,"body":`+group("shared", "bank")),
+		op("PUT", policy, `,"body":`+istioResource("AuthorizationPolicy", "", `{"action":"DENY","rules":[{}]}`)))).member(t, "name")
+	diff(t, "refusal", fmt.Sprintf("the write takes objects out of rollout %s, whose rest would then need more than its project is granted: abort the rollout first", rollout),
+		tenant.must(403, "PUT", shared+"?confirm=true", group("shared", "shop")).member(t, "detail"))
+}
+
 // TestNarrowedProject takes grants from a tenant that uses them.
 func TestNarrowedProject(t *testing.T) {
 	root, tenant := startWithTenant(t)
