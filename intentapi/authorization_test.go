@@ -176,20 +176,21 @@ func TestEmptyNames(t *testing.T) {
 	}
 }
 
-// TestRateLimit checks that each caller has a rate limit of its own. The test sets the
+// TestRateLimit checks that each tenant has a rate limit of its own. The test sets the
 // clock.
 func TestRateLimit(t *testing.T) {
 	start, passed := time.Now(), atomic.Int64{}
 	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) {
 		c.Now, c.RateLimit = func() time.Time { return start.Add(time.Duration(passed.Load())) }, 40
 	})
-	viewer, other := s.withToken(issuer.Token("viewer")), s.withToken(issuer.Token("editor"))
+	viewer, other := s.withToken(issuer.Token("viewer")), s.withToken(issuer.Token("editor-elsewhere"))
 	for range 40 {
 		viewer.must(200, "GET", clustersPath, "")
 	}
 	r := viewer.must(429, "GET", clustersPath, "")
 	diff(t, "Retry-After", "1", r.header.Get("Retry-After"))
-	diff(t, "detail", issuer.URL+"#viewer sends more than 40 requests a second, the limit for one caller", r.problem(t).(map[string]any)["detail"])
+	diff(t, "detail", "project shop has sent more than 40 requests a second, the limit of --rate-limit: send fewer", r.problem(t).(map[string]any)["detail"])
+	s.withToken(issuer.Token("editor")).must(429, "GET", clustersPath, "")
 	other.must(200, "GET", clustersPath, "")
 	viewer.must(200, "GET", "/healthz", "")
 	passed.Add(int64(25 * time.Millisecond))

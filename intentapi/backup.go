@@ -11,6 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/timeline"
@@ -39,7 +40,8 @@ func getBackup(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if r.Gin.Request.Method != http.MethodHead {
-		_ = r.RecordOutcome(nil, r.Set.Revision(), nil) // for the audit log: a backup contains all private keys
+		_ = r.RecordOutcome(nil, r.Set.Revision(), nil) // for the audit log
+		r.AuditKeys("", keysInBackup(r.Set))
 	}
 	h := r.Gin.Writer.Header()
 	h.Set("Meshwright-Store", r.Set.StoreID())
@@ -52,6 +54,26 @@ func getBackup(r *request) (*rest.Response, error) {
 		}
 		return r.Backups.WriteBackup(r.Context, w, r.Set)
 	}}, nil
+}
+
+// keysInBackup identifies the private keys in the backup of a Set. Its history has earlier ones.
+func keysInBackup(set *state.Set) (keys []intent.KeyRef) {
+	isListed := map[intent.KeyRef]bool{}
+	for record := range set.WithoutPendingRestore().Records() {
+		stored := record.Object
+		if record.HistoryEntry != nil {
+			stored = record.HistoryEntry.Before
+		}
+		if stored == nil {
+			continue
+		}
+		for _, key := range codec.KeysOf(stored.Path, stored.Body) {
+			if !isListed[key] {
+				keys, isListed[key] = append(keys, key), true
+			}
+		}
+	}
+	return keys
 }
 
 // postBackup replaces everything in the store with a backup. With dryRun=true it only

@@ -104,14 +104,15 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 	for {
 		advanced := r.Snapshots.Advanced()
 		if snap := r.Snapshots.Snapshot(p); snap == nil || snap != last || r.Store.Set().IsQuarantined(p) {
-			resp, err := r.buildBundle(p, q, known)
-			if err == nil {
-				err = r.Authorize(r.Store.Set()) // the caller may have lost its role while it waited
+			if err := r.TakeTurn(); err != nil {
+				return nil, err
 			}
+			resp, err := r.buildBundle(p, q, known)
 			if err != nil || resp.Status != http.StatusNotModified {
 				return resp, err
 			}
 			last, unchanged = snap, resp
+			r.EndTurn()
 		}
 		select {
 		case <-advanced:
@@ -230,7 +231,10 @@ func (r *request) deliverableSnapshot(p intent.Path) (*snapshot.Snapshot, error)
 
 // bundleResponse returns the requested objects of a snapshot, or a 304.
 func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known []string, revision intent.Revision) (*rest.Response, error) {
-	set := r.Store.Set() // after the snapshot, so that it is not the older one
+	set := r.Store.Set()                     // after the snapshot, so that it is not the older one
+	if err := r.Authorize(set); err != nil { // the caller may have lost its role while it waited
+		return nil, err
+	}
 	if err := set.CheckFence(); err != nil {
 		return nil, problem.New(http.StatusServiceUnavailable, err.Error())
 	}
@@ -248,6 +252,10 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	if matchesETag(strings.Join(known, ","), etag) {
 		return &rest.Response{Status: http.StatusNotModified, ETag: etag, Revision: revision}, nil
 	}
+	keys, err := q.PrivateKeys(snap)
+	if err != nil {
+		return nil, err
+	}
 	objects, err := q.Objects(snap)
 	if err != nil {
 		return nil, err
@@ -256,6 +264,7 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	if err != nil {
 		return nil, fmt.Errorf("write the bundle of cluster %s: %w", snap.Cluster.ClusterName(), err)
 	}
+	r.AuditKeys(snap.Cluster, keys)
 	if r.SigningKey != nil {
 		sign := func(text []byte) string { return base64.StdEncoding.EncodeToString(ed25519.Sign(r.SigningKey, text)) }
 		signature, shown := sign(raw), max(revision, r.Set.Revision())

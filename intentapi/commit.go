@@ -109,7 +109,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if r.isClaim && next == r.Set {
 		return done, nil
 	}
-	if done.Result, err = r.Propose(command); err != nil {
+	if done.Result, err = r.proposeJudged(command); err != nil {
 		return done, err
 	}
 	done.warnings = append(describeEvictions(&command, done.Changes), done.warnings...)

@@ -33,6 +33,15 @@ func getExport(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+	if q.recipients != nil {
+		var keys []intent.KeyRef
+		for o := range r.Set.Exported() {
+			if q.includes(r.Set, o) {
+				keys = append(keys, codec.KeysOf(o.Path, o)...)
+			}
+		}
+		r.AuditKeys("", keys)
+	}
 	return &rest.Response{Status: http.StatusOK, ContentType: "application/json", Stream: func(w http.ResponseWriter) error {
 		if r.Gin.Request.Method == http.MethodHead {
 			return nil
@@ -82,6 +91,9 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	fmt.Fprintf(w, `{"hostSuffix":%s,"documents":[`, bytes.TrimSpace(head))
 	separator, withoutKey := "\n", []intent.Path{}
 	for o := range r.Set.Exported() {
+		if err := r.TakeTurn(); err != nil {
+			return err
+		}
 		if !q.includes(r.Set, o) || !r.canExport(o.Path) {
 			continue
 		}

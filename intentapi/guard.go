@@ -2,7 +2,6 @@ package intentapi
 
 import (
 	"errors"
-	"sync"
 
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/state"
@@ -36,7 +35,7 @@ const maxJudgments = 50
 // other writes of this node wait for such an attempt, because a steady stream of them could make each
 // verdict outdated.
 func (r *request) commitJudged(command state.Command) (commitResult, error) {
-	done, err := r.commitLocked(r.writing.RLocker(), command)
+	done, err := r.commitCurrent(command)
 	if p, ok := errors.AsType[*problem.Problem](err); ok && p.Type == problem.UnconfirmedType {
 		if err := r.Barrier(); err != nil { // the client may have written to another node just before
 			return done, err
@@ -46,14 +45,31 @@ func (r *request) commitJudged(command state.Command) (commitResult, error) {
 		}
 	}
 	for attempt := 1; errors.Is(err, state.ErrOutdated) && attempt < maxJudgments; attempt++ {
-		done, err = r.commitLocked(&r.writing, command)
+		done, err = r.commitAlone(command)
 	}
 	return done, err
 }
 
-func (r *request) commitLocked(lock sync.Locker, command state.Command) (commitResult, error) {
-	lock.Lock()
-	defer lock.Unlock()
+func (r *request) commitCurrent(command state.Command) (commitResult, error) {
 	r.Set = r.Store.Set()
 	return r.commitOnce(command)
+}
+
+// commitAlone judges and commits a command while this node proposes no other transaction.
+func (r *request) commitAlone(command state.Command) (commitResult, error) {
+	r.writing.Lock()
+	defer r.writing.Unlock()
+	r.isAlone = true
+	defer func() { r.isAlone = false }()
+	return r.commitCurrent(command)
+}
+
+// proposeJudged proposes a transaction. Only this step holds up [request.commitAlone], and through it all
+// other writes: a costly judgment or dry run does not.
+func (r *request) proposeJudged(command state.Command) (state.Result, error) {
+	if !r.isAlone {
+		r.writing.RLock()
+		defer r.writing.RUnlock()
+	}
+	return r.Propose(command)
 }

@@ -1,9 +1,14 @@
 package intentapi_test
 
 import (
+	"cmp"
 	"encoding/base64"
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
+
+	oci "github.com/opencontainers/image-spec/specs-go/v1"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi"
@@ -78,6 +83,73 @@ func TestPrivateKeyIsNeverShown(t *testing.T) {
 	diff(t, "the bundle's first kinds", []string{"Namespace", "Secret"}, []string{list.Items[0].Kind, list.Items[1].Kind})
 	diff(t, "the secret", map[string]string{"tls.crt": cert2, "tls.key": key2}, list.Items[1].Data)
 	diff(t, "its type", "kubernetes.io/tls", list.Items[1].Type)
+}
+
+// TestKeyDownloadsAreAudited asks for a key in every way, and for the answers next to these that have none.
+func TestKeyDownloadsAreAudited(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, installer := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("installer"))
+	root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},"spec":{"gateways":[{"name":"ingressgateway","role":"ingress","addresses":["203.0.113.1"]}]}}`)
+	write := func() (ref intent.KeyRef, revision string) {
+		certificate, key, _ := keyPair(t)
+		r := root.must(200, "PUT", inboundPath+"?confirm=true", exposed(certificate, key))
+		return intent.KeyRef{Path: inboundPath, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
+	}
+	earlier, revision := write()
+	current, _ := write()
+	blobs := map[string]string{}
+	for _, tag := range []string{"latest", "manifests"} {
+		var m oci.Manifest
+		parseInto(t, installer.must(200, "GET", "/v2/bundles/acme/edge-1/manifests/"+tag, "").body, &m)
+		blobs[tag], blobs["config"] = "/v2/bundles/acme/edge-1/blobs/"+m.Layers[0].Digest.String(), "/v2/bundles/acme/edge-1/blobs/"+m.Config.Digest.String()
+	}
+	type event struct {
+		Msg, Level, By, Cluster string
+		Keys                    []intent.KeyRef
+	}
+	ofCluster := func(keys ...intent.KeyRef) []event {
+		return []event{{"audit", "INFO", issuer.URL + "#installer", "acme/edge-1", keys}}
+	}
+	ofStore := func(keys ...intent.KeyRef) []event { return []event{{"audit", "INFO", issuer.URL + "#root", "", keys}} }
+	const bundle, sealed = edge1 + "/bundle", "/v2/export?sealTo=age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
+	etag := installer.must(200, "GET", bundle, "").header.Get("ETag")
+	for i, test := range []struct {
+		caller                     *server
+		method, path, body, header string
+		want                       []event
+	}{
+		{installer, "GET", bundle, "", "Accept: application/json", ofCluster(current)},
+		{installer, "GET", bundle, "", "Accept: application/yaml", ofCluster(current)},
+		{installer, "GET", bundle, "", "Accept: application/gzip", ofCluster(current)},
+		{installer, "GET", bundle + "?watch=true", "", `If-None-Match: "other"`, ofCluster(current)},
+		{root, "GET", bundle + "?revision=" + revision, "", "", []event{{"audit", "INFO", issuer.URL + "#root", "acme/edge-1", []intent.KeyRef{earlier}}}},
+		{installer, "POST", bundle, root.must(200, "GET", edge1, "").body, "", ofCluster(current)},
+		{installer, "GET", blobs["latest"], "", "", ofCluster(current)},
+		{installer, "GET", blobs["manifests"], "", "", ofCluster(current)},
+		{installer, "GET", strings.Replace(blobs["latest"], "blobs", "manifests", 1), "", "", ofCluster(current)},
+		{root, "GET", sealed, "", "", ofStore(current)},
+		{root, "GET", "/v2/backup", "", "", ofStore(current, earlier)},
+
+		{installer, "HEAD", bundle, "", "", nil},
+		{installer, "GET", bundle, "", "If-None-Match: " + etag, nil},
+		{installer, "GET", bundle + "?kinds=-Secret", "", "", nil},
+		{installer, "GET", blobs["config"], "", "", nil},
+		{root, "GET", "/v2/export", "", "", nil},
+		{root, "GET", sealed + "&path=/v2/role-bindings", "", "", nil},
+	} {
+		id := fmt.Sprint("download-", i, "-")
+		if r := test.caller.raw(test.method, test.path, test.body, "X-Request-Id: "+id, cmp.Or(test.header, "Accept: */*")); r.status >= 400 {
+			t.Fatalf("%s %s: %d %s", test.method, test.path, r.status, r.body)
+		}
+		var got []event
+		for line := range strings.Lines(s.log.String()) {
+			var e event
+			if parseInto(t, line, &e); e.Keys != nil && strings.Contains(line, id) {
+				got = append(got, e)
+			}
+		}
+		diff(t, test.method+" "+test.path, test.want, got)
+	}
 }
 
 // TestFingerprintKeepsKey edits services with private keys as they are shown, and

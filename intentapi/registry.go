@@ -68,7 +68,7 @@ func getBlob(r *request) (*rest.Response, error) {
 
 // blobResponse returns the blob that find looks up in the cluster's repository.
 func (r *request) blobResponse(reference string, find func(*bundle.Repository, string) (bundle.Blob, bool)) (*rest.Response, error) {
-	_, repo, err := r.repository()
+	cluster, repo, err := r.repository()
 	if err != nil {
 		return nil, err
 	}
@@ -76,6 +76,7 @@ func (r *request) blobResponse(reference string, find func(*bundle.Repository, s
 	if !found {
 		return nil, problem.New(http.StatusNotFound, fmt.Sprintf("the bundle of the cluster has no %.100q now: only its latest version is kept, and tags/list has its tags", reference))
 	}
+	r.AuditKeys(cluster, b.PrivateKeys)
 	r.Gin.Header("Docker-Content-Digest", b.Digest.String())
 	return &rest.Response{Status: http.StatusOK, Raw: b.Content, ContentType: b.MediaType}, nil
 }
@@ -120,11 +121,15 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if isKept && old.Version == version {
 		return p, old, nil
 	}
+	keys, err := q.PrivateKeys(snap)
+	if err != nil {
+		return "", nil, err
+	}
 	objects, err := q.Objects(snap)
 	if err != nil {
 		return "", nil, err
 	}
-	repo, err := bundle.NewRepository(p, objects, r.SigningKey)
+	repo, err := bundle.NewRepository(p, objects, keys, r.SigningKey)
 	if err != nil {
 		return "", nil, fmt.Errorf("pack the bundle of cluster %s: %w", p.ClusterName(), err)
 	}

@@ -18,6 +18,7 @@ type request struct {
 	knowsManagers bool // the objects say who manages their fields
 	isExempt      bool // the write needs no confirmation, see guard.go
 	isClaim       bool // the write is an installer's, see proposal.go
+	isAlone       bool // see [request.commitAlone]
 }
 
 // handler answers one request. Its error becomes a problem.

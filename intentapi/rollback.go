@@ -83,7 +83,7 @@ func restoreGroup(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	earlier, err := r.setAt("", fmt.Sprint(body["to"]), "/to")
+	earlier, err := r.setAt(group.Project(), fmt.Sprint(body["to"]), "/to")
 	if err != nil {
 		return nil, err
 	}

@@ -32,10 +32,11 @@ import (
 // faultyStore is a store that can fail, or be behind the other members.
 type faultyStore struct {
 	rest.Store
-	propose func() error
-	set     func()
-	paused  atomic.Pointer[state.Set] // the result of Set until a barrier makes it catch up
-	cutOff  atomic.Bool               // barriers fail, and the store is not available
+	propose       func() error
+	beforePropose func()
+	set           func()
+	paused        atomic.Pointer[state.Set] // the result of Set until a barrier makes it catch up
+	cutOff        atomic.Bool               // barriers fail, and the store is not available
 }
 
 func (f *faultyStore) Available() error {
@@ -48,6 +49,9 @@ func (f *faultyStore) Available() error {
 func (f *faultyStore) Propose(ctx context.Context, c state.Command) (state.Result, error) {
 	if f.propose != nil {
 		return state.Result{}, f.propose()
+	}
+	if f.beforePropose != nil {
+		f.beforePropose()
 	}
 	result, err := f.Store.Propose(ctx, c)
 	if errors.Is(err, state.ErrOutdated) {
@@ -129,6 +133,7 @@ func startWithSource(t testing.TB, wrap func(snapshot.Source) snapshot.Source, c
 	logger := slog.New(logging.WithTraceID(slog.NewJSONHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	config, storeConfig := intentapi.DefaultConfig(), raftstore.DefaultConfig()
 	storeConfig.Dir, config.AgentHubs = t.TempDir(), []string{"hub.example:15012"}
+	config.RateLimit = 0 // a busy machine must not make tenants pause
 	for _, f := range configure {
 		f(&config, &storeConfig)
 	}

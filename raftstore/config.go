@@ -87,6 +87,8 @@ const (
 	proposeTimeout = 10 * time.Second
 	// maxRecentChanges is how many changes the recent transactions may have together.
 	maxRecentChanges = 100_000
+	// maxRecentBytes bounds the replaced objects that they keep in memory.
+	maxRecentBytes = 64 << 20
 )
 
 // DefaultConfig returns the settings of a production node, without Dir.

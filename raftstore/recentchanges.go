@@ -1,6 +1,8 @@
 package raftstore
 
 import (
+	"slices"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 )
@@ -13,10 +15,12 @@ type recentChanges struct {
 	before       intent.Revision // the revision before the first transaction
 	transactions []state.Transaction
 	changeCount  int // in all transactions
+	bytes        int // see [state.Transaction.Size]
+	droppedBytes int // of the transactions that the array may still have before the first one
 }
 
 // append returns the value with one more transaction. It drops the oldest ones
-// beyond maxTransactions and maxChanges, but keeps the newest one, however large.
+// beyond maxTransactions, maxChanges and maxRecentBytes, but keeps the newest one, however large.
 // Where revisions leap it starts anew: clients at an earlier revision must compare
 // everything.
 func (r recentChanges) append(tx state.Transaction, maxTransactions, maxChanges int) recentChanges {
@@ -25,10 +29,16 @@ func (r recentChanges) append(tx state.Transaction, maxTransactions, maxChanges 
 	}
 	r.transactions = append(r.transactions, tx)
 	r.changeCount += len(tx.Changes)
-	for len(r.transactions) > 1 && (len(r.transactions) > maxTransactions || r.changeCount > maxChanges) {
+	r.bytes += tx.Size()
+	for len(r.transactions) > 1 && (len(r.transactions) > maxTransactions || r.changeCount > maxChanges || r.bytes > maxRecentBytes) {
 		r.before = r.transactions[0].Revision
 		r.changeCount -= len(r.transactions[0].Changes)
-		r.transactions = r.transactions[1:] // the head of the array is freed when append next copies
+		size := r.transactions[0].Size()
+		r.bytes, r.droppedBytes = r.bytes-size, r.droppedBytes+size
+		r.transactions = r.transactions[1:]
+	}
+	if r.droppedBytes > maxRecentBytes { // the head of the array is freed only when it is copied
+		r.transactions, r.droppedBytes = slices.Clone(r.transactions), 0
 	}
 	return r
 }

@@ -1,7 +1,11 @@
 package raftstore
 
 import (
+	"runtime"
+	"slices"
+	"strings"
 	"testing"
+	"weak"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -89,5 +93,21 @@ func TestRecentChangesAreImmutable(t *testing.T) {
 	}
 	if diff := cmp.Diff([]intent.Revision{103, 104, 105, 106, 107}, revisions(f.transactions)); diff != "" {
 		t.Errorf("feed (-want +got):\n%s", diff)
+	}
+}
+
+// TestRecentChangesAreLimitedInBytes replaces a large object many times.
+func TestRecentChangesAreLimitedInBytes(t *testing.T) {
+	text := strings.Repeat("x", 1<<20)
+	var f recentChanges
+	var replaced []weak.Pointer[intent.Object]
+	for rev := range intent.Revision(1000) {
+		old := &intent.Object{Metadata: intent.Metadata{UserData1: text}}
+		f, replaced = f.append(state.Transaction{Revision: rev + 1, Changes: []state.Change{{Old: old}}}, 10_000, 10_000), append(replaced, weak.Make(old))
+	}
+	runtime.GC()
+	inMemory := len(slices.DeleteFunc(replaced, func(p weak.Pointer[intent.Object]) bool { return p.Value() == nil }))
+	if len(f.transactions) != 64 || inMemory > 128 {
+		t.Errorf("%d transactions are kept, and %d objects are in memory, want 64 and at most 128", len(f.transactions), inMemory)
 	}
 }

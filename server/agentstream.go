@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/clusters"
 	"github.com/meshwright/meshwright/internal/agentpb"
+	"github.com/meshwright/meshwright/internal/logging"
 	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -225,6 +226,9 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 		default:
 			response = next.EncodeDeltaFrom(t.initial, t.typeURL, (*resource.Resource).Fingerprint)
 		}
+		if err := s.auditKeys(t, next); err != nil {
+			return err
+		}
 		if err := s.sendResponse(response, len(response), typeNames[t.id], &span); err != nil {
 			return err
 		}
@@ -240,6 +244,16 @@ func (s *agentStream) sendUpdate(update *sentCheckpoint) error {
 		TypeUrl: checkpoint.TypeURL, Nonce: s.sent.nonce, Resources: []*discovery.Resource{{Resource: body}},
 	}
 	return s.sendResponse(response, proto.Size(response), "checkpoint", &span)
+}
+
+// auditKeys logs the private keys that the agent gets with the resources of a type.
+func (s *agentStream) auditKeys(t *agentType, next *snapshot.ResourceSet) error {
+	if t.id != resource.Secret {
+		return nil
+	}
+	keys, err := resource.PrivateKeys(slices.DeleteFunc(slices.Collect(next.All()), t.has))
+	logging.AuditKeys(context.Background(), s.logger.With("by", s.client.identityName()), keys)
+	return err
 }
 
 func (s *agentStream) sendResponse(response any, size int, typeName string, span *pushSpan) error {

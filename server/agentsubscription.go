@@ -40,6 +40,15 @@ func (s *agentStream) subscribe(versions map[string]string) {
 	slices.SortFunc(s.types, func(a, b *agentType) int { return cmp.Compare(a.id, b.id) })
 }
 
+// has reports whether the agent has a resource already, so that no update contains it.
+func (t *agentType) has(o *resource.Resource) bool {
+	if t.acked == nil {
+		return t.initial[o.FullName()] == o.Fingerprint()
+	}
+	old := t.acked.Get(o.FullName())
+	return old != nil && old.Hash == o.Hash
+}
+
 func (t *agentType) connectedWith(snap *snapshot.Snapshot) bool {
 	return t.initialVersion == checkpoint.ShortVersion(snap.TypeVersion(t.id))
 }

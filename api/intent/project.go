@@ -34,6 +34,9 @@ type Quota struct {
 	Watches      int `json:"watches,omitempty"`
 	Addresses    int `json:"addresses,omitempty"`
 	HistoryBytes int `json:"historyBytes,omitempty"`
+	Intents      int `json:"intents,omitempty"`
+	IntentBytes  int `json:"intentBytes,omitempty"`
+	KeySets      int `json:"keySets,omitempty"`
 }
 
 // ProjectPath returns the path of a project.
@@ -86,4 +89,7 @@ func (q Quota) validate(v *field.Violations) {
 	check("watches", q.Watches)
 	check("addresses", q.Addresses)
 	check("historyBytes", q.HistoryBytes)
+	check("intents", q.Intents)
+	check("intentBytes", q.IntentBytes)
+	check("keySets", q.KeySets)
 }

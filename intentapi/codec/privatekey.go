@@ -1,8 +1,6 @@
 package codec
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -29,7 +27,7 @@ func RedactKeys(o *intent.Object) *intent.Object {
 		return withSpec(o, &open)
 	}
 	if key := privateKey(o); key != "" {
-		return withKey(o, fingerprint(key))
+		return withKey(o, intent.KeyFingerprint(key))
 	}
 	return o
 }
@@ -39,7 +37,7 @@ func RedactKeys(o *intent.Object) *intent.Object {
 func SealKeys(o *intent.Object, seal func(key string) (string, error)) (*intent.Object, error) {
 	key := privateKey(o)
 	sealed, err := seal(key)
-	return withKey(o, fingerprint(key)+",age:"+sealed), err
+	return withKey(o, intent.KeyFingerprint(key)+",age:"+sealed), err
 }
 
 // withKey returns an object with another text in the place of its private key.
@@ -77,12 +75,6 @@ func withSpec(o *intent.Object, spec intent.Spec) *intent.Object {
 	return &next
 }
 
-// fingerprint identifies a key without revealing it.
-func fingerprint(key string) string {
-	sum := sha256.Sum256([]byte(key))
-	return "sha256:" + hex.EncodeToString(sum[:])
-}
-
 // keyFields is the path of the private key in the body of an object.
 var keyFields = map[intent.Kind][]string{
 	intent.KindInbound:  {"spec", "external", "externalCerts", "servicePrivateKey"},
@@ -105,7 +97,7 @@ func RestoreKey(set *state.Set, p intent.Path, body any) {
 		members, _ = members[name].(map[string]any)
 	}
 	name, key := place[len(place)-1], privateKey(set.Get(p))
-	if key != "" && members[name] == fingerprint(key) {
+	if key != "" && members[name] == intent.KeyFingerprint(key) {
 		members[name] = key
 	}
 }
@@ -153,7 +145,20 @@ func HasPrivateKey(o *intent.Object) bool { return privateKey(o) != "" }
 // KeyFingerprint returns the fingerprint that clients see in the place of an object's private key, or "".
 func KeyFingerprint(o *intent.Object) string {
 	if key := privateKey(o); key != "" {
-		return fingerprint(key)
+		return intent.KeyFingerprint(key)
 	}
 	return ""
+}
+
+// KeysOf identifies the private key of the object at a path, or those in the operations of a rollout.
+func KeysOf(p intent.Path, o *intent.Object) (keys []intent.KeyRef) {
+	if key := privateKey(o); key != "" {
+		return []intent.KeyRef{{Path: p, Fingerprint: intent.KeyFingerprint(key)}}
+	}
+	if o != nil && p.Kind() == intent.KindRollout {
+		for _, op := range o.Spec.(*intent.RolloutSpec).Ops {
+			keys = append(keys, KeysOf(op.Path, op.Object)...)
+		}
+	}
+	return keys
 }

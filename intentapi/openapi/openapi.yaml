@@ -46,7 +46,7 @@ info:
     **Leases.** A client that must be the only one to do something acquires a lease under `/v2/leases`, and names its token
     in the header `Meshwright-Lease` of each write.
 
-    **History.** The store keeps the last changes: at least 25,000, or 32 MiB of them. `history` shows those of one object,
+    **History.** The store keeps the last changes, in a share for each project: see `quota.historyBytes`. `history` shows those of one object,
     and `/v2/audit` those of all objects. `rollback` writes an object as it was at an earlier version, like a `PUT` of that
     content: today's rules apply, and the objects below it do not change.
 
@@ -356,7 +356,7 @@ components:
       in: header
       description: >-
         The store carries out writes with the same key and content only once, as long as fewer than 10,000 other
-        writes with keys came in between. A repeated write gets the result of the first one, with the object as it is
+        writes with keys came in between. Each project has keys of its own, and so has each cluster, which keeps 100. A repeated write gets the result of the first one, with the object as it is
         now. Its ETag is that of the first write, so that If-Match still protects later changes by others. The same
         key with another content is a 409.
       schema: { type: string, minLength: 1, maxLength: 200 }
@@ -398,7 +398,7 @@ components:
         with the headers Meshwright-Position and Meshwright-Revision, and `signature` with the header Meshwright-Signature.
       schema: { type: string }
     X-Request-Id: { description: The id of the request., schema: { type: string } }
-    Warning: { description: 'A warning about the deletion (RFC 7234, section 5.5). There are at most five such headers. The status of the affected intents has all warnings.', schema: { type: string } }
+    Warning: { description: 'A warning about a deletion, or about changes that the audit lacks (RFC 7234, section 5.5). There are at most five such headers. The status of the affected intents has all warnings about a deletion.', schema: { type: string } }
   responses:
     RolloutStarted:
       description: 'The rollout has started, or was delivering the same change already. The header Location has its path.'
@@ -486,7 +486,7 @@ components:
       content:
         application/problem+json: { schema: { $ref: '#/components/schemas/Problem' } }
     TooManyRequests:
-      description: 'The caller sends too many requests, or the node has too many watches.'
+      description: 'The caller or its project sends too many or too costly requests, or has too many watches. The detail names the limit.'
       headers:
         Meshwright-Revision: { $ref: '#/components/headers/Meshwright-Revision' }
         X-Request-Id: { $ref: '#/components/headers/X-Request-Id' }
@@ -1813,9 +1813,12 @@ components:
                 objects: { type: integer, description: 'The objects that its intents generate.' }
                 bytes: { type: integer, description: 'The size of these objects.' }
                 rollouts: { type: integer, description: 'Its rollouts that have not ended.' }
-                watches: { type: integer, description: 'Its open watches on one node.' }
-                addresses: { type: integer, description: 'The virtual addresses of its hosts.' }
-                historyBytes: { type: integer, description: 'The size of its entries in the history.' }
+                watches: { type: integer, description: 'The watches and waiting requests of its viewers and editors on one node. The default is 256.' }
+                addresses: { type: integer, description: 'Its inbound and outbound intents that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
+                historyBytes: { type: integer, description: 'The size of its entries in the history, beyond which the oldest ones are evicted. The default is 32 MiB.' }
+                intents: { type: integer, description: 'Its stored objects, with those in its running rollouts. The default is 10,000.' }
+                intentBytes: { type: integer, description: 'The size of its stored objects. The default is 32 MiB.' }
+                keySets: { type: integer, description: 'The entries of `jwt` in its intents whose keys Meshwright fetches. The default is 256.' }
     RoleBinding:
       type: object
       required: [metadata, spec]

@@ -135,6 +135,11 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	}
 	tx.retainRoutes(c)
 	r.Changes = tx.changes()
+	if growth := tx.recordUsage(r.Changes); c.Kind == Transact && s.isConfined(c) {
+		if err := tx.checkUsage(growth); err != nil {
+			return s, Result{Revision: s.revision}, err
+		}
+	}
 	if len(r.Changes) == 0 && tx.next.settings == s.settings {
 		tx = begin(s, c.At) // forget objects that were created and deleted again
 		tx.next.revision, r.Revision = s.revision, s.revision
@@ -143,6 +148,6 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 		}
 	}
 	tx.rememberCommand(c, r)
-	tx.recordHistory(c.By, r.Changes)
+	tx.recordHistory(c, r.Changes)
 	return tx.next, r, nil
 }

@@ -18,11 +18,10 @@ import (
 // ErrOutdated refuses a transaction whose effect has to be judged again, with the current Set.
 var ErrOutdated = intent.Errorf(intent.Conflict, "other writes keep changing the objects on which the effect of this one depends: send it again")
 
-// The most history that is compared with a transaction. Every node has more than this, so all
-// come to the same result.
+// The most history that is compared with a transaction.
 const (
 	maxEntriesSinceBasis = 1000
-	maxBytesSinceBasis   = maxHistoryBytes / 8
+	maxBytesSinceBasis   = 8 << 20
 )
 
 // A footprint has the parts of the fleet whose protection some changes may alter.
@@ -49,14 +48,15 @@ func (tx *txn) checkBasis(basis *intent.Revision) error {
 	if !own.isEverything && len(own.clusters)+len(own.pods) == 0 {
 		return nil
 	}
+	if *basis < tx.base.HistoryHorizon("") {
+		return ErrOutdated
+	}
 	entries, bytes := 0, 0
 	for e := range tx.base.History() {
 		if e.Revision <= *basis {
 			break
 		}
-		if entries++; e.Before != nil {
-			bytes += sizeOfObject(e.Before)
-		}
+		entries, bytes = entries+1, bytes+e.size
 		if entries > maxEntriesSinceBasis || bytes > maxBytesSinceBasis {
 			return ErrOutdated
 		}

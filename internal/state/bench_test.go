@@ -150,7 +150,7 @@ func BenchmarkFromRecords(b *testing.B) {
 
 // BenchmarkHistory searches the entries of one object in a full history.
 func BenchmarkHistory(b *testing.B) {
-	s := fleet(b, 2*maxHistoryEntries)
+	s := fleet(b, 100_000)
 	b.ReportAllocs()
 	for b.Loop() {
 		for e := range s.HistoryOf(intent.ClusterPath("acme", "edge-1")) {

@@ -1,9 +1,9 @@
 package state
 
 import (
+	"cmp"
 	"iter"
 	"maps"
-	"reflect"
 	"slices"
 	"time"
 
@@ -21,7 +21,9 @@ type HistoryEntry struct {
 	Before   *intent.Object  `json:"-"` // nil for a new object
 
 	sideEffects *SideEffects // of the command, on its first entry
-	older       *HistoryEntry
+	share       intent.Path  // see historyshare.go
+	number      uint64       // in the history of this node
+	size        int
 }
 
 // SideEffects holds the changes of a command that are not objects, so that [Set.AsOf] can undo it.
@@ -36,78 +38,9 @@ type HistoryGap struct {
 	Revision intent.Revision `json:"revision"`
 }
 
-// The limits of the history. It always keeps at least the newest half of this.
-// The entry of an inbound takes about a kilobyte; the limit in bytes is for the
-// few objects that are a thousand times larger.
-const (
-	maxHistoryEntries = 50_000
-	maxHistoryBytes   = 64 << 20
-)
-
-// history is the list of the newest entries. It is immutable and consists of two
-// lists: when the newer one has half of the maximum, it becomes the older one,
-// and the previous older one is dropped. So adding an entry takes the same time
-// however many there are, and changes nothing that another Set shares.
-//
-// Commands depend on the newest entries only (see [txn.checkBasis]), so nodes whose
-// releases keep different amounts still have the same objects.
-type history struct {
-	newer, older  *HistoryEntry // the last entry of each list; older links to the one before
-	number, bytes int           // in the newer list
-}
-
-// add returns the history with one more entry.
-func (h history) add(e HistoryEntry) history {
-	if h.number >= maxHistoryEntries/2 || h.bytes >= maxHistoryBytes/2 {
-		h = history{older: h.newer}
-	}
-	e.older = h.newer
-	h.newer = &e
-	h.number++
-	if e.Before != nil {
-		h.bytes += sizeOfObject(e.Before)
-	}
-	return h
-}
-
-func sizeOfObject(o *intent.Object) int {
-	return sizeOf(reflect.ValueOf(o.Metadata.Labels)) + sizeOf(reflect.ValueOf(o.Spec))
-}
-
-// sizeOf estimates how many bytes a value refers to, besides its own.
-func sizeOf(v reflect.Value) int {
-	n := 0
-	switch v.Kind() {
-	case reflect.String:
-		n = v.Len()
-	case reflect.Pointer, reflect.Interface:
-		if !v.IsNil() {
-			n = int(v.Elem().Type().Size()) + sizeOf(v.Elem())
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			n += sizeOf(v.Field(i))
-		}
-	case reflect.Slice:
-		n = v.Len() * int(v.Type().Elem().Size())
-		if v.Type().Elem().Kind() == reflect.Uint8 {
-			break
-		}
-		for i := range v.Len() {
-			n += sizeOf(v.Index(i))
-		}
-	case reflect.Map:
-		n = v.Len() * int(v.Type().Key().Size()+v.Type().Elem().Size())
-		for entry := v.MapRange(); entry.Next(); {
-			n += sizeOf(entry.Key()) + sizeOf(entry.Value())
-		}
-	}
-	return n
-}
-
 // recordHistory adds the changes of a command to the history.
-func (tx *txn) recordHistory(by string, changes []Change) {
-	sideEffects := tx.sideEffects()
+func (tx *txn) recordHistory(command Command, changes []Change) {
+	sideEffects, isByTenant := tx.sideEffects(), command.Tenant != "" || tx.base.isConfined(command)
 	for i, c := range changes {
 		if c.Path.Kind() == intent.KindGeneratorResult { // nobody edits them, and they would displace the edits of others
 			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
@@ -118,24 +51,16 @@ func (tx *txn) recordHistory(by string, changes []Change) {
 		if c.New == nil && c.Path.Kind() == intent.KindCluster {
 			tx.historyGaps().Delete(c.Path)
 		}
-		e := HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: by, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects}
+		share, limit := tx.next.historyShareOf(c, isByTenant)
+		h := tx.writableHistory()
+		h.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: command.By, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects, share: share})
+		h.trim(share, limit)
 		sideEffects = nil
-		tx.next.history = tx.next.history.add(e)
 	}
 }
 
-// History yields the known entries of all objects, newest first.
-func (s *Set) History() iter.Seq[*HistoryEntry] {
-	return func(yield func(*HistoryEntry) bool) {
-		for _, e := range []*HistoryEntry{s.history.newer, s.history.older} {
-			for ; e != nil; e = e.older {
-				if !yield(e) {
-					return
-				}
-			}
-		}
-	}
-}
+// History yields the known entries of all objects, newest first. Up to [Set.HistoryHorizon] some are missing.
+func (s *Set) History() iter.Seq[*HistoryEntry] { return s.history.scanBackward }
 
 // LastChange returns the newest entry, or nil if there is none.
 func (s *Set) LastChange() *HistoryEntry {
@@ -150,8 +75,11 @@ func (s *Set) LastChange() *HistoryEntry {
 // deletion.
 func (s *Set) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return func(yield func(*HistoryEntry, *intent.Object) bool) {
-		after := s.Get(p)
+		after, horizon := s.Get(p), s.history.horizonOfObject(p)
 		for e := range s.History() {
+			if e.Revision < horizon { // the object after an earlier entry is unknown
+				return
+			}
 			if e.Path != p {
 				continue
 			}
@@ -169,7 +97,11 @@ func (s *Set) LastDeletion(p intent.Path) *HistoryEntry {
 	isIntent := func(other intent.Path) bool {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
 	}
+	horizon := s.history.horizonOf(cmp.Or(p.Project(), p))
 	for e := range s.History() {
+		if e.Revision < horizon { // a later deletion may have been evicted
+			break
+		}
 		if e.Effect == intent.Deleted && isIntent(e.Path) {
 			return e
 		}
@@ -205,34 +137,40 @@ func (tx *txn) breakHistory() {
 	}
 }
 
-// ExactSince returns the first revision from which on [Set.AsOf] has all that the objects
-// of a cluster depend on, exactly as it was. If the cluster was registered there,
-// isBeginning is true.
-func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
+// ExactSince returns the first revision from which on [Set.AsOf] has something exactly as it was: all
+// that the objects of a cluster depend on, the intents of a project, or for "" all intents. If the
+// cluster was registered there, isBeginning is true.
+func (s *Set) ExactSince(scope intent.Path) (since intent.Revision, isBeginning bool) {
 	forAll, _ := open(s.gaps).Get("")
-	own, _ := open(s.gaps).Get(cluster)
-	gap, oldest := max(forAll, own), s.revision
+	own, _ := open(s.gaps).Get(scope)
+	horizon := s.HistoryHorizon(scope.Project())
+	gap, oldest := max(forAll, own, horizon), s.revision
 	for e := range s.History() {
-		if e.Path == cluster && e.Before == nil && e.Revision >= gap {
+		if e.Path == scope && e.Before == nil && e.Revision >= gap && e.Revision > horizon && scope.Kind() == intent.KindCluster {
 			return e.Revision, true
 		}
 		if oldest = e.Revision; oldest <= gap {
 			return gap, false
 		}
 	}
-	return max(oldest, gap), false // the oldest entries may be the rest of a command's
+	return max(oldest, gap), false
 }
 
 // AsOf returns the Set with the objects of an earlier revision, and the changes that lead
 // from s to it. The Set is for reading. Its other content, such as leases, is that of s.
+// A project or cluster whose history does not go back so far is as of its horizon: see [Set.ExactSince].
 func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 	tx := begin(s, s.at)
-	tx.next.revision, tx.next.history = r, s.history.until(r)
+	tx.next.revision = r
 	tx.next.journal = journal{} // its stagings would displace the current ones
 	objects := map[intent.Path]*intent.Object{}
 	for e := range s.History() {
 		if e.Revision <= r {
 			break
+		}
+		tx.next.history.last = e.number - 1
+		if e.Revision <= s.history.horizon && e.Revision <= s.history.horizonOfObject(e.Path) {
+			continue
 		}
 		objects[e.Path] = e.Before
 		if e.sideEffects == nil {
@@ -255,16 +193,6 @@ func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 		}
 	}
 	return tx.next, tx.changes()
-}
-
-// until returns the history as it was at a revision, for reading.
-func (h history) until(r intent.Revision) history {
-	for _, list := range []**HistoryEntry{&h.newer, &h.older} {
-		for *list != nil && (*list).Revision > r {
-			*list = (*list).older
-		}
-	}
-	return h
 }
 
 // oldestFirst returns the entries in the order of the changes.

@@ -5,14 +5,18 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
 
 // MaxIdempotencyKeys is how many commands with an idempotency key the store
-// remembers. If a command is sent again after that many others, it is applied
+// remembers of one tenant. If a command is sent again after that many others, it is applied
 // again.
 const MaxIdempotencyKeys = 10_000
+
+// maxKeysOfCluster is the same for a tenant that is a cluster, of which there are many.
+const maxKeysOfCluster = 100
 
 // MaxIdempotencyKeyBytes limits the length of a command's ID.
 const MaxIdempotencyKeyBytes = 200
@@ -20,11 +24,13 @@ const MaxIdempotencyKeyBytes = 200
 // appliedCommand is the store's record of a command with an idempotency
 // key: enough to recognize the same command, and to give the same answer.
 type appliedCommand struct {
-	Seq      uint64 // order in which the commands were applied; not stored, because the records have this order
-	Digest   string
-	Revision intent.Revision
-	Effects  string // the first letter of the effect of each operation
+	AppliedCommand
+	seq uint64 // counts the commands of the tenant without gaps; not stored, because the records have this order
 }
+
+func idKey(tenant intent.Path, id string) string { return string(tenant) + "\x00" + id }
+
+func seqKey(tenant intent.Path, seq uint64) string { return idKey(tenant, fmt.Sprintf("%016x", seq)) }
 
 // effects maps the first letter of each effect to it.
 var effects = map[byte]intent.Effect{'c': intent.Created, 'r': intent.Replaced, 'u': intent.Unchanged, 'd': intent.Deleted}
@@ -62,7 +68,7 @@ func (s *Set) findApplied(c Command) (Result, bool, error) {
 	if len(c.ID) > MaxIdempotencyKeyBytes {
 		return refused, false, intent.Errorf(intent.Malformed, "an idempotency key takes at most %d bytes, has %d", MaxIdempotencyKeyBytes, len(c.ID))
 	}
-	was, ok := open(s.byID).Get(c.ID)
+	was, ok := open(s.byID).Get(idKey(c.Tenant, c.ID))
 	if !ok {
 		return refused, false, nil
 	}
@@ -95,20 +101,40 @@ func (tx *txn) rememberCommand(c Command, r Result) {
 	for i, e := range r.Effects {
 		letters[i] = e[0]
 	}
-	tx.storeApplied(c.ID, appliedCommand{Digest: c.Digest, Revision: r.Revision, Effects: string(letters)})
+	writable(tx, &tx.next.byID)
+	writable(tx, &tx.next.bySeq)
+	tx.next.addApplied(AppliedCommand{ID: c.ID, Tenant: c.Tenant, Digest: c.Digest, Revision: r.Revision, Effects: string(letters)})
 }
 
-// storeApplied adds a remembered command, and drops the oldest one if there are
-// too many.
-func (tx *txn) storeApplied(id string, m appliedCommand) {
-	byID, bySeq := writable(tx, &tx.next.byID), writable(tx, &tx.next.bySeq)
-	if last, _, ok := bySeq.Max(); ok {
-		m.Seq = last + 1
+// addApplied adds a remembered command, and drops the tenant's oldest one if it has too many. The
+// trees must be writable.
+func (s *Set) addApplied(c AppliedCommand) {
+	byID, bySeq, seq := open(s.byID), open(s.bySeq), uint64(0)
+	bySeq.Descend(idKey(c.Tenant, "~"), func(key, id string) bool {
+		if strings.HasPrefix(key, idKey(c.Tenant, "")) {
+			last, _ := byID.Get(id)
+			seq = last.seq + 1
+		}
+		return false
+	})
+	byID.Set(idKey(c.Tenant, c.ID), appliedCommand{c, seq})
+	bySeq.Set(seqKey(c.Tenant, seq), idKey(c.Tenant, c.ID))
+	limit := uint64(MaxIdempotencyKeys)
+	if c.Tenant.Kind() == intent.KindCluster {
+		limit = maxKeysOfCluster
 	}
-	byID.Set(id, m)
-	bySeq.Set(m.Seq, id)
-	if bySeq.Len() > MaxIdempotencyKeys {
-		_, oldest, _ := bySeq.PopMin()
+	if seq >= limit {
+		oldest, _ := bySeq.Delete(seqKey(c.Tenant, seq-limit))
 		byID.Delete(oldest)
 	}
+}
+
+// scanApplied yields the remembered commands of each tenant, the oldest first.
+//
+//go:noinline
+func (s *Set) scanApplied(yield func(AppliedCommand) bool) {
+	open(s.bySeq).Scan(func(_, id string) bool {
+		c, _ := open(s.byID).Get(id)
+		return yield(c.AppliedCommand)
+	})
 }

@@ -21,6 +21,8 @@ func TestIdempotencyKeysAreLimited(t *testing.T) {
 		s = next
 		return r
 	}
+	other := Command{Kind: Transact, ID: "key-5", Tenant: intent.ProjectPath("p")}
+	s = mustApply(t, s, other)
 	for i := range MaxIdempotencyKeys + 5 {
 		put(i)
 		if i == MaxIdempotencyKeys/2 || i == MaxIdempotencyKeys {
@@ -28,6 +30,9 @@ func TestIdempotencyKeysAreLimited(t *testing.T) {
 		}
 	}
 	checkInvariants(t, s)
+	if _, r, err := s.Apply(other); err != nil || !r.Repeated {
+		t.Errorf("the key of another tenant: %+v, %v", r, err)
+	}
 	if r := put(5); !r.Repeated || r.Revision != 6 {
 		t.Errorf("the oldest remembered key: %+v", r)
 	}

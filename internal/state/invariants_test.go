@@ -11,7 +11,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 )
 
-// dump returns the content of a set as text: its records, then its index.
+// dump returns the content of a set as text: its records, then its index and usage.
 func dump(t testingT, s *Set) string {
 	t.Helper()
 	var b strings.Builder
@@ -27,6 +27,9 @@ func dump(t testingT, s *Set) string {
 		fmt.Fprintf(&b, "%q %s\n", key, p)
 		return true
 	})
+	for project, used := range open(s.usage).Scan {
+		fmt.Fprintln(&b, project, used)
+	}
 	return b.String()
 }
 
@@ -118,7 +121,7 @@ func checkInvariants(t testingT, s *Set) {
 	if len(owners) != 2*len(hosts) {
 		t.Fatalf("%d addresses for %d hosts", len(owners), len(hosts))
 	}
-	if open(s.byID).Len() != open(s.bySeq).Len() || open(s.byID).Len() > MaxIdempotencyKeys {
+	if open(s.byID).Len() != open(s.bySeq).Len() {
 		t.Fatalf("%d remembered commands, %d in their order", open(s.byID).Len(), open(s.bySeq).Len())
 	}
 }

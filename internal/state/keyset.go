@@ -49,3 +49,18 @@ func (s *Set) nextKeySetURI(after string) (uri string) {
 	})
 	return uri
 }
+
+// ProjectOfKeySet returns the project with grants that alone takes keys from a jwksUri, or "".
+func (s *Set) ProjectOfKeySet(uri string) (project intent.Path) {
+	inbounds := slices.Collect(s.InboundsWithKeySet(uri))
+	for _, rollout := range s.ActiveRollouts() {
+		inbounds = slices.AppendSeq(inbounds, s.WithRollout(rollout).InboundsWithKeySet(uri))
+	}
+	for _, p := range inbounds {
+		if project != "" && p.Project() != project || s.Project(p) == nil {
+			return ""
+		}
+		project = p.Project()
+	}
+	return project
+}

@@ -15,7 +15,7 @@ import (
 // Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
 // header, the objects with parents before children, virtual addresses,
 // acknowledgments, leases, idempotency keys, then the history with
-// the oldest entry first, and its gaps. If a restore is pending, its record follows,
+// the oldest entry first, its horizons and its gaps. If a restore is pending, its record follows,
 // and then the records of the backup that have arrived.
 //
 // The json tags are part of the store's format. Package raftstore/archive writes the records
@@ -27,6 +27,7 @@ type Record struct {
 	Acknowledgment *intent.Acknowledgment `json:"confirmation,omitempty"`
 	Command        *AppliedCommand        `json:"command,omitempty"`
 	HistoryEntry   *StoredHistoryEntry    `json:"edit,omitempty"`
+	HistoryHorizon *HistoryHorizon        `json:"historyHorizon,omitempty"`
 	HistoryGap     *HistoryGap            `json:"historyGap,omitempty"`
 	PendingRestore *PendingRestore        `json:"incoming,omitempty"`
 	Lease          *intent.Lease          `json:"lease,omitempty"`
@@ -76,9 +77,10 @@ type StoredVIP struct {
 // key.
 type AppliedCommand struct {
 	ID       string          `json:"id"`
+	Tenant   intent.Path     `json:"tenant,omitempty"`
 	Digest   string          `json:"digest"`
 	Revision intent.Revision `json:"revision"`
-	Effects  string          `json:"effects,omitempty"`
+	Effects  string          `json:"effects,omitempty"` // the first letter of the effect of each operation
 }
 
 // StoredHistoryEntry is an entry with the fields that the REST API does not show.
@@ -87,6 +89,7 @@ type StoredHistoryEntry struct {
 	Nth         int           `json:"nth,omitempty"`
 	Before      *StoredObject `json:"before,omitempty"`
 	SideEffects *SideEffects  `json:"sideEffects,omitempty"`
+	Share       intent.Path   `json:"share,omitempty"`
 }
 
 // Records yields the whole Set, for [FromRecords] to read. The order is the
@@ -125,9 +128,8 @@ func (s *Set) Records() iter.Seq[Record] {
 				return
 			}
 		}
-		for _, id := range open(s.bySeq).Scan {
-			m, _ := open(s.byID).Get(id)
-			if !yield(Record{Command: &AppliedCommand{id, m.Digest, m.Revision, m.Effects}}) {
+		for c := range s.scanApplied {
+			if !yield(Record{Command: &c}) {
 				return
 			}
 		}
@@ -137,14 +139,19 @@ func (s *Set) Records() iter.Seq[Record] {
 	}
 }
 
-// yieldHistory yields the history and its gaps, and reports whether yield wants more.
+// yieldHistory yields the history with its horizons and gaps, and reports whether yield wants more.
 func (s *Set) yieldHistory(yield func(Record) bool) bool {
 	for _, e := range s.oldestFirst() {
-		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects}
+		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects, Share: e.share}
 		if e.Before != nil {
 			stored.Before = &StoredObject{e.Path, e.Before}
 		}
 		if !yield(Record{HistoryEntry: &stored}) {
+			return false
+		}
+	}
+	for horizon := range s.HistoryHorizons() {
+		if !yield(Record{HistoryHorizon: &horizon}) {
 			return false
 		}
 	}
@@ -215,13 +222,13 @@ func (s *Set) add(r Record) error {
 	case r.Acknowledgment != nil:
 		open(s.acknowledged).Set(acknowledgmentKey(r.Acknowledgment.Cluster, r.Acknowledgment.Type), *r.Acknowledgment)
 	case r.Command != nil:
-		seq := uint64(open(s.bySeq).Len())
-		open(s.bySeq).Set(seq, r.Command.ID)
-		open(s.byID).Set(r.Command.ID, appliedCommand{seq, r.Command.Digest, r.Command.Revision, r.Command.Effects})
+		s.addApplied(*r.Command)
 	case r.Lease != nil:
 		open(s.leases).Set(r.Lease.Name, *r.Lease)
 	case r.HistoryEntry != nil:
 		s.loadHistoryEntry(r.HistoryEntry)
+	case r.HistoryHorizon != nil:
+		s.history.setHorizon(*r.HistoryHorizon)
 	case r.HistoryGap != nil:
 		open(s.gaps).Set(r.HistoryGap.Cluster, r.HistoryGap.Revision)
 	default:
@@ -235,6 +242,7 @@ func (s *Set) load(o *intent.Object) {
 		s.selections = &selections{}
 	}
 	open(s.tree(o.Kind())).Load(o.Path, o) // Load is fast because records are in path order
+	visitUsage(o.Path, o, s.addUsage)
 	for _, key := range s.keysOf(o) {
 		open(s.index).Set(key, o.Path)
 	}
@@ -265,9 +273,9 @@ func DecodeRecords(block []byte) ([]Record, error) {
 
 func (s *Set) loadHistoryEntry(r *StoredHistoryEntry) {
 	e := r.HistoryEntry
-	e.Nth, e.sideEffects = r.Nth, r.SideEffects
+	e.Nth, e.sideEffects, e.share = r.Nth, r.SideEffects, r.Share
 	if r.Before != nil {
 		e.Before = r.Before.Body
 	}
-	s.history = s.history.add(e)
+	s.history.append(e)
 }

@@ -88,6 +88,8 @@ func (s *Set) writableCopy() *Set {
 	tx.acknowledged()
 	tx.leases()
 	tx.historyGaps()
+	tx.writableHistory()
+	writable(tx, &tx.next.usage)
 	writable(tx, &tx.next.byID)
 	writable(tx, &tx.next.bySeq)
 	return tx.next
@@ -128,8 +130,9 @@ func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 		tx.forkTimeline(backup, c)
 	}
 	tx.next.pendingRestore = nil
-	if s.history != (history{}) { // a new store takes the history of the backup instead
-		tx.recordHistory(c.By, r.Changes)
+	tx.recordUsage(r.Changes)
+	if !s.history.isEmpty() { // a new store takes the history of the backup instead
+		tx.recordHistory(c, r.Changes)
 	}
 	tx.rememberCommand(c, r)
 	return tx.next, r, nil
@@ -139,10 +142,10 @@ func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 // s. They leave out those that [txn.adoptBackup] does not use: the leases, and the history if s
 // has one.
 func (s *Set) RecordsToRestore(backup *Set) iter.Seq[Record] {
-	hasHistory := s.history != (history{})
+	hasHistory := !s.history.isEmpty()
 	return func(yield func(Record) bool) {
 		for r := range backup.Records() {
-			if r.Lease != nil || (r.HistoryEntry != nil || r.HistoryGap != nil) && hasHistory {
+			if r.Lease != nil || (r.HistoryEntry != nil || r.HistoryHorizon != nil || r.HistoryGap != nil) && hasHistory {
 				continue
 			}
 			if !yield(r) {
@@ -202,7 +205,7 @@ func (tx *txn) adoptBackup(backup *Set) error {
 	tx.keepJoinRequests()
 	tx.keepRetentions()
 	tx.pauseRestoredRollouts()
-	if s.history == (history{}) {
+	if s.history.isEmpty() {
 		tx.next.history, tx.next.gaps = backup.history, backup.gaps
 	} else {
 		tx.breakHistory()
@@ -256,13 +259,13 @@ func (tx *txn) mergeAcknowledgments(backup *Set) {
 // mergeCommands adds the backup's idempotency keys, as older than those of the
 // store.
 func (tx *txn) mergeCommands(backup *Set) {
-	tx.next.byID, tx.next.bySeq = backup.byID, backup.bySeq
-	open(tx.base.bySeq).Scan(func(_ uint64, id string) bool {
-		m, _ := open(tx.base.byID).Get(id)
-		if known, ok := open(tx.next.byID).Get(id); ok {
-			writable(tx, &tx.next.bySeq).Delete(known.Seq)
+	tx.next.byID, tx.next.bySeq = newTree[string, appliedCommand](0), newTree[string, string](0)
+	for c := range backup.scanApplied {
+		if _, isKnown := open(tx.base.byID).Get(idKey(c.Tenant, c.ID)); !isKnown {
+			tx.next.addApplied(c)
 		}
-		tx.storeApplied(id, m)
-		return true
-	})
+	}
+	for c := range tx.base.scanApplied {
+		tx.next.addApplied(c)
+	}
 }

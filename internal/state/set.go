@@ -35,8 +35,9 @@ type Set struct {
 	index        tree[string, intent.Path]             // see index.go
 	vips         tree[string, intent.VIP]              // by global host
 	acknowledged tree[string, intent.Acknowledgment]   // by cluster and type
-	byID         tree[string, appliedCommand]          // commands with an idempotency key
-	bySeq        tree[uint64, string]                  // their IDs, oldest first
+	byID         tree[string, appliedCommand]          // commands with an idempotency key, by tenant and ID
+	bySeq        tree[string, string]                  // their keys in byID, by tenant and age
+	usage        tree[intent.Path, usage]              // by project
 	gaps         tree[intent.Path, intent.Revision]    // the last change that the history lacks, by cluster; "" for all clusters
 	leases       tree[string, intent.Lease]            // by name
 
@@ -69,7 +70,9 @@ func NewSet() *Set {
 		vips:         newTree[string, intent.VIP](0),
 		acknowledged: newTree[string, intent.Acknowledgment](0),
 		byID:         newTree[string, appliedCommand](0),
-		bySeq:        newTree[uint64, string](0),
+		bySeq:        newTree[string, string](0),
+		usage:        newTree[intent.Path, usage](treeDegree),
+		history:      newHistory(),
 		gaps:         newTree[intent.Path, intent.Revision](0),
 		leases:       newTree[string, intent.Lease](0),
 		staged:       &stagedSets{},

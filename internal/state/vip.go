@@ -98,8 +98,7 @@ func (tx *txn) releasedHosts(affected affectedObjects) []string {
 // goes through the whole range before it uses a released address again.
 func (tx *txn) nextFreeVIP() (intent.VIP, error) {
 	settings := tx.next.settings
-	bits := min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
-	size := uint32(1) << bits
+	size := vipRangeSize(settings)
 	tries := size
 	if open(tx.next.vips).Len() >= int(size) { // all are in use, so don't try each
 		tries = 0
@@ -116,6 +115,11 @@ func (tx *txn) nextFreeVIP() (intent.VIP, error) {
 		}
 	}
 	return intent.VIP{}, intent.Errorf(intent.Conflict, "no virtual address is left in %s: delete inbound or outbound intents, or give the store a larger range", settings.VIPv4)
+}
+
+// vipRangeSize returns the number of addresses in the store's range.
+func vipRangeSize(settings intent.Settings) uint32 {
+	return 1 << min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
 }
 
 // addrAt returns the address at an offset into a prefix.

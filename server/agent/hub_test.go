@@ -50,7 +50,8 @@ type fleet struct {
 	authority *access.Authority
 	servers   *accesstest.Authority
 
-	maxRequestBytes int // of the hubs; 0: as usual
+	maxRequestBytes int          // of the hubs; 0: as usual
+	hubLogger       *slog.Logger // nil: they log nothing
 }
 
 var errCutOff = errors.New("the hub is cut off from the others")
@@ -81,7 +82,7 @@ type hub struct {
 func (f *fleet) startHub(addr string) *hub {
 	f.t.Helper()
 	addr = cmp.Or(addr, "127.0.0.1:0")
-	log := slog.New(slog.DiscardHandler)
+	log := cmp.Or(f.hubLogger, slog.New(slog.DiscardHandler))
 	cache := snapshot.DefaultConfig()
 	cache.Source, cache.Logger = f.store, log
 	h := &hub{snapshots: snapshot.New(cache), tracker: clusters.NewTracker(clusters.TrackerConfig{Store: f.store})}

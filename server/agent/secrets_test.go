@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"crypto/tls"
 	"encoding/base64"
+	"encoding/json"
 	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -141,6 +143,45 @@ func TestWhoGetsSecrets(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestSecretsAreAudited checks that the hub logs each key when it sends it, and only then.
+func TestSecretsAreAudited(t *testing.T) {
+	f, log := newFleet(t, fleettest.Fleet(t, 2)), &process.Log{}
+	f.hubLogger = slog.New(slog.NewJSONHandler(log, nil))
+	type event struct {
+		Msg, By, Cluster string
+		Keys             []intent.KeyRef
+	}
+	var want []event
+	addKey := func(name string) {
+		op := outboundWithKey(t, name)
+		f.store.MustApply(t, op)
+		key := intent.KeyRef{Path: op.Path, Fingerprint: intent.KeyFingerprint(fleettest.KeyPair().ServicePrivateKey)}
+		want = append(want, event{"audit", access.AgentName(fleettest.ClusterPath(1)), "edge/c1", []intent.KeyRef{key}})
+	}
+	addKey("first")
+	h := f.startHub("")
+	c := withKubernetes(t, f.config(fleettest.ClusterPath(1), h))
+	a := f.startInSync(c, h)
+	addKey("second")
+	f.waitForBundle(a, h)
+	mustStop(t, a)
+	addKey("third")
+	f.waitForBundle(startAgent(t, c), h)
+	var got []event
+	for line := range strings.Lines(log.String()) {
+		var e event
+		if err := json.Unmarshal([]byte(line), &e); err != nil || hasKey(t, []byte(line)) {
+			t.Fatalf("%v: %s", err, line)
+		}
+		if e.Keys != nil {
+			got = append(got, e)
+		}
+	}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("the audit has %+v, want %+v", got, want)
 	}
 }
 

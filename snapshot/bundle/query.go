@@ -134,3 +134,11 @@ func (q *Query) Objects(snap *snapshot.Snapshot) ([]map[string]any, error) {
 	}
 	return objects, nil
 }
+
+// PrivateKeys identifies the private keys in the requested objects.
+func (q *Query) PrivateKeys(snap *snapshot.Snapshot) ([]intent.KeyRef, error) {
+	if !q.Includes(snap.Summary(), resource.Types[resource.Secret]) {
+		return nil, nil
+	}
+	return resource.PrivateKeys(slices.Collect(snap.Resources(resource.Secret).All()))
+}

@@ -51,6 +51,8 @@ type Blob struct {
 	Digest    digest.Digest
 	MediaType string
 	Content   []byte
+
+	PrivateKeys []intent.KeyRef // in the content
 }
 
 // Tags returns all tags, in order.
@@ -101,8 +103,9 @@ func (repo *Repository) versions() []*Repository {
 	return []*Repository{repo, repo.previous}
 }
 
-// NewRepository packs the objects of a cluster. Its artifacts are signed if there is a key.
-func NewRepository(cluster intent.Path, objects []map[string]any, key ed25519.PrivateKey) (*Repository, error) {
+// NewRepository packs the objects of a cluster, which have some private keys. Its artifacts are signed
+// if there is a key.
+func NewRepository(cluster intent.Path, objects []map[string]any, privateKeys []intent.KeyRef, key ed25519.PrivateKey) (*Repository, error) {
 	repo := &Repository{tags: map[string]digest.Digest{}, blobs: map[digest.Digest]Blob{}, signatures: map[digest.Digest]oci.Descriptor{}}
 	c, err := newChart(cluster, objects)
 	if err != nil {
@@ -113,7 +116,7 @@ func NewRepository(cluster intent.Path, objects []map[string]any, key ed25519.Pr
 		return nil, err
 	}
 	chart, err := repo.addManifest(oci.Manifest{
-		Config: repo.addBlob(chartConfigMediaType, config), Layers: []oci.Descriptor{repo.addBlob(chartMediaType, c.archive)},
+		Config: repo.addBlob(chartConfigMediaType, config), Layers: []oci.Descriptor{repo.addBlob(chartMediaType, c.archive, privateKeys...)},
 	}, c.metadata.Version, latestTag)
 	if err != nil {
 		return nil, err
@@ -127,7 +130,7 @@ func NewRepository(cluster intent.Path, objects []map[string]any, key ed25519.Pr
 		return nil, err
 	}
 	manifests, err := repo.addManifest(oci.Manifest{
-		Config: repo.addBlob(fluxConfigMediaType, []byte("{}")), Layers: []oci.Descriptor{repo.addBlob(oci.MediaTypeImageLayerGzip, archive)},
+		Config: repo.addBlob(fluxConfigMediaType, []byte("{}")), Layers: []oci.Descriptor{repo.addBlob(oci.MediaTypeImageLayerGzip, archive, privateKeys...)},
 	}, manifestsTag)
 	if err != nil || key == nil {
 		return repo, err
@@ -136,9 +139,9 @@ func NewRepository(cluster intent.Path, objects []map[string]any, key ed25519.Pr
 	return repo, errors.Join(repo.sign(chart, name, key), repo.sign(manifests, name, key))
 }
 
-func (repo *Repository) addBlob(mediaType string, content []byte) oci.Descriptor {
+func (repo *Repository) addBlob(mediaType string, content []byte, privateKeys ...intent.KeyRef) oci.Descriptor {
 	sum := digest.FromBytes(content)
-	repo.blobs[sum] = Blob{sum, "application/octet-stream", content}
+	repo.blobs[sum] = Blob{sum, "application/octet-stream", content, privateKeys}
 	return oci.Descriptor{MediaType: mediaType, Digest: sum, Size: int64(len(content))}
 }
 
@@ -149,7 +152,7 @@ func (repo *Repository) addManifest(m oci.Manifest, tags ...string) (oci.Descrip
 		return oci.Descriptor{}, err
 	}
 	d := repo.addBlob(m.MediaType, text)
-	repo.blobs[d.Digest] = Blob{d.Digest, m.MediaType, text}
+	repo.blobs[d.Digest] = Blob{Digest: d.Digest, MediaType: m.MediaType, Content: text}
 	for _, tag := range tags {
 		repo.tags[tag] = d.Digest
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxConcurrentFetches = 16
+	maxConcurrentFetches = 16 // of one project, so that its slow servers delay only its own keys
 	firstRetry           = time.Second
 	maxRetry             = time.Minute
 )
@@ -42,12 +42,12 @@ type Config struct {
 type Updater struct {
 	config  Config
 	client  *http.Client
-	fetches chan struct{} // has an element for each fetch in progress
+	fetches sync.Map // by project: a channel with an element for each fetch in progress
 }
 
 // New returns an Updater. It fetches nothing until Run is called.
 func New(c Config) *Updater {
-	return &Updater{config: c, client: newClient(c.Networks), fetches: make(chan struct{}, maxConcurrentFetches)}
+	return &Updater{config: c, client: newClient(c.Networks)}
 }
 
 // Run fetches the keys that intents need and deletes the others, until ctx ends. Only the leader may run it.
@@ -110,9 +110,11 @@ func (u *Updater) refresh(ctx context.Context, uri string) {
 
 // fetch returns the keys at a URI, once there is room for another request.
 func (u *Updater) fetch(ctx context.Context, uri string) (string, error) {
+	ofProject, _ := u.fetches.LoadOrStore(u.config.Store.Set().ProjectOfKeySet(uri), make(chan struct{}, maxConcurrentFetches))
+	fetches := ofProject.(chan struct{})
 	select {
-	case u.fetches <- struct{}{}:
-		defer func() { <-u.fetches }()
+	case fetches <- struct{}{}:
+		defer func() { <-fetches }()
 		return fetch(ctx, u.client, uri)
 	case <-ctx.Done():
 		return "", ctx.Err()

@@ -2,10 +2,14 @@ package jwks
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,6 +18,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/background"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/affected"
 )
@@ -92,4 +97,32 @@ func TestKeysOfRollout(t *testing.T) {
 	if n := len(m.Set().ActiveRollouts()); n != 1 {
 		t.Errorf("%d rollouts are active, want 1", n)
 	}
+}
+
+// TestSlowServerDelaysOnlyItsProject has one project wait for all the fetches that it may have.
+func TestSlowServerDelaysOnlyItsProject(t *testing.T) {
+	var waiting atomic.Int64
+	slow := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		waiting.Add(1)
+		<-r.Context().Done()
+	}))
+	t.Cleanup(slow.Close)
+	m := fleettest.Fleet(t, 2)
+	u := New(Config{Store: memoryStore{m}, Logger: slog.New(slog.DiscardHandler), RefreshInterval: time.Hour, Networks: loopback})
+	u.client.Timeout = 0
+	background.Run(t, u.Run)
+	var uris []string
+	for i := range 2 * maxConcurrentFetches {
+		uris = append(uris, fmt.Sprint(slow.URL, "/", i))
+	}
+	m.MustApply(t, fleettest.PutOp(t, fleettest.GroupPath(0).Project(), &intent.ProjectSpec{}), acceptTokens(t, uris...))
+	wait.True(t, "the fetches wait", func() bool { return waiting.Load() == maxConcurrentFetches })
+
+	uri := accesstest.NewIssuer(t).URL + "/keys"
+	ops := append(fleettest.GroupOps(t, 0, fleettest.GroupSpec("other", 0, 1)), acceptTokens(t, uri))
+	for i := range ops {
+		ops[i].Path = intent.ProjectPath("other") + ops[i].Path[len(ops[i].Path.Project()):]
+	}
+	m.MustApply(t, ops...)
+	wait.True(t, "another project has its keys", func() bool { return m.Set().KeySet(uri).JWKS != "" })
 }

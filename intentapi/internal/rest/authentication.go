@@ -18,7 +18,7 @@ import (
 // machine, where callers need no credential.
 var crossOriginProtection = http.NewCrossOriginProtection()
 
-// authenticate finds out who is calling, and applies the caller's rate limit.
+// authenticate finds out who is calling.
 func (r *Request) authenticate() error {
 	req := r.Gin.Request
 	if crossOriginProtection.Check(req) != nil {
@@ -54,11 +54,6 @@ func (r *Request) authenticate() error {
 		return problem.New(http.StatusUnauthorized, err.Error())
 	}
 	r.Caller = caller
-	if wait := r.server.rateLimiter.reserve(caller.Name); wait > 0 {
-		p := problem.New(http.StatusTooManyRequests, fmt.Sprintf("%s sends more than %d requests a second, the limit for one caller", caller.Name, r.server.RateLimit))
-		p.RetryAfter = int(wait.Seconds()) + 1
-		return p
-	}
 	return nil
 }
 

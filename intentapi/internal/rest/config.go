@@ -24,10 +24,11 @@ type Config struct {
 	// Set it when Access is nil: otherwise a web page could make its own host name
 	// point to this server (DNS rebinding), and act for whoever opens the page.
 	LocalHostOnly bool
-	RateLimit     int // requests per second of one caller; 0: no limit
+	RateLimit     int // requests per second of one tenant or other caller; 0: no limit, and no pauses between turns
 
 	MaxBody         int64         // bytes of a request body
-	MaxWatchers     int           // requests that stay open at the same time
+	MaxWatchers     int           // requests of all tenants that stay open at the same time; other callers have as many
+	QueueTimeout    time.Duration // how long a tenant's request waits for its turn
 	MaxRoleAge      time.Duration // how long a caller that has lost a role may still read
 	RevisionTimeout time.Duration // how long a request waits for minRevision
 	WriteTimeout    time.Duration // for a client to take, or send, the next part of a long body
@@ -40,6 +41,7 @@ func DefaultConfig() Config {
 		RateLimit:       5000,
 		MaxBody:         1 << 20,
 		MaxWatchers:     4096,
+		QueueTimeout:    15 * time.Second,
 		MaxRoleAge:      10 * time.Second,
 		RevisionTimeout: 10 * time.Second,
 		WriteTimeout:    30 * time.Second,
@@ -56,6 +58,7 @@ func (c Config) Validate() error {
 		{"RateLimit", c.RateLimit >= 0},
 		{"MaxBody", c.MaxBody > 0},
 		{"MaxWatchers", c.MaxWatchers > 0},
+		{"QueueTimeout", c.QueueTimeout > 0},
 		{"MaxRoleAge", c.MaxRoleAge > 0},
 		{"RevisionTimeout", c.RevisionTimeout > 0},
 		{"WriteTimeout", c.WriteTimeout > 0},

@@ -16,6 +16,7 @@ func (r *Request) waitForSet() error {
 	switch v := r.Gin.Query("consistency"); v {
 	case "", "local":
 	case "linearizable":
+		r.EndTurn()
 		if err := r.Barrier(); err != nil {
 			return err
 		}
@@ -43,11 +44,12 @@ func (r *Request) Barrier() error {
 }
 
 // WaitUntil waits until a condition is true, and checks it at each change. After
-// RevisionTimeout it returns a problem of status 504.
+// RevisionTimeout it returns a problem of status 504. It ends the turn if it has to wait.
 func (r *Request) WaitUntil(changed func() <-chan struct{}, condition func() bool) error {
 	if condition() {
 		return nil
 	}
+	r.EndTurn()
 	timeout := time.NewTimer(r.server.RevisionTimeout)
 	defer timeout.Stop()
 	for {

@@ -11,14 +11,17 @@ import (
 // SetAuthor adds to a command its time, its author, and the roles that the author must
 // still have when the command is applied.
 func (r *Request) SetAuthor(command *state.Command) {
-	command.At, command.By = r.CommandTime(), r.Caller.Name
+	command.At, command.By, command.Tenant = r.CommandTime(), r.Caller.Name, r.tenant
 	command.Authorization = r.Authorization()
 	command.Confined = !r.Caller.HasRole(r.Set, intent.EditAllProjects)
 }
 
-// Propose adds a command to the replicated log, and returns its result.
+// Propose adds a command to the replicated log, and returns its result. A tenant keeps its turn, so
+// that it has one command at a time in the log, but does not pay for the speed of the disks.
 func (r *Request) Propose(command state.Command) (state.Result, error) {
+	start := time.Now()
 	result, err := r.server.Store.Propose(r.Context, command)
+	r.turnStart = r.turnStart.Add(time.Since(start) - commitCost)
 	return result, r.RecordOutcome(command.Ops, result.Revision, err)
 }
 

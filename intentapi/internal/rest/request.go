@@ -4,9 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
-	"net/http"
 	"runtime/debug"
-	"strconv"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -28,6 +26,7 @@ type Request struct {
 	Set         *state.Set       // that the request is answered from
 	IsLongLived bool             // a watch or the like: left out of the latency histogram
 
+	admission
 	server   *Server
 	required []intent.RoleRequirement // the roles that the request takes
 
@@ -50,10 +49,19 @@ func (r *Request) handle(handler Handler) (resp *Response, err error) {
 	if err := r.authenticate(); err != nil {
 		return nil, err
 	}
+	if err := r.admit(); err != nil {
+		return nil, err
+	}
 	if !r.Route.BeforeReady {
 		if err := r.prepare(); err != nil {
 			return nil, err
 		}
+	}
+	if r.isTenant { // it may have waited, and lost a role meanwhile
+		if err := r.TakeTurn(); err != nil {
+			return nil, err
+		}
+		r.Set = r.server.Store.Set()
 	}
 	if err := r.Authorize(r.Set); err != nil {
 		return nil, err
@@ -89,21 +97,4 @@ func requestID(given string) string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
 	return hex.EncodeToString(b[:])
-}
-
-// AddWatcher counts a request that stays open, or refuses it if there are too many. The
-// caller must call release when the request ends.
-func (r *Request) AddWatcher() (release func(), err error) {
-	if r.server.watchers.Add(1) > int64(r.server.MaxWatchers) {
-		r.server.watchers.Add(-1)
-		p := problem.New(http.StatusTooManyRequests, "this node already serves "+strconv.Itoa(r.server.MaxWatchers)+" watches, its limit: ask another node, or try again later")
-		p.RetryAfter = 5
-		return nil, p
-	}
-	r.IsLongLived = true
-	r.server.metrics.watchers.Inc()
-	return func() {
-		r.server.watchers.Add(-1)
-		r.server.metrics.watchers.Dec()
-	}, nil
 }

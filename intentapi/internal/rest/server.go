@@ -3,10 +3,14 @@
 // [Server.Serve] authenticates the caller, checks the roles, chooses the Set to answer
 // from, calls the route's handler, turns an error into a problem, and records metrics, a
 // trace and one log line.
+//
+// Between authentication and the roles, admission.go makes a tenant's request wait for its turn in
+// the tenant's share of the node (share.go).
 package rest
 
 import (
 	"context"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -46,21 +50,25 @@ type Store interface {
 // Server serves the routes of the API.
 type Server struct {
 	Config
-	document    *openapi.Document
-	metrics     *metrics
-	rateLimiter *rateLimiter
-	serving     atomic.Bool               // the store has been ready
-	watchers    atomic.Int64              // requests that stay open
-	caughtUpAt  atomic.Pointer[time.Time] // this node has everything that was committed before; nil: unknown
+	document     *openapi.Document
+	metrics      *metrics
+	shares       shares
+	workFraction float64                   // of the time, for which one tenant's requests may work
+	serving      atomic.Bool               // the store has been ready
+	caughtUpAt   atomic.Pointer[time.Time] // this node has everything that was committed before; nil: unknown
 }
 
 // New returns a Server for a valid Config. Document says who may call the routes, and
 // which parameters they take.
 func New(config Config, document *openapi.Document) *Server {
-	return &Server{
-		Config: config, document: document, metrics: newMetrics(config.Registerer),
-		rateLimiter: newRateLimiter(config.RateLimit, config.Now),
+	s := &Server{
+		Config: config, document: document, metrics: newMetrics(config.Registerer), workFraction: 1,
+		shares: shares{rateLimit: config.RateLimit, byKey: map[shareKey]*share{}, watchers: map[bool]int{}},
 	}
+	if config.RateLimit > 0 {
+		s.workFraction = min(1, float64(runtime.GOMAXPROCS(0))/tenantsPerNode)
+	}
+	return s
 }
 
 // Route is one operation of the OpenAPI document.
@@ -83,6 +91,7 @@ func (s *Server) Serve(route Route, handler Handler) gin.HandlerFunc {
 	return func(c *gin.Context) {
 		start := time.Now()
 		r := &Request{server: s, Gin: c, Route: route, ID: requestID(c.GetHeader("X-Request-Id"))}
+		defer r.leave()
 		var endSpan func(status int, err error)
 		r.Context, endSpan = s.startSpan(c.Request, route)
 		resp, err := r.handle(handler)

@@ -13,6 +13,9 @@ import (
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/logging"
 )
 
 type metrics struct {
@@ -131,4 +134,20 @@ func (r *Request) auditAttributes(status int) ([]slog.Attr, bool) {
 		attrs = append(attrs, slog.Uint64("revision", uint64(r.writtenRevision)))
 	}
 	return attrs, true
+}
+
+// AuditKeys logs that the response has private keys: those of a cluster, or for "" of the store.
+func (r *Request) AuditKeys(cluster intent.Path, keys []intent.KeyRef) {
+	req := r.Gin.Request
+	if req.Method == http.MethodHead || len(keys) == 0 {
+		return
+	}
+	logger := r.server.Logger.With("request_id", r.ID, "method", req.Method, "path", req.URL.Path, "peer", req.RemoteAddr)
+	if r.Caller.Name != "" {
+		logger = logger.With("by", r.Caller.Name)
+	}
+	if cluster != "" {
+		logger = logger.With("cluster", cluster.ClusterName())
+	}
+	logging.AuditKeys(r.Context, logger, keys)
 }

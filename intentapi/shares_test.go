@@ -1,0 +1,222 @@
+package intentapi_test
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+// sharers are an admin, an honest editor of the project shop, and two editors of the project bank.
+type sharers struct{ root, shop, bank, alias *server }
+
+// startSharers gives the project bank a quota, and a group with a traffic group.
+func startSharers(t *testing.T, quota string, configure ...func(*intentapi.Config, *raftstore.Config)) (sharers, *accesstest.Issuer) {
+	t.Helper()
+	s, issuer := startWithAccess(t, configure...)
+	c := sharers{
+		root: s.withToken(issuer.Token("root")), shop: s.withToken(issuer.Token("editor")),
+		bank: s.withToken(issuer.Token("editor-elsewhere")), alias: s.withToken(issuer.Token("alias")),
+	}
+	for name, role := range map[string]string{"alias": `"editor","project":"bank"`, "alias-views": `"viewer","project":"shop"`} {
+		c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"`+name+`"},"spec":{"role":`+role+`,"subjects":[{"user":"`+issuer.URL+`#alias"}]}}`)
+	}
+	c.root.grant("bank", `"namespaces":["bank"],"resourceKinds":["AuthorizationPolicy"],"jwksHosts":["login.example"],"quota":{`+quota+`}`)
+	c.bank.must(201, "POST", bankGroups, group("production", "bank"))
+	c.bank.must(201, "PUT", bankTG, `{"metadata":{"name":"traffic"}}`)
+	return c, issuer
+}
+
+// refusal returns the detail of a problem.
+func (s *server) refusal(status int, method, path, body string, headers ...string) any {
+	s.t.Helper()
+	return s.must(status, method, path, body, headers...).member(s.t, "detail")
+}
+
+// bulkyResource returns the body of an Istio resource that has about so many bytes, and is for no cluster.
+func bulkyResource(version, size int) string {
+	return fmt.Sprintf(`{"metadata":{"name":"x"},"spec":{"clusters":{"selector":{"matchLabels":{"no":"such"}}},
+		"resource":{"apiVersion":"security.istio.io/v1","kind":"AuthorizationPolicy","metadata":{"name":"x","namespace":"bank"},
+		"spec":{"rules":[{"to":[{"operation":{"paths":["/%d/%s"]}}]}]}}}}`, version, strings.Repeat("x", size))
+}
+
+func bankService(name, members string) string {
+	return `{"metadata":{"name":"` + name + `"},"spec":{"app":"ledger","appLabel":"app=` + name + `","serviceName":"` + name + `","port":8080,"protocol":"HTTP"` + members + `}}`
+}
+
+// TestFloodEvictsOnlyItsOwnHistory writes more than the whole history of the fleet holds.
+func TestFloodEvictsOnlyItsOwnHistory(t *testing.T) {
+	c, _ := startSharers(t, "")
+	c.root.visit("edge-1", "edge-2")
+	before := c.root.store.Set().Revision().String()
+	version := c.shop.must(200, "GET", inboundPath, "").member(t, "metadata").(map[string]any)["resourceVersion"].(string)
+	c.shop.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"name":"basket"`, `"name":"basket","description":"new"`, 1))
+	c.shop.must(204, "DELETE", accessPath, "")
+	past := func(s *server) (answers []any) {
+		for _, path := range []string{
+			inboundPath + "/history", accessPath + "/history", edge1 + "/history", "/v2/projects/bank/history",
+			"/v2/audit?path=/v2/projects/shop", "/v2/audit?path=/v2/role-bindings",
+		} {
+			r := s.must(200, "GET", path, "")
+			answers = append(answers, r.decoded(t), r.header.Values("Warning"))
+		}
+		return answers
+	}
+	want, wantInForce := past(c.root), c.shop.inForce(accessPath)
+	diff(t, "before the flood", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, wantInForce)
+
+	c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 0))
+	first := c.root.store.Set().Revision()
+	for i := range 70 {
+		if r := c.bank.raw("PUT", bankResources+"/x", bulkyResource(i, 1_000_000)); r.status != 200 {
+			t.Fatalf("write %d: %d %.500s", i, r.status, r.body)
+		}
+	}
+
+	diff(t, "the others' history", want, past(c.root))
+	diff(t, "the clusters that still have the deleted access point", wantInForce, c.shop.inForce(accessPath))
+	diff(t, "the warnings of shop's audit", []string(nil), c.shop.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
+	horizon := (first + 70 - 33).String() // 32 MiB hold 33 of these entries
+	diff(t, "the warnings of the admin's audit", []string{`299 - "/v2/projects/bank has filled its share of the history: its changes up to revision ` + horizon + ` are no longer kept"`},
+		c.root.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
+	gone := "the history goes back to revision " + horizon + " only"
+	diff(t, "a diff", gone, c.root.refusal(410, "GET", "/v2/diff?from="+before, ""))
+	diff(t, "bank's rollback", gone, c.bank.refusal(410, "POST", bankGroups+"/production/restore", `{"to":"`+before+`"}`))
+	diff(t, "an earlier bundle", "the bundle of cluster acme/edge-1 is known from revision "+horizon+" on", c.root.refusal(410, "GET", edge1+"/bundle?revision="+before, ""))
+	c.root.must(200, "GET", edge1+"/bundle?revision="+horizon, "")
+
+	c.shop.must(200, "POST", inboundPath+"/rollback", `{"resourceVersion":"`+version+`"}`)
+	c.shop.must(200, "POST", groupPath+"/restore?confirm=true", `{"to":"`+before+`"}`)
+	c.shop.must(200, "GET", accessPath, "")
+}
+
+func TestWatchesAreShared(t *testing.T) {
+	c, issuer := startSharers(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.MaxWatchers = 256 + 16 + 1 })
+	first, stop := context.WithCancel(t.Context())
+	defer stop()
+	open := func(ctx context.Context, s *server, path string) {
+		resp, err := s.open(ctx, "GET", path, "")
+		if err != nil || resp.StatusCode != 200 {
+			t.Fatal(resp, err)
+		}
+		t.Cleanup(func() { resp.Body.Close() })
+	}
+	open(first, c.alias, "/v2/status/watch")
+	for range 255 {
+		open(t.Context(), c.bank, "/v2/watch")
+	}
+	full := "project bank already has 256 watches on this node, the limit of its quota.watches: close some, or ask another node"
+	diff(t, "another watch", full, c.bank.refusal(429, "GET", "/v2/watch", ""))
+	c.root.connect("edge-1", "sotw") // which never answers
+	diff(t, "a wait for a project that it only views", full, c.alias.refusal(429, "GET", inboundPath+"/status?wait=true", ""))
+
+	installer := c.root.withToken(issuer.Token("installer"))
+	held := edge1 + "/bundle?watch=true&etag=" + strings.Trim(installer.must(200, "GET", edge1+"/bundle", "").header.Get("ETag"), `"`)
+	for range 16 {
+		go func() {
+			if resp, err := installer.open(t.Context(), "GET", held, ""); err == nil {
+				resp.Body.Close()
+			}
+		}()
+	}
+	wait.True(t, "the held requests", func() bool {
+		return strings.Contains(c.root.raw("GET", "/metrics", "").body, "meshwright_rest_watchers 272")
+	})
+	diff(t, "an installer", "cluster acme/edge-1 already has 16 watches on this node, the limit for a cluster: close some, or ask another node", installer.refusal(429, "GET", held, ""))
+
+	open(t.Context(), c.shop, "/v2/watch")
+	diff(t, "all tenants together", "this node already serves 273 watches, its limit: ask another node, or try again later", c.shop.refusal(429, "GET", "/v2/watch", ""))
+	open(t.Context(), c.root, "/v2/watch")
+
+	stop()
+	wait.True(t, "a free place", func() bool { return c.bank.status("GET", "/v2/watch", "") == 200 })
+	c.root.grant("shop", `"quota":{"watches":1}`)
+	diff(t, "a stated quota", "project shop already has 1 watches on this node, the limit of its quota.watches: close some, or ask another node", c.shop.refusal(429, "GET", "/v2/watch", ""))
+}
+
+// TestQuotasOfStoredIntents fills each quota with two services.
+func TestQuotasOfStoredIntents(t *testing.T) {
+	const services = bankTG + "/inbound-intents"
+	smallRange := func(_ *intentapi.Config, c *raftstore.Config) {
+		c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/25")
+	}
+	for name, test := range map[string]struct{ quota, members, want string }{
+		"addresses by default": {"", "", "3 intents with a virtual address, and its quota.addresses is 2"},
+		"intents":              {`"addresses":9,"intents":4`, "", "5 intents, and its quota.intents is 4"},
+		"key sets":             {`"addresses":9,"keySets":2`, `,"jwt":[{"issuer":"i","jwksUri":"https://login.example/keys"}]`, "3 jwt entries with a jwksUri, and its quota.keySets is 2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, _ := startSharers(t, test.quota, smallRange)
+			want := "project bank would have " + test.want + ": delete some intents, or ask an admin for a larger quota"
+			c.bank.must(201, "POST", services, bankService("a", test.members))
+			c.bank.must(202, "POST", services+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members))
+			for _, query := range []string{"", "?dryRun=true", withStrategy(`{"waves":[{"percent":100}]}`)} {
+				diff(t, query, want, c.alias.refusal(422, "POST", services+query, bankService("c", test.members)))
+			}
+			c.shop.must(201, "POST", inboundsPath, strings.NewReplacer(`"name":"basket"`, `"name":"cart"`, `"serviceName":"basket"`, `"serviceName":"cart"`).Replace(inboundBody))
+			c.root.must(201, "POST", services, bankService("c", test.members))
+			c.bank.must(200, "PUT", services+"/c", strings.Replace(bankService("c", test.members), "8080", "8081", 1))
+			c.bank.must(204, "DELETE", services+"/c", "")
+			c.bank.must(204, "DELETE", services+"/a", "")
+			c.bank.must(201, "POST", services, bankService("c", test.members))
+		})
+	}
+	t.Run("bytes", func(t *testing.T) {
+		c, _ := startSharers(t, `"intentBytes":10000`)
+		c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 9000))
+		diff(t, "refusal", "project bank would have 10242 bytes of intents, and its quota.intentBytes is 10000: delete some intents, or ask an admin for a larger quota",
+			c.bank.refusal(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
+	})
+	t.Run("addresses of admins", func(t *testing.T) {
+		c, _ := startSharers(t, `"addresses":100`, func(_ *intentapi.Config, c *raftstore.Config) {
+			c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/29")
+		})
+		for _, name := range []string{"a", "b", "c", "d"} { // shop has one of the six
+			c.bank.must(201, "POST", services, bankService(name, ""))
+		}
+		diff(t, "refusal", "the last 1 virtual addresses in 240.241.0.0/29 are reserved for admins: delete some intents, or ask an admin for a larger range",
+			c.bank.refusal(422, "POST", services, bankService("e", "")))
+		c.root.must(201, "POST", services, bankService("e", ""))
+	})
+}
+
+func TestIdempotencyKeysOfTenants(t *testing.T) {
+	c, _ := startSharers(t, "")
+	const key, body = "Idempotency-Key: deploy-1", `{"metadata":{"name":"more"}}`
+	c.bank.must(201, "POST", bankGroups+"/production/traffic-group-intents", body, key)
+	c.shop.must(201, "POST", groupPath+"/traffic-group-intents", body, key)
+	c.root.must(201, "POST", clustersPath, body, key)
+	c.alias.must(201, "POST", bankGroups+"/production/traffic-group-intents", body, key)
+	c.alias.must(409, "POST", bankGroups+"/production/traffic-group-intents", body)
+}
+
+// TestTenantsTakeTurns holds up one request of a tenant. Its other requests wait, whoever sends them.
+func TestTenantsTakeTurns(t *testing.T) {
+	var isHeld atomic.Bool
+	holding, proceed := make(chan struct{}), make(chan struct{})
+	store := &faultyStore{beforePropose: func() {
+		if isHeld.CompareAndSwap(true, false) {
+			close(holding)
+			<-proceed
+		}
+	}}
+	c, _ := startSharers(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.Store, c.QueueTimeout = store, time.Second })
+	isHeld.Store(true)
+	held := make(chan reply, 1)
+	go func() { held <- c.bank.do("DELETE", bankTG, "") }()
+	<-holding
+	diff(t, "another user of the tenant", "project bank uses its whole share of this node's time, and this request has waited 1s for its turn: send fewer or cheaper requests",
+		c.alias.do("GET", inboundPath, "").member(t, "detail"))
+	diff(t, "the others", []int{204, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankTG, "").status})
+	close(proceed)
+	diff(t, "the held request", 204, (<-held).status)
+	c.alias.must(200, "GET", inboundPath, "")
+}

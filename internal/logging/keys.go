@@ -1,0 +1,20 @@
+package logging
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// maxKeysPerEvent keeps an event short enough for log collectors.
+const maxKeysPerEvent = 25
+
+// AuditKeys logs that private keys are about to leave the node. The logger must name the receiver.
+// Without keys it logs nothing.
+func AuditKeys(ctx context.Context, logger *slog.Logger, keys []intent.KeyRef) {
+	for some := range slices.Chunk(keys, maxKeysPerEvent) {
+		logger.InfoContext(ctx, "audit", "keys", some)
+	}
+}

@@ -1,0 +1,20 @@
+package resource
+
+import "github.com/meshwright/meshwright/api/intent"
+
+// PrivateKeys identifies the private keys in some Secrets, for the audit log.
+func PrivateKeys(secrets []*Resource) (keys []intent.KeyRef, err error) {
+	for _, o := range secrets {
+		manifest, err := o.Manifest()
+		if err != nil {
+			return nil, err
+		}
+		data, _ := manifest["data"].(map[string]any)
+		if key, ok := data["tls.key"].(string); ok { // in base64, as its intent has it
+			for _, origin := range o.Origins {
+				keys = append(keys, intent.KeyRef{Path: origin, Fingerprint: intent.KeyFingerprint(key)})
+			}
+		}
+	}
+	return keys, nil
+}
