@@ -199,6 +199,19 @@ func TestProposalSurvivesRestore(t *testing.T) {
 	diff(t, "proposal", c.proposal(), restored.proposal())
 }
 
+// TestQuarantinedClusterHasNoProposal checks that an installer can neither set nor end a quarantine, and that
+// nobody can approve its proposal during one.
+func TestQuarantinedClusterHasNoProposal(t *testing.T) {
+	c := startClaims(t)
+	c.installer.must(200, "POST", edge1+"/bundle", `{"metadata":{"description":"x","quarantinedAt":"2026-01-01T00:00:00Z"},"spec":{}}`)
+	diff(t, "quarantined by its installer", false, c.root.store.Set().IsQuarantined(edge1))
+	c.send(`"region":"north"`)
+	key := c.proposal().Key
+	c.root.must(200, "PUT", edge1+"/quarantine", "")
+	c.installer.must(403, "POST", edge1+"/bundle", c.claim(""))
+	c.root.must(404, "POST", decisionsPath+key+"/approve", "")
+}
+
 // TestAllowance checks which claims an admin's allowance lets pass.
 func TestAllowance(t *testing.T) {
 	c := startClaims(t)

@@ -13,9 +13,10 @@ import (
 )
 
 // Proposal returns the proposal of a cluster, or nil if its record has everything that its installer has asked for.
+// A quarantined cluster has none, because a thief may have made it.
 func Proposal(set *state.Set, cluster intent.Path) *response.Proposal {
 	stored, record := set.Acknowledgment(cluster, intent.ProposalType), set.Get(cluster)
-	if record == nil || stored.Proposal == nil || len(stored.Proposal.Fields) == 0 {
+	if record == nil || record.IsQuarantined() || stored.Proposal == nil || len(stored.Proposal.Fields) == 0 {
 		return nil
 	}
 	changes := record.Spec.(*intent.ClusterSpec).ChangesTo(set.ProposedRecord(record))
