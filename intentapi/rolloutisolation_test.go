@@ -1,13 +1,21 @@
 package intentapi_test
 
 import (
+	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"path"
 	"strings"
 	"testing"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/clusters/rollout"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -89,7 +97,12 @@ func TestTenantCannotEndTheRolloutOfAnother(t *testing.T) {
 	}
 	diff(t, "the version of the rollout", before, bank.must(200, "GET", rollout, "").header.Get("ETag"))
 	bank.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("bank", "other", name)...))
-	diff(t, "after a write of its own project", "Superseded", string(bank.rollout(rollout).Phase))
+	diff(t, "after a write of its own project", waves.Superseded, bank.rollout(rollout).Phase)
+
+	const next = `,"globalName":"next.shared.example"`
+	rollout = bank.rollOut(putService("bank", "next", next)...)
+	root.must(200, "POST", "/v2/transactions?confirm=true", tx(putService("shop", "secret", next)...))
+	diff(t, "after a write of an admin", "the write of revision "+root.currentRevision()+" contradicts it: its change is no longer valid, and a dry run shows why", bank.rollout(rollout).Reason)
 }
 
 func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
@@ -107,7 +120,6 @@ func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
 		{bind("editor", "shop", team), bind("editor", "shop", `{"group":"others"}`), lost + "editor of project shop or admin"},
 		{bind("editor", "*", user), bind("editor", "shop", user), lost + "admin or editor of all projects"},
 		{bind("editor", "shop", user), bind("editor", "shop", team), ""},
-		{bind("editor", "shop", user), op("DELETE", "/v2/projects/shop", ""), "the project shop was deleted, and grants nothing any more"},
 	} {
 		root.must(200, "POST", "/v2/transactions", tx(tc.before))
 		old, name := root.bundles(""), fmt.Sprint("s", i)
@@ -129,6 +141,44 @@ func TestRolloutEndsWithTheRoleOfItsAuthor(t *testing.T) {
 		diff(t, "the bundles", old, root.bundles(""))
 		root.must(404, "GET", groupOf("shop", name), "")
 	}
+}
+
+func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, shop := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	const name = `,"globalName":"api.shop.example"`
+	paused, granted := shop.rollOut(putService("shop", "paused", name)...), shop.rollOut(putService("shop", "granted", "")...)
+	waiting, ofAdmin := shop.rollOut(putService("shop", "waiting", `,"globalName":"b.shop.example"`)...), root.rollOut(putService("shop", "admin", `,"globalName":"c.shop.example"`)...)
+	shop.must(200, "POST", paused+"/pause", "")
+	checked := s.store.Set().Revision()
+	root.grant("shop", `"namespaces":["shop"]`)
+
+	// A former leader has decided to go on before the grant was taken away.
+	late := state.Command{Kind: state.ControlRollout, GrantsAt: &checked, Control: &state.RolloutControl{Rollout: intent.Path(waiting), Action: waves.Promote}}
+	if _, err := s.store.Propose(t.Context(), late); !errors.Is(err, state.ErrOutdated) {
+		t.Errorf("a decision from before the change of the project: %v", err)
+	}
+	reason := "its author is no longer granted the change: " + groupOf("shop", "paused") + "/traffic-group-intents/t/inbound-intents/in: the inbound intent needs more than project shop is granted: " +
+		`/spec/globalName needs the host "api.shop.example": an admin must add it to spec.hostSuffixes of /v2/projects/shop`
+	diff(t, "resume", "rollout "+path.Base(paused)+" can only be rolled back, because "+reason, root.must(409, "POST", paused+"/resume", "").member(t, "detail"))
+	root.must(409, "POST", waiting+"/promote", "")
+
+	controller, err := rollout.NewController(rollout.Config{Store: s.store, Delivery: s.delivery, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer background.Run(t, controller.Run)()
+	hasEnded := func(rollout string) func() bool {
+		return func() bool { return shop.rollout(rollout).Phase == waves.RolledBack }
+	}
+	wait.True(t, "the rollback of the paused rollout", hasEnded(paused))
+	wait.True(t, "the rollback of the waiting rollout", hasEnded(waiting))
+	diff(t, "the reason", reason, shop.rollout(paused).Reason)
+	diff(t, "a rollout that is still granted", waves.Progressing, shop.rollout(granted).Phase)
+
+	root.must(204, "DELETE", "/v2/projects/shop", "")
+	wait.True(t, "the rollback without a project", hasEnded(granted))
+	diff(t, "the rollout of an admin", "Succeeded", root.must(200, "POST", ofAdmin+"/promote", "").member(t, "phase"))
 }
 
 // TestFailuresCountForTheirOwnProject has a cluster complain of objects during a rollout of the project bank.

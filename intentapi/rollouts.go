@@ -262,6 +262,11 @@ func controlRollout(action waves.Action) handler {
 		if command.ID, err = r.IdempotencyKey(); err != nil {
 			return nil, err
 		}
+		if rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), action) {
+			if command.GrantsAt, err = r.checkRolloutGrants(o.Path, action); err != nil {
+				return nil, err
+			}
+		}
 		r.SetAuthor(&command)
 		if _, err := r.Propose(command); err != nil {
 			return nil, err
@@ -269,4 +274,21 @@ func controlRollout(action waves.Action) handler {
 		r.Set = r.Store.Set()
 		return getRollout(r)
 	}
+}
+
+// checkRolloutGrants refuses an action that would go on with a change that its author could no longer make,
+// whoever asks for it. It returns the revision of the check, or nil if the action needs none.
+func (r *request) checkRolloutGrants(p intent.Path, action waves.Action) (*intent.Revision, error) {
+	if err := r.Barrier(); err != nil { // an admin may have written the project to another node just before
+		return nil, err
+	}
+	set := r.Store.Set()
+	o := set.Get(p)
+	if o == nil || !rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), action) {
+		return nil, nil
+	}
+	if reason := rollout.LostGrant(set, o); reason != "" {
+		return nil, intent.Errorf(intent.Conflict, "rollout %s can only be rolled back, because %s", p.Name(), reason)
+	}
+	return new(set.Revision()), nil
 }

@@ -37,6 +37,7 @@ func (c ClusterState) isAbsent(s *waves.Strategy) bool {
 type watch struct {
 	verified *state.Set                                  // at which its steps were safe
 	lasted   map[string]map[response.State]time.Duration // by cluster
+	grants   grantWatch
 	seenAt   time.Time
 	phase    waves.Phase
 

@@ -91,15 +91,20 @@ func (c *Controller) check(ctx context.Context) {
 			continue // the clusters would seem to be in sync
 		}
 		if d := c.decide(ctx, set, o, c.watches[o.Path]); d.Action != "" {
-			c.act(ctx, o, d)
+			c.act(ctx, set, o, d)
 		}
 	}
 }
 
 func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Object, w *watch) Decision {
 	r := o.Spec.(*intent.RolloutSpec)
+	if NeedsGrants(r, waves.Resume) {
+		if reason := w.grants.lostGrant(set, o); reason != "" {
+			return Decision{waves.Abort, reason}
+		}
+	}
 	if r.Progress.Phase == waves.Paused {
-		*w = watch{}
+		*w = watch{grants: w.grants}
 		return Decision{}
 	}
 	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, set, o) {
@@ -164,9 +169,17 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 }
 
 // act proposes a decision. If that fails, the next check decides again.
-func (c *Controller) act(ctx context.Context, o *intent.Object, d Decision) {
-	control := &state.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
-	_, err := c.config.Store.Propose(ctx, state.Command{Kind: state.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author, Control: control})
+func (c *Controller) act(ctx context.Context, set *state.Set, o *intent.Object, d Decision) {
+	command := state.Command{Kind: state.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author}
+	if NeedsGrants(o.Spec.(*intent.RolloutSpec), d.Action) { // they also depend on clusters
+		if reason := LostGrant(set, o); reason != "" {
+			d = Decision{waves.Abort, reason}
+		} else {
+			command.GrantsAt = new(set.Revision())
+		}
+	}
+	command.Control = &state.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
+	_, err := c.config.Store.Propose(ctx, command)
 	log := c.config.Logger.With("rollout", o.Path.Name(), "reason", d.Reason)
 	switch {
 	case err != nil:

@@ -1812,7 +1812,7 @@ components:
               properties:
                 objects: { type: integer, description: 'The objects that its intents generate.' }
                 bytes: { type: integer, description: 'The size of these objects.' }
-                rollouts: { type: integer, description: 'Its rollouts that have not ended.' }
+                rollouts: { type: integer, description: 'The rollouts of its tenants that have not ended. The default is 4.' }
                 watches: { type: integer, description: 'The watches and waiting requests of its viewers and editors on one node. The default is 256.' }
                 addresses: { type: integer, description: 'Its inbound and outbound intents that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
                 historyBytes: { type: integer, description: 'The size of its entries in the history, beyond which the oldest ones are evicted. The default is 32 MiB.' }

@@ -60,11 +60,10 @@ type Command struct {
 	Lease           *intent.Lease           `json:"lease,omitempty"` // in a transaction: the lease that it depends on
 
 	// Basis is the revision at which the proposer has judged the effect of a transaction. If later
-	// changes may alter the effect, the transaction is refused with [ErrOutdated]. For an action on a
-	// rollout, it is the revision at which the proposer has checked the grants.
+	// changes may alter the effect, the transaction is refused with [ErrOutdated].
 	Basis *intent.Revision `json:"basis,omitempty"`
-	// GrantsAt is the revision at which the proposer has checked a tenant's transaction against the
-	// grants of its projects. If these have changed since, it is refused with [ErrOutdated], too.
+	// GrantsAt is the revision at which the proposer has checked a tenant's transaction or rollout against
+	// the grants of its projects. If these have changed since, it is refused with [ErrOutdated], too.
 	GrantsAt *intent.Revision `json:"grantsAt,omitempty"`
 
 	Eviction *Eviction `json:"eviction,omitempty"` // in a transaction of an admin, without a rollout

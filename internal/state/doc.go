@@ -19,7 +19,7 @@
 // A tenant can fill only its own share of these: see historyshare.go for the history, and usage.go
 // for the quotas of intents and addresses.
 //
-// A rollout is a change that only some clusters get so far (rollout.go). The objects of a
+// A rollout is a change that only some clusters get so far (rollout.go, staging.go). The objects of a
 // cluster are therefore generated from [Set.ForCluster].
 //
 // A command that removes routes which other clusters may still use makes a retention for them

@@ -51,10 +51,13 @@ func (s *Set) checkGrantsAt(c Command, effects []intent.Effect) error {
 			changing = append(changing, op)
 		}
 	}
-	for _, p := range GrantingProjects(changing) {
-		if project := s.Get(p); project == nil || project.Revision() > *c.GrantsAt {
-			return ErrOutdated
-		}
+	if s.hasOtherGrants(changing, *c.GrantsAt) {
+		return ErrOutdated
 	}
 	return nil
+}
+
+// hasOtherGrants reports whether the grants for some operations have changed since a revision.
+func (s *Set) hasOtherGrants(ops []intent.Op, since intent.Revision) bool {
+	return slices.ContainsFunc(GrantingProjects(ops), func(p intent.Path) bool { return s.Get(p) == nil || s.Get(p).Revision() > since })
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -268,8 +269,8 @@ func (tx *txn) controlRollout(c Command) (author string, err error) {
 		return "", err
 	}
 	r := o.Spec.(*intent.RolloutSpec)
-	if err := tx.base.checkGrantsBasis(r, c.Basis); err != nil {
-		return "", err
+	if c.GrantsAt != nil && tx.base.hasOtherGrants(r.Ops, *c.GrantsAt) {
+		return "", ErrOutdated
 	}
 	if err := tx.moveRollout(o.Path, *r, waves.Event{Action: control.Action, By: c.By, Reason: control.Reason}); err != nil {
 		return "", err
@@ -340,6 +341,9 @@ func (tx *txn) supersede(p intent.Path, r intent.RolloutSpec, c Command, contrad
 		if slices.ContainsFunc(r.Ops, func(op intent.Op) bool { return !isWritten[cmp.Or(op.Path.Project(), op.Path)] }) {
 			return errTaken()
 		}
+	}
+	if _, isInvalid := errors.AsType[*intent.Error](contradiction); isInvalid && r.Confined { // it may name objects of another project
+		contradiction = errors.New("its change is no longer valid, and a dry run shows why")
 	}
 	reason := "the write of revision " + tx.next.revision.String() + " contradicts it: " + contradiction.Error()
 	return tx.moveRollout(p, r, waves.Event{Action: waves.Supersede, By: c.By, Reason: reason})

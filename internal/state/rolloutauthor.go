@@ -31,11 +31,11 @@ func (s *Set) setAuthor(r *intent.RolloutSpec, c Command) {
 	}
 }
 
-// abortUnauthorizedRollouts rolls back the rollouts whose authors have lost a role or a project.
+// abortUnauthorizedRollouts rolls back the rollouts whose authors have lost a role.
 func (tx *txn) abortUnauthorizedRollouts(by string) error {
 	for _, o := range tx.next.ActiveRollouts() {
 		r := o.Spec.(*intent.RolloutSpec)
-		if reason := tx.lostAuthority(r); reason != "" && r.Progress.Phase != waves.RollingBack {
+		if reason := tx.lostRole(r); reason != "" && r.Progress.Phase != waves.RollingBack {
 			if err := tx.moveRollout(o.Path, *r, waves.Event{Action: waves.Abort, By: by, Reason: reason}); err != nil {
 				return err
 			}
@@ -44,29 +44,13 @@ func (tx *txn) abortUnauthorizedRollouts(by string) error {
 	return nil
 }
 
-// lostAuthority returns why the author of a rollout may no longer make its change, or "". The grants of a
+// lostRole describes a role that the author of a rollout has lost, or returns "". The grants of a
 // project are about generated objects, so package clusters/rollout checks them.
-func (tx *txn) lostAuthority(r *intent.RolloutSpec) string {
+func (tx *txn) lostRole(r *intent.RolloutSpec) string {
 	for _, q := range r.Required {
 		if !tx.next.HasRole(r.By, r.Groups, q) {
 			return fmt.Sprintf("its author %s no longer has the role %s", r.By, q)
 		}
 	}
-	for _, project := range r.Projects {
-		if r.Confined && tx.base.Get(project) != nil && tx.next.Get(project) == nil {
-			return "the project " + project.Name() + " was deleted, and grants nothing any more"
-		}
-	}
 	return ""
-}
-
-// checkGrantsBasis returns [ErrOutdated] if a project of a rollout has changed since the revision at which
-// the proposer of an action has checked its grants. A nil basis means that the action needs none.
-func (s *Set) checkGrantsBasis(r *intent.RolloutSpec, basis *intent.Revision) error {
-	for _, project := range r.Projects {
-		if o := s.Get(project); basis != nil && o != nil && o.Revision() > *basis {
-			return ErrOutdated
-		}
-	}
-	return nil
 }

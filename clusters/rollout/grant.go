@@ -1,0 +1,53 @@
+package rollout
+
+import (
+	"slices"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/waves"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/grant"
+)
+
+// NeedsGrants reports whether an action would go on with the change of a tenant. Its proposer must then
+// call [LostGrant], and name the revision of that check in [state.Command.GrantsAt].
+func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
+	isUnderWay := !r.Progress.Phase.IsFinal() && r.Progress.Phase != waves.RollingBack
+	return r.Confined && isUnderWay && (action == waves.Promote || action == waves.Resume)
+}
+
+// LostGrant returns why a tenant could no longer make the change of an active rollout, or "".
+func LostGrant(set *state.Set, rollout *intent.Object) string {
+	staged := set.WithRollout(rollout)
+	ops := slices.DeleteFunc(slices.Clone(rollout.Spec.(*intent.RolloutSpec).Ops), func(op intent.Op) bool { return staged.Get(op.Path) == set.Get(op.Path) })
+	err := grant.CheckIntents(staged, ops)
+	if err == nil {
+		err = grant.CheckObjects(staged, ops)
+	}
+	if err == nil {
+		return ""
+	}
+	return "its author is no longer granted the change: " + err.Error()
+}
+
+// grantWatch has the projects, as they were when they last granted the change of a rollout.
+type grantWatch map[intent.Path]*intent.Object
+
+// lostGrant is [LostGrant], if one of the projects has changed since the last call.
+func (g *grantWatch) lostGrant(set *state.Set, rollout *intent.Object) string {
+	isCurrent := *g != nil
+	for project, was := range *g {
+		isCurrent = isCurrent && set.Get(project) == was
+	}
+	if isCurrent {
+		return ""
+	}
+	if reason := LostGrant(set, rollout); reason != "" {
+		return reason
+	}
+	*g = grantWatch{}
+	for _, project := range state.GrantingProjects(rollout.Spec.(*intent.RolloutSpec).Ops) {
+		(*g)[project] = set.Get(project)
+	}
+	return ""
+}
