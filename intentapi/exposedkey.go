@@ -55,6 +55,9 @@ func exposedKeys(ctx context.Context, set *state.Set, cluster intent.Path) ([]re
 
 // intentsWithKeysOn returns the intents that have a private key, and whose app is placed on a cluster.
 func intentsWithKeysOn(set *state.Set, cluster intent.Path) (out []*intent.Object) {
+	if set.Get(cluster) == nil { // a project that has evicted its history may name the cluster even so
+		return nil
+	}
 	for group := range set.SelectingCluster(cluster) {
 		add := func(o *intent.Object, app string) {
 			if codec.HasPrivateKey(o) && set.IsAppOnCluster(group.Path, app, set.Get(cluster)) {

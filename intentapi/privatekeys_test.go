@@ -96,7 +96,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		return intent.KeyRef{Path: inboundPath, Fingerprint: regexp.MustCompile(`sha256:\w+`).FindString(r.body)}, r.header.Get("Meshwright-Revision")
 	}
 	earlier, revision := write()
-	current, _ := write()
+	current, latest := write()
 	blobs := map[string]string{}
 	for _, tag := range []string{"latest", "manifests"} {
 		var m oci.Manifest
@@ -122,7 +122,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{installer, "GET", bundle, "", "Accept: application/yaml", ofCluster(current)},
 		{installer, "GET", bundle, "", "Accept: application/gzip", ofCluster(current)},
 		{installer, "GET", bundle + "?watch=true", "", `If-None-Match: "other"`, ofCluster(current)},
-		{root, "GET", bundle + "?revision=" + revision, "", "", []event{{"audit", "INFO", issuer.URL + "#root", "acme/edge-1", []intent.KeyRef{earlier}}}},
+		{installer, "GET", bundle + "?revision=" + latest, "", "", ofCluster(current)},
 		{installer, "POST", bundle, root.must(200, "GET", edge1, "").body, "", ofCluster(current)},
 		{installer, "GET", blobs["latest"], "", "", ofCluster(current)},
 		{installer, "GET", blobs["manifests"], "", "", ofCluster(current)},
@@ -130,6 +130,7 @@ func TestKeyDownloadsAreAudited(t *testing.T) {
 		{root, "GET", sealed, "", "", ofStore(current)},
 		{root, "GET", "/v2/backup", "", "", ofStore(current, earlier)},
 
+		{installer, "GET", bundle + "?revision=" + revision, "", "", nil},
 		{installer, "HEAD", bundle, "", "", nil},
 		{installer, "GET", bundle, "", "If-None-Match: " + etag, nil},
 		{installer, "GET", bundle + "?kinds=-Secret", "", "", nil},

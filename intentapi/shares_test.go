@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -96,6 +98,19 @@ func TestFloodEvictsOnlyItsOwnHistory(t *testing.T) {
 	c.shop.must(200, "POST", inboundPath+"/rollback", `{"resourceVersion":"`+version+`"}`)
 	c.shop.must(200, "POST", groupPath+"/restore?confirm=true", `{"to":"`+before+`"}`)
 	c.shop.must(200, "GET", accessPath, "")
+}
+
+// TestQuarantineAfterEviction lists the keys of a cluster, although a project lacks its history.
+func TestQuarantineAfterEviction(t *testing.T) {
+	c, _ := startSharers(t, `"historyBytes":1`)
+	certificate, key, _ := keyPair(t)
+	c.root.must(201, "PUT", bankTG+"/inbound-intents/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
+	c.bank.must(201, "POST", bankGroups, group("other", "bank"))
+	answer := c.root.quarantine()
+	diff(t, "the keys", []response.ExposedKey{
+		{Fingerprint: intent.KeyFingerprint(key), Intent: bankTG + "/inbound-intents/basket", UsedBy: []intent.Path{bankTG + "/inbound-intents/basket"}},
+	}, answer.Keys)
+	diff(t, "whether these are known to be all", false, answer.HasAllKeys)
 }
 
 func TestWatchesAreShared(t *testing.T) {

@@ -140,5 +140,6 @@ func (q *Query) PrivateKeys(snap *snapshot.Snapshot) ([]intent.KeyRef, error) {
 	if !q.Includes(snap.Summary(), resource.Types[resource.Secret]) {
 		return nil, nil
 	}
-	return resource.PrivateKeys(slices.Collect(snap.Resources(resource.Secret).All()))
+	secrets := slices.Collect(snap.Resources(resource.Secret).All())
+	return resource.PrivateKeys(slices.DeleteFunc(secrets, func(o *resource.Resource) bool { return slices.Contains(q.Withheld, o) }))
 }
