@@ -107,7 +107,7 @@ func (s *Set) splitClaim(c Command) (*intent.Object, *intent.Proposal) {
 	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
 	old := s.recordOrDefault(cluster)
 	record, claim := old.Spec.(*intent.ClusterSpec), claimed.Spec.(*intent.ClusterSpec)
-	isRollingOut := slices.ContainsFunc(s.ActiveRollouts(), func(o *intent.Object) bool { return o.Spec.(*intent.RolloutSpec).Writes(cluster) })
+	isRollingOut := len(s.RolloutsAt(cluster)) > 0
 	changes := record.ChangesTo(claim)
 	var allowed, waiting []string
 	for _, name := range intent.ClusterFields {

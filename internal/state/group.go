@@ -42,6 +42,27 @@ func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent
 	return out
 }
 
+// NamespaceOwner returns the first of the [Set.GroupsInNamespace], to which the Namespace belongs, or "". It
+// does not list the others, because each of them asks.
+func (s *Set) NamespaceOwner(namespace string, cluster intent.Path) (owner intent.Path) {
+	c := s.Get(cluster)
+	if c == nil {
+		return ""
+	}
+	for owner = range s.lookup(byNamespace, namespace+string(cluster)) {
+		break
+	}
+	for p := range s.lookup(byNamespace, namespace) {
+		if owner != "" && p >= owner {
+			break
+		}
+		if choosesByLabel(s.Get(p), c) {
+			return p
+		}
+	}
+	return owner
+}
+
 // GroupsWithNamespace yields the groups with a namespace that choose any cluster, each once.
 func (s *Set) GroupsWithNamespace(namespace string) iter.Seq[*intent.Object] {
 	return func(yield func(*intent.Object) bool) {

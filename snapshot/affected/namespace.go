@@ -29,7 +29,7 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.Set, group intent.Pat
 			clusters = slices.Collect(maps.Keys(f.touched))
 		}
 		for _, cluster := range clusters {
-			if was, is := namespaceOwner(old, namespace, cluster), namespaceOwner(next, namespace, cluster); was != is {
+			if was, is := old.NamespaceOwner(namespace, cluster), next.NamespaceOwner(namespace, cluster); was != is {
 				f.add(was, is)
 			}
 		}
@@ -47,14 +47,6 @@ func sharesNamespace(set *state.Set, namespace string, group intent.Path) bool {
 		}
 	}
 	return false
-}
-
-// namespaceOwner returns the group to which a Namespace on a cluster belongs, or "".
-func namespaceOwner(set *state.Set, namespace string, cluster intent.Path) intent.Path {
-	for _, g := range set.GroupsInNamespace(namespace, cluster) {
-		return g.Path
-	}
-	return ""
 }
 
 // addSidecarGroupsOn adds the groups to which a namespace's Sidecars on some clusters may belong.

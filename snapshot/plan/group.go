@@ -21,7 +21,7 @@ type Group struct {
 
 func planGroup(set *state.Set, group, cluster *intent.Object, out *report) *Group {
 	g := &Group{Namespace: group.Spec.(*intent.GroupSpec).Namespace}
-	g.OwnsNamespace = set.GroupsInNamespace(g.Namespace, cluster.Path)[0].Path == group.Path
+	g.OwnsNamespace = set.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
 	if first := set.SidecarScopeGroup(g.Namespace, cluster.Path); first != nil && first.Path == group.Path {
 		g.SidecarScope = planSidecarScope(set, group, cluster, out)
 	}
