@@ -27,7 +27,7 @@ const (
 )
 
 // EditAllProjects is the requirement that a caller may write to every project.
-// Whoever does not meet it is confined to the namespaces of its own projects.
+// Whoever does not meet it is a tenant, and is limited to the grants of its projects.
 var EditAllProjects = RoleRequirement{Roles: []Role{Admin, Editor + onAllProjects}}
 
 // RoleRequirement says which roles allow a request: any one of Roles, given for

@@ -86,9 +86,11 @@ func export(o *object, path, value string) string {
 
 // gatewayName is for the gateways of a VirtualService. Istio also reads name.namespace as a reference.
 func gatewayName(o *object, path, value string) string {
-	if prefix, _, ok := strings.Cut(value, "/"); ok && prefix != "." {
+	prefix, _, hasPrefix := strings.Cut(value, "/")
+	switch words := strings.Split(value, "."); {
+	case hasPrefix && prefix != ".":
 		return namespace(o, path, prefix)
-	} else if words := strings.Split(value, "."); !ok && len(words) > 1 {
+	case !hasPrefix && len(words) > 1:
 		return namespace(o, path, words[1])
 	}
 	return ""
