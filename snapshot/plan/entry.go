@@ -122,7 +122,9 @@ func findIngressEntries(p *service) []Entry {
 }
 
 // ingressHost returns the host of the entries for ingress gateways. No name server knows it.
-func (p *service) ingressHost() string { return p.Name + "." + p.Namespace + "." + naming.IngressDomain }
+func (p *service) ingressHost() string {
+	return p.Name + "." + p.Namespace + "." + naming.IngressDomain
+}
 
 // ingressReachesOtherClusters reports whether calls through this cluster's ingress gateways can go
 // to other clusters.
