@@ -2,6 +2,7 @@ package intentapi
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -24,9 +25,14 @@ import (
 // else changes the object meanwhile.
 func (r *request) commit(command state.Command) (commitResult, error) {
 	command.Kind = state.Transact
+	unlock, err := r.lockUsages(command.Ops)
+	defer unlock()
+	if err != nil {
+		return commitResult{}, err
+	}
 	var done commitResult
 	var refusal error // of the caller's own conditions, which another attempt would not meet either
-	err := conflict.Retry(r.Store, func(set *state.Set) error {
+	err = conflict.Retry(r.Store, func(set *state.Set) error {
 		r.Set = set
 		managed, isConditional, err := r.setManagers(command)
 		if err != nil {
@@ -69,7 +75,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return done, err
 	}
 	if !result.Repeated && len(result.Changes) > 0 {
-		if done.warnings, err = admission.ValidateChanges(r.Set, next, result.Changes, r.CanRead); err != nil {
+		if done.warnings, err = r.validateChanges(command, next, result.Changes); err != nil {
 			return done, err
 		}
 	} else {
@@ -115,6 +121,10 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	done.warnings = append(describeEvictions(&command, done.Changes), done.warnings...)
 	if command.Rollout != nil || done.Repeated {
 		done.rollout = r.startedRollout(done.Result)
+	} else if len(done.Changes) > 0 && len(result.Changes) > 0 && !result.Repeated {
+		for _, usage := range r.heldUsages {
+			usage.Commit(done.Revision)
+		}
 	}
 	r.noteRunningRollouts(r.Store.Set(), command.Ops, &done)
 	return done, nil
@@ -124,16 +134,16 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 // it returns a refusal, it tries again with everything that is committed: the client
 // may have written to another node just before.
 func (r *request) applyLocally(command state.Command) (*state.Set, state.Result, error) {
-	next, result, err := r.Set.Apply(command)
-	if err == nil {
-		return next, result, nil
+	next, result, err := r.applyWithinBudget(command)
+	if _, isTooCostly := errors.AsType[*admission.BudgetError](err); err == nil || isTooCostly || r.Context.Err() != nil {
+		return next, result, err
 	}
 	if err := r.Barrier(); err != nil {
 		return nil, result, err
 	}
 	if current := r.Store.Set(); current != r.Set {
 		r.Set = current
-		next, result, err = current.Apply(command)
+		next, result, err = r.applyWithinBudget(command)
 	}
 	return next, result, err
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/meshwright/meshwright/api/problem"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -19,7 +20,15 @@ func (r *request) guardCommand(command *state.Command, next *state.Set, done *co
 	if err != nil || isConfirmed || done.Repeated {
 		return nil, err
 	}
-	losses = traffic.Losses(r.Set, next, done.Changes, r.CanSee)
+	err = r.withBudget(50, r.Set, next, func(old, next *state.Set) error {
+		losses = traffic.Losses(old, next, done.Changes, r.CanSee)
+		return nil
+	})
+	if errors.Is(err, budget.ErrExhausted) {
+		losses = []string{"the write affects too many policies to find out whether it takes protection from pods"}
+	} else if err != nil {
+		return nil, err
+	}
 	if r.isExempt {
 		done.warnings = append(done.warnings, losses...)
 		return nil, nil

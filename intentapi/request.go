@@ -9,6 +9,8 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/budget"
+	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 // request is one request, together with the parts of the API that handlers need.
@@ -19,6 +21,9 @@ type request struct {
 	isExempt      bool // the write needs no confirmation, see guard.go
 	isClaim       bool // the write is an installer's, see proposal.go
 	isAlone       bool // see [request.commitAlone]
+
+	meter      *budget.Meter      // of the write, see budget.go
+	heldUsages []*admission.Usage // of the projects whose quotas apply to the write, see usage.go
 }
 
 // handler answers one request. Its error becomes a problem.

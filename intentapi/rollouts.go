@@ -3,6 +3,7 @@ package intentapi
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -16,8 +17,10 @@ import (
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 // describeRollout returns a rollout as clients see it. states are those of its clusters, or nil.
@@ -136,7 +139,15 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 			return err
 		}
 	}
-	steps, warnings, err := rollout.Plan(r.Set, next, done.Changes, strategy)
+	var steps []waves.Step
+	var warnings []string
+	err = r.withBudget(100, r.Set, next, func(old, next *state.Set) (err error) {
+		steps, warnings, err = rollout.Plan(old, next, done.Changes, strategy)
+		return err
+	})
+	if errors.Is(err, budget.ErrExhausted) {
+		return intent.Errorf(intent.Invalid, "the order of the clusters exceeds the budget of one write, which is %d steps of work: roll out fewer services at a time", admission.WriteSteps(r.Set))
+	}
 	if err != nil {
 		return err
 	}

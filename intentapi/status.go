@@ -122,6 +122,10 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, 0, since, r.CanRead)
 	out.DNSNames = r.dnsNames(r.inboundsAt(p))
+	var err error
+	if out.Usage, err = r.describeUsage(p); err != nil {
+		return nil, err
+	}
 	if p.Kind() == intent.KindInbound {
 		for _, other := range r.Set.InboundsOfService(object) {
 			if other.Path != p && r.CanRead(other.Path) {

@@ -12,6 +12,7 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -25,7 +26,11 @@ func getTraffic(r *request) (*rest.Response, error) {
 	}
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
 	set, note := r.trafficSource(cluster)
-	graph, err := traffic.NewGraph(set, q)
+	var graph *response.Traffic
+	err = r.readWithBudget(set, func(set *state.Set) (err error) {
+		graph, err = traffic.NewGraph(set, q)
+		return err
+	})
 	if err == nil {
 		graph.Columns, graph.Note = diagram.Columns(graph), note
 	}
@@ -70,11 +75,18 @@ func getOutage(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	outage, err := traffic.NewOutage(r.Set, cluster, r.CanSee)
+	var outage *response.Outage
+	err = r.readWithBudget(r.Set, func(set *state.Set) (err error) {
+		outage, err = traffic.NewOutage(set, cluster, r.CanSee)
+		return err
+	})
 	return trafficResponse(outage, err)
 }
 
 func trafficResponse(body any, err error) (*rest.Response, error) {
+	if errors.Is(err, budget.ErrExhausted) {
+		return nil, problem.New(http.StatusUnprocessableEntity, "the calls exceed the budget of one request: ask for one group or one cluster")
+	}
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
 	}

@@ -43,11 +43,12 @@ func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster 
 	slices.SortFunc(parts, func(a, b *sharedChange) int { return cmp.Compare(a.clusters[0], b.clusters[0]) })
 	size, abridged := 0, 0
 	for _, part := range parts {
-		diff, err := compareObjects(part.objects, size < maxPreviewBytes)
+		hasContent := size < maxPreviewBytes && part.size() <= 2*maxPreviewBytes
+		diff, err := compareObjects(part.objects, hasContent)
 		if err != nil {
 			return nil, err
 		}
-		if size >= maxPreviewBytes {
+		if !hasContent {
 			abridged += len(part.clusters)
 		}
 		key, err := json.Marshal(diff)
@@ -98,6 +99,16 @@ func ChangedClusters(old, next *state.Set, changes []state.Change) (clusters []i
 type sharedChange struct {
 	clusters []intent.Path
 	objects  []objectChange // never empty
+}
+
+// size returns the bytes of the objects whose content a preview converts.
+func (c sharedChange) size() (n int) {
+	for _, o := range c.objects {
+		if o.new != nil {
+			n += max(o.new.Size(), cmp.Or(o.old, o.new).Size())
+		}
+	}
+	return n
 }
 
 // sharedChanges generates the units that transitions affect, once for each variant, and compares their objects.

@@ -38,6 +38,7 @@ func (s *Set) InboundsWithExternalHost(host string) iter.Seq[*intent.Object] {
 // if the inbound exposes no HTTP port.
 func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
 	for other := range s.InboundsWithExternalHost(s.ExternalHost(inbound)) {
+		s.meter.ChargeRead(150 * (2 + len(other.Spec.(*intent.InboundSpec).Ports) + len(inbound.Spec.(*intent.InboundSpec).Ports)))
 		if canDivideHost(inbound, other) {
 			out = append(out, other)
 		}

@@ -76,6 +76,11 @@ func (s *Set) InboundsOfService(inbound *intent.Object) []*intent.Object {
 		}
 	}
 	if len(out) > 1 {
+		ports := 0
+		for _, in := range out {
+			ports += 1 + len(in.Spec.(*intent.InboundSpec).Ports)
+		}
+		s.meter.ChargeRead(400*len(out) + 10*min(ports, 1<<12)*ports) // callers merge them, and compare each port with all others
 		slices.SortFunc(out, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
 	}
 	return out

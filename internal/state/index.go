@@ -79,7 +79,11 @@ func (s *Set) lookupPrefix(c indexClass, prefix string) iter.Seq[intent.Path] {
 
 //go:noinline
 func (s *Set) scanIndex(prefix string, yield func(intent.Path) bool) {
-	openPrefix(s.index, prefix).Ascend(prefix, func(key string, p intent.Path) bool { return strings.HasPrefix(key, prefix) && yield(p) })
+	s.meter.ChargeRead(getSteps)
+	openPrefix(s.index, prefix).Ascend(prefix, func(key string, p intent.Path) bool {
+		s.meter.ChargeRead(yieldSteps)
+		return strings.HasPrefix(key, prefix) && yield(p)
+	})
 }
 
 // objectsAt yields the objects at some paths.

@@ -24,7 +24,9 @@ func (s *Set) IsAppOnCluster(group intent.Path, app string, cluster *intent.Obje
 // if the app has no placement.
 func (s *Set) Placement(group intent.Path, app string) intent.ClusterChoice {
 	if g := s.Get(group); g != nil {
-		for _, p := range g.Spec.(*intent.GroupSpec).Placements {
+		placements := g.Spec.(*intent.GroupSpec).Placements
+		s.meter.ChargeRead(len(placements))
+		for _, p := range placements {
 			if p.App == app {
 				return p.Choice()
 			}

@@ -92,10 +92,10 @@ func (tx *txn) checkRuleProtocol(o *intent.Object) error {
 // checkOverlap refuses two rules of one service that match the same calls with
 // the same priority, because their order would be undefined.
 func (tx *txn) checkOverlap(o *intent.Object) error {
-	spec := o.Spec.(*intent.RoutingRuleSpec)
+	spec, keys := o.Spec.(*intent.RoutingRuleSpec), tx.matchKeys(o)
 	for other := range tx.next.rulesOfService(tx.next.Get(o.Path.Inbound())) {
 		theirs := other.Spec.(*intent.RoutingRuleSpec)
-		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(matchKeys(o), matchKeys(other)) {
+		if other.Path == o.Path || theirs.Priority != spec.Priority || !slices.Equal(keys, tx.matchKeys(other)) {
 			continue
 		}
 		var v field.Violations
@@ -111,7 +111,10 @@ func (tx *txn) checkOverlap(o *intent.Object) error {
 
 // matchKeys returns a rule's matches in a form in which equivalent ones are
 // equal, whatever their order.
-func matchKeys(rule *intent.Object) []string {
+func (tx *txn) matchKeys(rule *intent.Object) []string {
+	if keys, isKnown := tx.knownMatchKeys[rule]; isKnown {
+		return keys
+	}
 	match := rule.Spec.(*intent.RoutingRuleSpec).Match
 	keys := make([]string, len(match))
 	for i, m := range match {
@@ -127,9 +130,14 @@ func matchKeys(rule *intent.Object) []string {
 		m.Headers = headers
 		text, _ := json.Marshal(m) // cannot fail: the value has only strings and maps of strings
 		keys[i] = string(text)
+		tx.next.meter.Charge(300 + 3*len(text))
 	}
 	slices.Sort(keys)
-	return slices.Compact(keys)
+	if tx.knownMatchKeys == nil {
+		tx.knownMatchKeys = map[*intent.Object][]string{}
+	}
+	tx.knownMatchKeys[rule] = slices.Compact(keys)
+	return tx.knownMatchKeys[rule]
 }
 
 // checkRoutingRules checks the routing rules of an inbound after a change of

@@ -22,6 +22,8 @@ type txn struct {
 	obstacles []intent.Path        // the other objects for which the last check has failed
 	evicted   map[intent.Path]bool // the objects that the eviction has deleted
 
+	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
+
 	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
 	reservedVIPs  map[string]intent.VIP      // of the rollout that is being applied
 	allocatedVIPs map[string]intent.VIP      // by host

@@ -55,43 +55,58 @@ var clusterWarners = map[intent.Kind][]func(set *state.Set, unit *intent.Object)
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they
 // are about. It is pure, like [plan.Build].
 func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
-	return newFleet(set).warnings(unit, plan.UnitClusters)
+	return newFleet(set).warnings(set, unit, plan.UnitClusters)
 }
 
-// warnings is like [UnitWarnings], but asks the clusterWarners only about some clusters.
-func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
+// warnings is like [UnitWarnings], but asks the clusterWarners only about some clusters. set is that of
+// the fleet, with any meter. The warnings of a unit have a budget, because some compare each intent with all others.
+func (f *fleet) warnings(set *state.Set, unit *intent.Object, clustersOf affected.ClusterLister) (out []plan.Problem) {
+	meter := set.Meter().Part(WriteSteps(set) / 4)
+	if !meter.Try(func() { out = f.findWarnings(set.WithMeter(meter), unit, clustersOf) }) {
+		return []plan.Problem{{Intent: unit.Path, Message: "it is too large to be checked for unwise settings: split it, or give it fewer access points or routing rules"}}
+	}
+	return out
+}
+
+func (f *fleet) findWarnings(set *state.Set, unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
 	var out []plan.Problem
 	for _, warn := range warners[unit.Kind()] {
-		out = append(out, warn(f.set, unit)...)
+		out = append(out, warn(set, unit)...)
 	}
-	parts := sync.OnceValue(func() [][]intent.Path { return plan.VariantFunc(f.variantOf).Partition(f.set, clustersOf(f.set, unit)) })
+	parts := sync.OnceValue(func() [][]intent.Path { return plan.VariantFunc(f.variantOf).Partition(set, clustersOf(set, unit)) })
 	byMessage := map[string][]intent.Path{}
 	for _, newWarner := range clusterWarners[unit.Kind()] {
-		warn := newWarner(f.set, unit)
+		warn := newWarner(set, unit)
 		if warn == nil {
 			continue
 		}
 		for _, clusters := range parts() {
-			for _, message := range warn(f.set.Get(clusters[0])) {
+			for _, message := range warn(set.Get(clusters[0])) {
 				byMessage[message] = append(byMessage[message], clusters...)
 			}
 		}
 	}
 	for message, clusters := range byMessage {
-		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", f.set.DescribeClusters(sorted.Unique(clusters)), message))
+		out = append(out, plan.NewProblem(unit.Path, "on %s, %s", set.DescribeClusters(sorted.Unique(clusters)), message))
 	}
 	plan.SortProblems(out)
 	return slices.Compact(out)
 }
 
-// Warnings lists the warnings about an intent, about anything below it, and about the
-// intents above it.
-func Warnings(set *state.Set, p intent.Path) []plan.Problem {
+// Warnings lists the warnings about some intents, about anything below them, and about the
+// intents above them.
+func Warnings(set *state.Set, paths ...intent.Path) []plan.Problem {
+	byUnit := map[*intent.Object][]intent.Path{}
+	for _, p := range paths {
+		for _, unit := range plan.UnitsAt(set, p) {
+			byUnit[unit] = append(byUnit[unit], p)
+		}
+	}
 	var out []plan.Problem
 	f := newFleet(set)
-	for _, unit := range plan.UnitsAt(set, p) {
-		for _, w := range f.warnings(unit, plan.UnitClusters) {
-			if w.Intent.IsWithin(p) || p.IsWithin(w.Intent) {
+	for unit, paths := range byUnit {
+		for _, w := range f.warnings(set, unit, plan.UnitClusters) {
+			if slices.ContainsFunc(paths, func(p intent.Path) bool { return w.Intent.IsWithin(p) || p.IsWithin(w.Intent) }) {
 				out = append(out, w)
 			}
 		}

@@ -20,7 +20,18 @@ import (
 // about intents that the writer can't read; a nil canRead means that the writer can read
 // everything. The warnings include the new findings of Istio's analyzers.
 // The error is an [intent.Error] of kind Invalid with Istio's message.
-func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool) ([]string, error) {
+//
+// It also refuses a change that exceeds the budget of a write, or the quota of one of some usages, which
+// must be those of the old Set. It ends with the request of the Sets' meter.
+func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages ...*Usage) (warnings []string, err error) {
+	err = WithinBudget(next, func() error {
+		warnings, err = validateChanges(old, next, changes, canRead, usages)
+		return err
+	})
+	return warnings, err
+}
+
+func validateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages []*Usage) ([]string, error) {
 	var paths []intent.Path
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindRetention {
@@ -28,10 +39,18 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		}
 	}
 	warnings := newWriteWarnings(next, paths, canRead)
-	isWritten := func(unit intent.Path) bool { // by the change itself; other units are only affected
-		return slices.ContainsFunc(paths, func(p intent.Path) bool { return unit.IsWithin(plan.UnitOf(p)) })
+	written := map[intent.Path]bool{}
+	for _, p := range paths {
+		written[plan.UnitOf(p)] = true
 	}
-	units, _, clustersOf := affected.ChangedClusters(old, next, changes)
+	isWritten := func(unit intent.Path) bool { // by the change itself; other units are only affected
+		for unit != "" && !written[unit] {
+			unit = unit.Parent()
+		}
+		return unit != ""
+	}
+	accounts, generated := newAccounts(next, paths), map[intent.Path][]part{}
+	units, touched, clustersOf := affected.ChangedClusters(old, next, changes)
 	rank := func(p intent.Path) int {
 		if p.Kind() == intent.KindIstioResource {
 			return 0
@@ -46,18 +65,41 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		if unit == nil {
 			continue
 		}
-		unitWarnings := warnings.fleet.warnings(unit, clustersOf)
-		if err := warnings.validateUnit(next, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
+		notices, err := accounts.spend(path, func(a *account) (err error) {
+			unitWarnings := warnings.fleet.warnings(a.set, unit, clustersOf)
+			generated[path], err = warnings.validateUnit(a, unit, clustersOf(a.set, unit), unitWarnings, isWritten(path))
+			warnings.add(unitWarnings)
+			return err
+		})
+		if err != nil {
 			return nil, &UnitError{path, err}
 		}
-		warnings.add(unitWarnings)
+		warnings.add(notices)
+	}
+	if len(touched) > 0 { // some units were not generated for all their clusters
+		clear(generated)
+	}
+	for _, u := range usages {
+		if err := u.checkWrite(old, accounts.own, changes, generated); err != nil {
+			return nil, err
+		}
 	}
 	warnings.add(unregisteredDomainWarnings(next, changes))
 	warnings.add(retentionWarnings(next, changes))
-	warnings.add(lostRouteWarnings(old, next, changes, units, clustersOf))
-	slices.Sort(units)
-	skipped := warnings.addFindings(old, next, units, clustersOf)
+	// The rest also reads the intents of others, whose size must not refuse the write.
+	meter, skipped := next.Meter().Separate(WriteSteps(next)/2), 0
+	old, next = old.WithMeter(meter), next.WithMeter(meter)
+	warnings.fleet = newFleet(next)
+	isComplete := meter.Try(func() {
+		warnings.add(lostRouteWarnings(old, next, changes, units, clustersOf))
+		slices.Sort(units)
+		skipped = warnings.addFindings(old, next, units, clustersOf)
+	})
+	warnings.fleet = newFleet(next.WithMeter(nil))
 	lines := warnings.lines()
+	if !isComplete {
+		lines = append(lines, "so much changes that the warnings about lost routes and those of Istio's analyzers are incomplete: meshwright analyze shows all findings")
+	}
 	if skipped > 0 {
 		lines = append(lines, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", skipped))
 	}
@@ -77,39 +119,46 @@ func (e *UnitError) Unwrap() error { return e.error }
 // have with the unit to the warnings, except those that unitWarnings already has. If the
 // write changes the unit itself (isWritten), a field that the Istio release of a cluster
 // does not know is an error. Otherwise it is only a warning, because the cause is a
-// cluster's record or a related intent.
-func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) error {
+// cluster's record or a related intent. It returns the sizes of the objects.
+func (w *writeWarnings) validateUnit(a *account, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) (parts []part, err error) {
+	set := a.set
 	isIstioResource := unit.Kind() == intent.KindIstioResource
 	isGeneratorResult := unit.Kind() == intent.KindGeneratorResult // a generator's objects must not prevent a write
 	if isIstioResource {
 		if err := validateIstioResource(set, unit); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	for _, equal := range plan.VariantsOf(set, unit).Partition(set, clusters) {
 		cluster := equal[0]
 		if err := plan.ValidateAmbient(set, unit, set.Get(cluster)); err != nil {
-			return err
+			return nil, err
 		}
 		resources, problems := generate.Configs(plan.Build(set, unit, set.Get(cluster)))
+		parts = append(parts, newPart(equal, resources, problems))
+		if err := a.add(unit.Path, parts[len(parts)-1]); err != nil {
+			return nil, err
+		}
 		for i := range resources {
 			config := &resources[i]
 			if isWritten && !isGeneratorResult {
 				if err := check.ValidateRelease(config.Type, config.Spec, set.Get(cluster)); err != nil {
-					return check.NewRefusal(config, unit, cluster, err)
+					return nil, check.NewRefusal(config, unit, cluster, err)
 				}
 			}
 			w.warnOfProposedReleases(set, unit, config, equal)
 			if isIstioResource || isGeneratorResult {
 				continue
 			}
+			check.ChargeValidation(set.Meter(), config)
 			if err := check.ValidateForCluster(config, unit, cluster); err != nil {
-				return err
+				return nil, err
 			}
 		}
+		set.Meter().Charge(len(problems) * (len(unitWarnings) + 4*len(equal)))
 		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(unitWarnings, p) }), equal...)
 	}
-	return nil
+	return parts, nil
 }
 
 // CurrentWarnings returns the warnings for the response to a write that changes nothing:
@@ -118,8 +167,10 @@ func (w *writeWarnings) validateUnit(set *state.Set, unit *intent.Object, cluste
 // everything.
 func CurrentWarnings(set *state.Set, canRead func(intent.Path) bool, paths ...intent.Path) []string {
 	w := newWriteWarnings(set, paths, canRead)
-	for _, p := range paths {
-		w.add(Warnings(set, p))
+	meter := set.Meter().Separate(WriteSteps(set))
+	isComplete := meter.Try(func() { w.add(Warnings(set.WithMeter(meter), paths...)) })
+	if !isComplete {
+		return []string{"the intents are too many to list their warnings: see the status of each"}
 	}
 	return w.lines()
 }

@@ -39,7 +39,7 @@ func TestLargeObjectsAreRefused(t *testing.T) {
 	for i := range 250 {
 		ap.URL = append(ap.URL, fmt.Sprint("/", i, long))
 	}
-	for i := range 60 {
+	for i := range 10 {
 		ap.Users = append(ap.Users, intent.User{Issuer: "a", Claims: map[string][]string{fmt.Sprint("c", i): {"x"}}})
 	}
 	for i := range 32 {

@@ -13,6 +13,23 @@ import (
 // that kept some from being generated.
 func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	out := newOutput(u)
+	if !u.Meter.Try(func() { addUnit(u, out) }) {
+		return Configs(u.Closed())
+	}
+	for i := range out.configs {
+		r := &out.configs[i]
+		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {
+			out.problem(u.Path, "%s: it has no effect there", err)
+		}
+	}
+	slices.SortFunc(out.configs, func(a, b resource.Config) int {
+		return cmp.Or(cmp.Compare(a.Type.ID, b.Type.ID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	plan.SortProblems(out.problems)
+	return out.configs, slices.Compact(out.problems)
+}
+
+func addUnit(u *plan.Unit, out output) {
 	if u.Group != nil {
 		addGroup(u.Group, out)
 	}
@@ -31,17 +48,6 @@ func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	for _, in := range u.Retained {
 		addRetainedInbound(in, out)
 	}
-	for i := range out.configs {
-		r := &out.configs[i]
-		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {
-			out.problem(u.Path, "%s: it has no effect there", err)
-		}
-	}
-	slices.SortFunc(out.configs, func(a, b resource.Config) int {
-		return cmp.Or(cmp.Compare(a.Type.ID, b.Type.ID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	})
-	plan.SortProblems(out.problems)
-	return out.configs, slices.Compact(out.problems)
 }
 
 // addGroup adds the objects that a group's namespace needs once.

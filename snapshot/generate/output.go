@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -28,6 +29,7 @@ type output struct {
 	*result
 	cluster *plan.Cluster
 	source  plan.Source
+	meter   *budget.Meter
 }
 
 type result struct {
@@ -36,7 +38,7 @@ type result struct {
 }
 
 func newOutput(u *plan.Unit) output {
-	return output{&result{problems: slices.Clone(u.Problems)}, &u.Cluster, u.Source}
+	return output{&result{problems: slices.Clone(u.Problems)}, &u.Cluster, u.Source, u.Meter}
 }
 
 // of returns an output that adds the objects of another intent to the same result.
@@ -59,7 +61,7 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 	origins = slices.Concat([]intent.Path{o.source.Path}, o.source.Others, origins)
 	slices.Sort(origins)
 	origins = slices.Compact(origins)
-	o.configs = append(o.configs, resource.Config{
+	return o.addConfig(resource.Config{
 		Type: resource.Types[id], Namespace: namespace, Name: name,
 		Labels:      labelsFor(nil),
 		Revision:    o.revision(),
@@ -68,6 +70,12 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 		Spec:        spec,
 		Origins:     origins,
 	})
+}
+
+// addConfig adds an object, and charges the work of encoding and validating it.
+func (o output) addConfig(c resource.Config) *resource.Config {
+	o.meter.Charge(3000 + 100*len(c.Origins) + 5*min(c.Size(), 1<<28))
+	o.configs = append(o.configs, c)
 	return &o.configs[len(o.configs)-1]
 }
 

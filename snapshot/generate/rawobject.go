@@ -34,7 +34,7 @@ func addRawObject(raw plan.RawObject, out output) {
 		}
 		resource.CompleteHosts(r.Spec, r.Namespace, out.cluster.ClusterDomain)
 		r.Labels = labelsFor(r.Labels)
-		out.configs = append(out.configs, *r)
+		out.addConfig(*r)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -51,20 +52,24 @@ func addServiceEntries(s *plan.Service, out output) {
 // addEntries adds the ServiceEntries of some entries. The entries of callers are alike, so those
 // in one namespace share them.
 func addEntries(s *plan.Service, entries []plan.Entry, out output) {
-	for len(entries) > 0 {
-		shared, exportTo := entries[0], []string{}
-		shared.Clients = nil
-		entries = slices.DeleteFunc(slices.Clone(entries), func(e plan.Entry) bool {
-			if e.Namespace != shared.Namespace || e.IsForGateway != shared.IsForGateway || e.Host != shared.Host {
-				return false
-			}
-			if shared.Clients = append(shared.Clients, e.Clients...); e.VisibleTo == e.Namespace {
-				e.VisibleTo = "."
-			}
-			exportTo = append(exportTo, e.VisibleTo)
-			return true
-		})
-		addEntry(s, &shared, shared.Namespace, exportTo, out)
+	type key struct {
+		namespace, host string
+		isForGateway    bool
+	}
+	shared, exportTo := map[key]*plan.Entry{}, map[key][]string{}
+	for _, e := range entries {
+		k, visibleTo := key{e.Namespace, e.Host, e.IsForGateway}, e.VisibleTo
+		if visibleTo == e.Namespace {
+			visibleTo = "."
+		}
+		if exportTo[k] = append(exportTo[k], visibleTo); shared[k] == nil {
+			e.Clients, shared[k] = slices.Clip(e.Clients), &e
+		} else {
+			shared[k].Clients = append(shared[k].Clients, e.Clients...)
+		}
+	}
+	for k, e := range shared { // Configs sorts the objects
+		addEntry(s, e, e.Namespace, exportTo[k], out)
 	}
 }
 
@@ -104,7 +109,7 @@ func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []strin
 		}
 		out.add(resource.ServiceEntry, namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
 	}
-	if endpoints := workloadEntries(s, e); len(endpoints) > 0 {
+	if endpoints := workloadEntries(s, e, out.meter); len(endpoints) > 0 {
 		spec := newSpec()
 		spec.Endpoints = endpoints
 		out.add(resource.ServiceEntry, namespace, entryRole(e), spec, e.Clients...)
@@ -206,7 +211,7 @@ func spiffeIDs(identities []plan.Identity) []string {
 }
 
 // workloadEntries returns the addresses of an entry's endpoints, without the pods that it selects.
-func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry {
+func workloadEntries(s *plan.Service, e *plan.Entry, meter *budget.Meter) []*networking.WorkloadEntry {
 	weights := e.AddressWeights()
 	var out []*networking.WorkloadEntry
 	for i, endpoint := range e.Endpoints {
@@ -220,7 +225,9 @@ func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry
 				ports[port.Name] = uint32(endpoint.Port)
 			}
 		}
+		meter.Charge(300 + 50*len(s.Ports) + len(e.Subsets)*(500+10*min(len(e.Subsets), 1<<14)))
 		for _, labels := range endpointLabels(e, &endpoint) {
+			meter.Charge(len(endpoint.Addresses) * (200 + 30*(len(ports)+len(labels))))
 			for _, address := range endpoint.Addresses {
 				out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
 			}

@@ -64,7 +64,7 @@ type IngressPort struct {
 
 // RoutesFrom describes where calls to the service of an inbound go that come from a cluster.
 func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
-	out := &report{}
+	out := &report{meter: set.Meter()}
 	p := newService(set, inbound, cluster, out)
 	planRoutes(p, nil)
 	r := &CallerRoutes{plan: p, Service: p.spec, Host: p.Host, OwnHost: p.KubernetesHost}
@@ -250,6 +250,7 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 	case t == nil:
 	case port.Protocol.IsHTTP():
 		for _, r := range t.HTTP {
+			p.charge(20 + 60*len(r.Matches))
 			match, canMatch := r.matchesOf(caller, port.Port)
 			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path { // the route for its namespace hides that for all
 				continue
@@ -302,6 +303,7 @@ func ConnectionSplit(set *state.Set, inbound *intent.Object) []routing.Split {
 // callShares describes a destination. It returns several shares if the service's locality gives
 // clusters weights.
 func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
+	p.charge(200 + 100*len(servers))
 	selected := selectorOf(p, to.Subset)
 	share := CallShare{Weight: to.Weight, Host: to.Host, Subset: to.Subset, TLSMode: p.spec.TLSMode()}
 	if selected.version != nil {
@@ -338,6 +340,7 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 		if weights[i] == 0 {
 			continue
 		}
+		p.charge(30 * len(servers))
 		one := share
 		one.Weight, one.Clusters = weight, [][]intent.Path{{servers[i].Cluster}, nil}
 		for j, other := range servers { // they take the share when all instances on the cluster fail

@@ -65,8 +65,9 @@ func planNetworkPolicy(p *service, out *report) *NetworkPolicy {
 	if p.spec.Authorization == intent.AuthorizeOpen {
 		callers = append([]networkClient{{peers: []Peer{{}}, allowed: p.Ports}}, callers...)
 	}
-	for i := range callers {
-		rules = append(rules, networkRules(callers, i)...)
+	limited := slices.DeleteFunc(slices.Clone(callers), func(c networkClient) bool { return len(c.denied) == 0 })
+	for _, c := range callers {
+		rules = append(rules, networkRules(p, c, limited)...)
 	}
 	if g := p.clusterSpec.Gateway(intent.Ingress); g != nil && p.spec.ExternalSupport {
 		// Clients outside the mesh call through it, and it authenticates them.
@@ -199,19 +200,21 @@ func namedPorts(p *service, ap AccessPoint, out *report) []intent.ServicePort {
 	return ports
 }
 
-// networkRules returns the rules for the i-th caller: each of its peers may connect to its
-// ports, except those that are denied to any caller with an overlapping peer. Rules
+// networkRules returns the rules for a caller: each of its peers may connect to its
+// ports, except those that are denied to a limited caller with an overlapping peer. Rules
 // can only allow, so a denied port must be missing from all of them.
-func networkRules(callers []networkClient, i int) []NetworkRule {
+func networkRules(p *service, caller networkClient, limited []networkClient) []NetworkRule {
 	var rules []NetworkRule
-	for _, peer := range callers[i].peers {
+	for _, peer := range caller.peers {
 		var denied []intent.ServicePort
-		for _, other := range callers {
+		for _, other := range limited {
+			p.charge(60*len(other.peers) + 60*len(other.denied))
 			if slices.ContainsFunc(other.peers, func(o Peer) bool { return peersOverlap(peer, o) }) {
 				denied = append(denied, other.denied...)
 			}
 		}
-		ports := policyPorts(callers[i].allowed, denied)
+		p.charge(4000 + 1000*len(caller.allowed)) // the renderer converts each peer and port by way of JSON
+		ports := policyPorts(caller.allowed, denied)
 		last := len(rules) - 1
 		switch {
 		case len(ports) == 0: // a rule without ports would open every port

@@ -15,7 +15,9 @@ func openPorts(p *service, inbound *intent.Object, out *report) []string {
 	for _, port := range inbound.Spec.(*intent.InboundSpec).OpenPorts {
 		ports = append(ports, strconv.Itoa(port))
 	}
-	ports = sorted.Unique(ports)
+	if ports = sorted.Unique(ports); len(ports) == 0 {
+		return nil
+	}
 	for _, other := range p.podInbounds() {
 		if theirs := CommonPorts(ports, other); len(theirs) > 0 {
 			out.problem(inbound.Path, "openPorts has no effect on ports %s of the pods, which belong to %s", strings.Join(theirs, ", "), other.Path)

@@ -39,9 +39,12 @@ func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	all := p.set.InboundsOfHost(p.inbound)
 	local := p.localInbounds(all)
 	h := &VirtualHost{PathPrefix: p.spec.PathPrefix(), RedirectsToHTTPS: p.spec.RedirectsToHTTPS() && local[0].Path == p.inbound.Path}
+	isServed := map[string]bool{}
+	for _, o := range local {
+		isServed[pathPrefixOf(o)] = true
+	}
 	for _, other := range all {
-		prefix := pathPrefixOf(other)
-		if !slices.ContainsFunc(local, func(o *intent.Object) bool { return pathPrefixOf(o) == prefix }) {
+		if prefix := pathPrefixOf(other); !isServed[prefix] {
 			out.problem(p.inbound.Path, "requests for %s%s/ get 404 on this cluster, because they belong to %s, which does not run here: place the apps of a host on the same clusters", x.Host, prefix, other.Path)
 		}
 	}

@@ -115,6 +115,7 @@ func findEntrances(s *survey, units []intent.Path) (entrances, error) {
 func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
+	c.set.Meter().Charge(300 + 200*len(gatewayPorts))
 	id := from.identityOn(c.set, cluster)
 	_, byName := routesByName(r, from, cluster)
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {

@@ -86,6 +86,7 @@ func (s *survey) otherNode(kind response.NodeKind, name string) string {
 // add adds the way of a call from one cluster, or "" if the caller runs on none. If several intents
 // declare the call, the first one that makes it possible counts.
 func (s *survey) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way response.Way) {
+	s.set.Meter().Charge(5000)
 	call := s.calls[key]
 	if call == nil {
 		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}

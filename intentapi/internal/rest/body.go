@@ -48,8 +48,10 @@ func (r *Request) ReadBody() (any, error) {
 		return nil, bodyTooLarge(r.server.MaxBody)
 	case err != nil && !errors.As(err, new(*problem.Problem)):
 		return nil, problem.New(http.StatusBadRequest, "the body "+err.Error())
+	case err != nil:
+		return nil, err
 	}
-	return value, err
+	return value, checkRegexps(value)
 }
 
 // findMetadata finds the body of a request in the form of EMCO's clients.

@@ -1,0 +1,161 @@
+package intentapi_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http/httptest"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/snapshot/resource"
+)
+
+// multiplyingService fits into 96 KB, and would generate gigabytes: each of 5,120 namespaces gets the routes of 33 ports.
+var multiplyingService = shape{"ports": 32, "rules": 1, "clients": 80, "namespaces": 64}
+
+// costlyShapes are small requests whose lists multiply in different ways.
+var costlyShapes = []shape{
+	{"ports": 32, "rules": 20, "matches": 32, "matchClients": 40, "clients": 40, "namespaces": 64},
+	{"clients": 1, "accessPoints": 20, "users": 64, "conditions": 256},
+	{"clients": 10, "namespaces": 64, "perClusterNames": 1, "fleetScope": 1, "serverClusters": 100, "clientClusters": 100},
+	{"rules": 10, "matches": 32, "headers": 32, "regexp": 4},
+}
+
+const tooLargeService = "inbound intent s0 exceeds the budget of one service on cluster acme/site-0, which is 64000000 steps of work: " +
+	"give it fewer ports, routing rules, clients or namespaces"
+
+// startWithSite returns a node with the cluster site-0, as its admin and as an editor of the project shop, which has the
+// namespaces of a shape.
+func startWithSite(t *testing.T) (root, editor *server) {
+	s, issuer := startWithAccess(t)
+	root, editor = s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	root.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("site-0", 0)))
+	root.grant("shop", `"namespaces":["shop",`+numbered(64, `"n0-#"`)+`]`)
+	return root, editor
+}
+
+// allocated returns the bytes that the process allocates during some work. Unlike time they don't depend on the machine.
+func allocated(work func()) uint64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	work()
+	runtime.ReadMemStats(&after)
+	return after.TotalAlloc - before.TotalAlloc
+}
+
+// refuses checks that a transaction gets the status 422 with a detail, and changes nothing.
+func (s *server) refuses(query, body, detail string) {
+	s.t.Helper()
+	before := s.store.Set().Revision()
+	var r reply
+	if n := allocated(func() { r = s.must(422, "POST", "/v2/transactions"+query, body) }); n > 256<<20 {
+		s.t.Errorf("the refusal has allocated %d MiB", n>>20)
+	}
+	diff(s.t, "problem", map[string]any{"type": "urn:meshwright:problem:invalid", "title": "Unprocessable Entity", "status": 422.0, "detail": detail}, r.problem(s.t))
+	diff(s.t, "revision", before, s.store.Set().Revision())
+}
+
+func (s shape) with(dimension string, value int) shape {
+	out := maps.Clone(s)
+	out[dimension] = value
+	return out
+}
+
+// tenantsService is like multiplyingService within the namespaces that a project can be granted.
+var tenantsService = shape{"ports": 32, "rules": 20, "matches": 32, "clients": 80, "namespaces": 64, "sharedNamespaces": 1}
+
+func TestMultiplyingServiceIsRefused(t *testing.T) {
+	root, editor := startWithSite(t)
+	_, body := multiplyingService.transactions()
+	root.refuses("", body, tooLargeService)
+	_, body = tenantsService.transactions()
+	for _, query := range []string{"", "?dryRun=true", inHalves} {
+		editor.refuses(query, body, tooLargeService)
+	}
+}
+
+// TestMultiplyingStoredIntentsIsRefused stores a service that is placed nowhere, and then places it.
+func TestMultiplyingStoredIntentsIsRefused(t *testing.T) {
+	_, editor := startWithSite(t)
+	earlier, placement := tenantsService.with("last", 1).transactions()
+	editor.must(200, "POST", "/v2/transactions", earlier[0])
+	editor.refuses("", placement, tooLargeService)
+}
+
+// TestMultiplyingRolloutIsRefused has one factor of a service in a waiting rollout, and writes another.
+func TestMultiplyingRolloutIsRefused(t *testing.T) {
+	_, editor := startWithSite(t)
+	earlier, clients := tenantsService.with("last", 3).with("ports", 0).with("clients", 1).with("namespaces", 16).transactions()
+	editor.must(200, "POST", "/v2/transactions", earlier[0])
+	editor.must(202, "POST", "/v2/transactions"+inHalves, clients)
+	rules := repeat(20, func(r int) string {
+		return putOperation(fmt.Sprint(shapeGroups, "/g0/traffic-group-intents/t/inbound-intents/s0/routing-rules/r", r), tenantsService.with("headers", 20).rule(r))
+	})
+	editor.refuses("", transactionOf(rules), tooLargeService)
+}
+
+// TestTooLargeServiceIsClosed lets a tenant prepare a service for a cluster that does not exist yet. The admin can register the
+// cluster, which gets the objects of others, and a policy that closes the service.
+func TestTooLargeServiceIsClosed(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	root.grant("shop", `"namespaces":["shop",`+numbered(64, `"n0-#"`)+`]`)
+	_, body := tenantsService.transactions()
+	editor.must(200, "POST", "/v2/transactions", body)
+
+	var done response.Transaction
+	parseInto(t, root.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("site-0", 0))).body, &done)
+	diff(t, "warnings", []string{"inbound intent shop/costly/v1/g0/t/s0: the objects of its project were not all validated, because " + tooLargeService}, done.Warnings)
+	s.waitForSnapshots()
+	snap := s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", "site-0"))
+	var got []any
+	for o := range snap.Objects() {
+		manifest, err := o.Manifest()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o.Type.ID != resource.Namespace {
+			got = append(got, o.Type.Kind, encode(t, manifest["spec"]))
+		}
+	}
+	diff(t, "objects", []any{"AuthorizationPolicy", `{"selector":{"matchLabels":{"app":"s0"}}}`}, got)
+	diff(t, "complete, and problems", []any{true, 1}, []any{snap.IsComplete(), len(snap.Problems(""))})
+
+	editor.must(200, "POST", "/v2/transactions", transactionOf(`{"method":"DELETE","path":"`+shapeGroups+`/g0/traffic-group-intents/t/inbound-intents/s0/clients/c0"}`))
+}
+
+// TestCostlyRequests is the short form of TestCostSearch, on a node without authentication.
+func TestCostlyRequests(t *testing.T) {
+	s := start(t)
+	s.addShapeFleet()
+	const advice = ": change fewer intents at a time, or give the services fewer ports, routing rules, clients, namespaces or clusters"
+	for i, detail := range []string{
+		tooLargeService,
+		tooLargeService,
+		tooLargeService,
+		"the regular expressions of the body exceed the limit of 40000000 steps of work: send fewer at a time, repeat less, and don't ignore the case of Unicode ranges",
+	} {
+		_, body := costlyShapes[i].transactions()
+		s.refuses("?dryRun=true", body, detail)
+	}
+	_, body := shape{"services": 900, "sameService": 1}.transactions()
+	s.refuses("", body, "the write exceeds the budget of one write, which is 160000000 steps of work"+advice)
+	_, body = shape{"clients": 1, "issuers": 3, "audiences": 256, "text": 1000, "fleetScope": 1, "serverClusters": 100}.transactions()
+	s.refuses("", body, "the write exceeds the budget of one write, which is 16777216 generated bytes"+advice)
+}
+
+// TestCanceledWriteEnds checks that the work for a request ends with it.
+func TestCanceledWriteEnds(t *testing.T) {
+	s := start(t)
+	s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("site-0", 0)))
+	_, body := multiplyingService.transactions()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	w := httptest.NewRecorder()
+	s.handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "POST", "/v2/transactions?dryRun=true", strings.NewReader(body)))
+	diff(t, "detail", "the request was canceled before it was answered", parse(t, w.Body.String()).(map[string]any)["detail"])
+}

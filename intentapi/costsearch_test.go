@@ -1,0 +1,185 @@
+//go:build manual
+
+package intentapi_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"runtime/metrics"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/meshwright/meshwright/internal/metricstest"
+)
+
+var (
+	searchTime  = flag.Duration("search-time", 10*time.Minute, "CPU time after which TestCostSearch tries no further shape")
+	searchSeed  = flag.Uint64("search-seed", rand.Uint64(), "seed of TestCostSearch")
+	searchStart = flag.String("search-start", "", "shapes as TestCostSearch prints them, separated by commas, from which it starts")
+)
+
+// The most that one request may take, with the update of the snapshots that follows it.
+const (
+	maxRequestCPU  = 2 * time.Second
+	maxRequestHeap = 256 << 20
+)
+
+// A cost is that of the costliest request about a shape.
+type cost struct {
+	shape   shape
+	request string
+	answer  string
+	cpu     time.Duration
+	heap    int64 // the peak above that before the request, garbage included
+}
+
+// share is above 1 for a request that exceeds a limit.
+func (c cost) share() float64 {
+	return max(float64(c.cpu)/float64(maxRequestCPU), float64(c.heap)/maxRequestHeap)
+}
+
+func (c cost) String() string {
+	return fmt.Sprintf("%.2f s %3d MiB  %s (%s)  %s", c.cpu.Seconds(), c.heap>>20, c.request, c.answer, c.shape)
+}
+
+// measureRequest returns the CPU time of the whole process, and its peak heap.
+func measureRequest(t *testing.T, send func() reply) cost {
+	before, done, peak := metricstest.HeapSize(), make(chan struct{}), make(chan int64)
+	go func() {
+		sample, most, tick := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}, before, time.NewTicker(2*time.Millisecond)
+		defer tick.Stop()
+		for {
+			metrics.Read(sample)
+			most = max(most, int64(sample[0].Value.Uint64()))
+			select {
+			case <-done:
+				peak <- most
+				return
+			case <-tick.C:
+			}
+		}
+	}()
+	start := metricstest.CPUTime(t)
+	r := send()
+	c := cost{cpu: metricstest.CPUTime(t) - start, answer: strconv.Itoa(r.status)}
+	close(done)
+	if _, detail, isProblem := strings.Cut(r.body, `"detail":`); isProblem && r.status >= 400 {
+		c.answer += fmt.Sprintf(" %.90s", detail)
+	}
+	c.heap = <-peak - before
+	return c
+}
+
+// mutate returns a shape that differs in some dimensions. Small and large values are equally likely.
+func mutate(random *rand.Rand, of shape, changes int) shape {
+	out, names := maps.Clone(of), slices.Sorted(maps.Keys(dimensions))
+	for range changes {
+		name := names[random.IntN(len(names))]
+		if used := slices.Sorted(maps.Keys(out)); len(used) > 0 && random.IntN(2) == 0 {
+			name = used[random.IntN(len(used))]
+		}
+		switch most := dimensions[name]; {
+		case most < 10:
+			out[name] = random.IntN(most + 1)
+		case out[name] > 0 && random.IntN(2) == 0: // the costliest requests are just within a budget
+			out[name] = min(most, int(math.Ceil(float64(out[name])*(0.5+random.Float64()))))
+		default:
+			out[name] = min(most, int(math.Pow(float64(2*most), random.Float64())))
+		}
+	}
+	return out
+}
+
+func parseShapes(t *testing.T, text string) (shapes []shape) {
+	for one := range strings.SplitSeq(text, ",") {
+		s := shape{}
+		for word := range strings.FieldsSeq(one) {
+			name, number, _ := strings.Cut(word, "=")
+			value, err := strconv.Atoi(number)
+			if err != nil || value > dimensions[name] {
+				t.Fatalf("%q is no dimension with a legal value", word)
+			}
+			s[name] = value
+		}
+		shapes = append(shapes, s)
+	}
+	return shapes
+}
+
+// TestCostSearch climbs from known and from random shapes toward the costliest request on a fleet of 100. Its
+// node has no authentication, so no quota applies.
+func TestCostSearch(t *testing.T) {
+	s := start(t)
+	s.addShapeFleet()
+	random, untried := rand.New(rand.NewPCG(*searchSeed, 0)), slices.Concat(costlyShapes, moreCostlyShapes)
+	if *searchStart != "" {
+		untried = parseShapes(t, *searchStart)
+	}
+	var found []cost
+	var mostCPU, mostHeap cost
+	requests := 0
+	for end := metricstest.CPUTime(t) + *searchTime; len(untried) > 0 || metricstest.CPUTime(t) < end; {
+		var next shape
+		switch {
+		case len(untried) > 0:
+			next, untried = untried[0], untried[1:]
+		case random.IntN(4) == 0:
+			next = mutate(random, shape{}, 16)
+		default:
+			next = mutate(random, found[random.IntN(1+random.IntN(min(len(found), 20)))].shape, 1+random.IntN(4))
+		}
+		var worst cost
+		s.sendShape(t, next, func(name string, send func() reply) {
+			c := measureRequest(t, send)
+			c.shape, c.request, requests = next, name, requests+1
+			if c.share() > worst.share() {
+				worst = c
+			}
+			if c.cpu > mostCPU.cpu {
+				mostCPU = c
+			}
+			if c.heap > mostHeap.heap {
+				mostHeap = c
+			}
+			if c.share() > 1 {
+				t.Errorf("too costly: %s", c)
+			}
+		})
+		found = append(found, worst)
+		slices.SortFunc(found, func(a, b cost) int { return cmp.Compare(b.share(), a.share()) })
+	}
+	t.Logf("seed %d: %d shapes, %d requests\nmost CPU:  %s\nmost heap: %s\nthe costliest:", *searchSeed, len(found), requests, mostCPU, mostHeap)
+	for _, c := range found[:min(len(found), 30)] {
+		t.Log(c)
+	}
+}
+
+// moreCostlyShapes are further starts, which take too long for each run of the tests.
+var moreCostlyShapes = []shape{
+	{"services": 300, "clients": 2, "serverClusters": 100, "clientClusters": 100},
+	{"services": 8, "clients": 2, "fleetScope": 1, "serverClusters": 100, "clientClusters": 100},
+	{"services": 900, "sameService": 1},
+	{"services": 200, "samePods": 1, "clients": 1, "ambient": 1, "rules": 1},
+	{"services": 400, "exposed": 1, "sameHost": 1, "gatewayApi": 1},
+	{"clients": 990, "namespaces": 1, "clientClusters": 3},
+	{"clients": 300, "namespaces": 8, "cidrs": 8, "noSidecar": 1},
+	{"clients": 100, "namespaces": 64, "exactPrincipals": 1, "clientClusters": 100, "last": 1},
+	{"clients": 4, "accessPoints": 200, "urls": 64, "deny": 1, "ports": 8},
+	{"clients": 1, "rules": 30, "matches": 32, "headers": 8},
+	{"clients": 1, "rules": 100, "splits": 100, "fleetScope": 1, "serverClusters": 10},
+	{"outbounds": 990, "sameOutboundHost": 1, "egress": 1, "clientClusters": 100},
+	{"groups": 990, "sidecarScope": 1, "serverClusters": 100},
+	{"resources": 990, "resourceKind": 3, "serverClusters": 100},
+	{"resources": 1, "resourceKind": 0, "resourceEntries": 20000, "yaml": 1},
+	{"resources": 10, "resourceKind": 1, "resourceEntries": 990},
+	{"resources": 2, "resourceKind": 2, "resourceEntries": 5000, "clients": 10},
+	{"resources": 1, "resourceKind": 3, "resourceEntries": 10000},
+	{"newClusters": 100, "last": 7, "services": 5, "clients": 1, "fleetScope": 1, "serverClusters": 100, "clientClusters": 100},
+}

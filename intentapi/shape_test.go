@@ -1,0 +1,305 @@
+package intentapi_test
+
+import (
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+// A shape describes the intents of a group by the lengths of their lists and texts, and by their options.
+// A missing dimension is 0.
+type shape map[string]int
+
+// dimensions has the largest legal value of each dimension of a shape.
+var dimensions = shape{
+	"groups": 1000, "apps": 1000, "serverClusters": 100, "clientClusters": 100, "ambient": 1, "sidecarScope": 1, "gatewayApi": 1,
+	"services": 1000, "sameService": 1, "samePods": 1, "ports": 32, "tcp": 1, "fleetScope": 1, "perClusterNames": 1, "exposed": 1, "sameHost": 1,
+	"noSidecar": 1, "exactPrincipals": 1, "issuers": 32, "audiences": 256,
+	"clients": 1000, "namespaces": 64, "sharedNamespaces": 1, "cidrs": 256,
+	"accessPoints": 200, "deny": 1, "urls": 256, "accessPorts": 256, "users": 64, "claims": 256, "conditions": 256, "values": 256,
+	"rules": 200, "matches": 32, "headers": 256, "matchClients": 256, "splits": 100, "setHeaders": 256, "mirror": 1, "regexp": len(costlyRegexps),
+	"outbounds": 1000, "sameOutboundHost": 1, "egress": 1,
+	"resources": 1000, "resourceKind": 4, "resourceEntries": 20000,
+	"newClusters": 100, "text": 1000,
+	"last": len(stages), "yaml": 1,
+}
+
+// stages are the kinds of objects that can be sent after all others are stored.
+var stages = []string{"placement", "ports", "clients", "access-points", "routing-rules", "istio-resources", "clusters"}
+
+var costlyRegexps = []string{`[a-z]+`, `(a{30}){30}`, strings.Repeat(`a{1000}`, 15), `(?i)[b-\x{1e900}]`, `(?i)\pL\pL`, `^\pL{9}$`}
+
+func (s shape) String() string {
+	var words []string
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		if s[name] > 0 {
+			words = append(words, fmt.Sprint(name, "=", s[name]))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+const shapeGroups = "/v2/projects/shop/composite-apps/costly/v1/deployment-intent-groups"
+
+// repeat joins n items of a JSON list or object. It stops where they no longer fit into a request.
+func repeat(n int, item func(i int) string) string {
+	var b strings.Builder
+	for i := 0; i < n && b.Len() < maxShapeBody; i++ {
+		if i > 0 {
+			b.WriteByte(',')
+		}
+		b.WriteString(item(i))
+	}
+	return b.String()
+}
+
+func numbered(n int, format string) string {
+	return repeat(n, func(i int) string { return strings.ReplaceAll(format, "#", fmt.Sprint(i)) })
+}
+
+// when returns a member, with its comma, if a dimension is not 0.
+func (s shape) when(dimension, member string) string {
+	if s[dimension] == 0 {
+		return ""
+	}
+	return "," + member
+}
+
+func (s shape) text() string { return strings.Repeat("x", s["text"]) }
+
+func (s shape) stringMatch() string {
+	if s["regexp"] == 0 {
+		return `{"exact":"/#` + s.text() + `"}`
+	}
+	return fmt.Sprintf(`{"regex":%q}`, costlyRegexps[s["regexp"]-1]+"#")
+}
+
+func putOperation(path, spec string) string {
+	return fmt.Sprintf(`{"method":"PUT","path":%q,"body":{"metadata":{"name":%q},"spec":%s}}`, path, intent.Path(path).Name(), spec)
+}
+
+// shapeCluster returns the operation for a cluster with the label rank-N for each N from its number to 100.
+func shapeCluster(name string, i int) string {
+	labels := `"all":"yes"`
+	for _, rank := range []int{1, 3, 10, 30} {
+		if i < rank {
+			labels += fmt.Sprintf(`,"rank-%d":"yes"`, rank)
+		}
+	}
+	gateways := fmt.Sprintf(`{"name":"ew","role":"eastwest","addresses":["10.1.%[1]d.1"]},{"name":"in","role":"ingress","addresses":["10.1.%[1]d.2"]},{"name":"out","role":"egress"}`, i)
+	return fmt.Sprintf(`{"method":"PUT","path":"%s/%s","body":{"metadata":{"name":%[2]q,"labels":{%s}},"spec":{"network":%[2]q,"region":"r%[4]d","trustDomain":"%[2]s.example","gateways":[%[5]s]}}}`,
+		clustersPath, name, labels, i%4, gateways)
+}
+
+// selectorOf selects about n clusters of [shapeCluster].
+func selectorOf(n int) string {
+	for _, rank := range []int{1, 3, 10, 30} {
+		if n <= rank {
+			return fmt.Sprintf(`{"matchLabels":{"rank-%d":"yes"}}`, rank)
+		}
+	}
+	return `{"matchLabels":{"all":"yes"}}`
+}
+
+func (s shape) group(g int, isPlaced bool) string {
+	servers, clients := selectorOf(s["serverClusters"]), selectorOf(s["clientClusters"])
+	if !isPlaced {
+		servers, clients = `{"matchLabels":{"all":"no"}}`, `{"matchLabels":{"all":"no"}}`
+	}
+	return putOperation(fmt.Sprint(shapeGroups, "/g", g), `{"namespace":"shop","placements":[`+numbered(s["apps"]-2, `{"app":"a#","selector":`+servers+`}`)+
+		strings.Repeat(",", min(1, max(0, s["apps"]-2)))+`{"app":"server","selector":`+servers+`},{"app":"client","selector":`+clients+`}]`+
+		s.when("ambient", `"dataPlane":"ambient"`)+s.when("sidecarScope", `"sidecarScope":true`)+s.when("gatewayApi", `"gatewayApi":true`)+`}`)
+}
+
+func (s shape) inbound(i, ports int) string {
+	name, protocol, host := fmt.Sprint("s", i*(1-s["sameService"])), []string{"HTTP", "TCP"}[s["tcp"]], fmt.Sprintf(`"externalName":"s%d.shop.example"`, i)
+	label := []string{name, "all"}[s["samePods"]]
+	if s["sameHost"] > 0 {
+		host = fmt.Sprintf(`"externalName":"shop.example","external":{"pathPrefix":"/s%d"}`, i)
+	}
+	more := repeat(ports, func(p int) string {
+		return fmt.Sprintf(`{"port":%[1]d,"targetPort":%[1]d,"protocol":%q}`, 1000+32*i+p, protocol)
+	})
+	return fmt.Sprintf(`{"app":"server","appLabel":"app=%s","serviceName":%q,"port":80,"targetPort":80,"protocol":"HTTP"`, label, name) +
+		shape{"ports": ports}.when("ports", `"ports":[`+more+`]`) + s.when("fleetScope", `"scope":"fleet"`) + s.when("perClusterNames", `"perClusterNames":true`) +
+		s.when("exposed", `"externalSupport":true,`+host) + s.when("noSidecar", `"management":{"sidecarProxy":"no"}`) + s.when("exactPrincipals", `"exactPrincipals":true`) +
+		shape{"jwt": s["issuers"] + s["users"]}.when("jwt", `"jwt":[`+numbered(max(1, s["issuers"]),
+			`{"issuer":"i#","jwksUri":"https://keys.shop.example/#"`+s.when("audiences", `"audiences":[`+numbered(s["audiences"], `"a#`+s.text()+`"`)+`]`)+`}`)+`]`) + `}`
+}
+
+func (s shape) client(c int) string {
+	return fmt.Sprintf(`{"app":"client","appLabel":"app=c%[1]d","serviceAccount":"c%[1]d","namespaces":[%s],"cidrs":[%s]}`,
+		c, numbered(s["namespaces"], fmt.Sprintf(`"n%d-#"`, c*(1-s["sharedNamespaces"]))), numbered(s["cidrs"], fmt.Sprintf(`"10.%d.#.0/24"`, c%256)))
+}
+
+func (s shape) accessPoint(a int) string {
+	values := numbered(max(1, s["values"]), `"v#`+s.text()+`"`)
+	return fmt.Sprintf(`{"action":%q,"access":["GET"],"url":[%s]`, []string{"ALLOW", "DENY"}[s["deny"]*a%2], numbered(max(1, s["urls"]), fmt.Sprintf(`"/a%d/#%s"`, a, s.text()))) +
+		s.when("accessPorts", `"ports":[`+repeat(s["accessPorts"], func(p int) string { return fmt.Sprint(1000 + p) })+`]`) +
+		s.when("users", `"users":[`+numbered(s["users"], `{"issuer":"i0","subjects":["u/#"]`+s.when("claims", `"claims":{`+numbered(s["claims"], `"c#":["v"]`)+`}`)+`}`)+`]`) +
+		s.when("conditions", `"when":[`+numbered(s["conditions"], `{"key":"request.headers[h#]","values":[`+values+`]}`)+`]`) + `}`
+}
+
+func (s shape) rule(r int) string {
+	match := fmt.Sprintf(`{"path":{"prefix":"/r%d/#"}`, r) + s.when("headers", `"headers":{`+numbered(s["headers"], `"h#":`+s.stringMatch())+`}`) +
+		shape{"n": min(s["matchClients"], s["clients"])}.when("n", `"clients":[`+numbered(min(s["matchClients"], s["clients"]), `"c#"`)+`]`) + `}`
+	split := repeat(s["splits"], func(i int) string {
+		return fmt.Sprintf(`{"weight":%d,"version":{"labels":{"v":"r%d-%d"}}}`, (100+i)/s["splits"], r, i)
+	})
+	return `{"match":[` + numbered(max(1, s["matches"]), match) + `]` + s.when("splits", `"split":[`+split+`]`) + s.when("mirror", `"mirror":{"inbound":"mirror"}`) +
+		s.when("setHeaders", `"headers":{"request":{"set":{`+numbered(s["setHeaders"], `"h#":"v`+s.text()+`"`)+`}}}`) + `}`
+}
+
+func (s shape) outbound(o int) string {
+	return fmt.Sprintf(`{"app":"client","externalServiceName":"o%d.shop.example","port":%d,"protocol":"HTTP"`, o*(1-s["sameOutboundHost"]), 1000+o) + s.when("egress", `"egressGateway":true`) + `}`
+}
+
+func (s shape) resource(r int) string {
+	n, host := max(1, s["resourceEntries"]), fmt.Sprintf("r%d.shop.example", r)
+	kinds := [][3]string{
+		{"networking", "ServiceEntry", `{"hosts":[` + numbered(n, `"h#.`+host+`"`) + `],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`},
+		{"networking", "VirtualService", `{"hosts":["` + host + `"],"http":[` + numbered(n, `{"match":[{"uri":`+s.stringMatch()+`}],"route":[{"destination":{"host":"h#.example"}}]}`) + `]}`},
+		{"security", "AuthorizationPolicy", `{"action":"DENY","rules":[` + numbered(n, `{"to":[{"operation":{"ports":["1#"],"paths":["/#`+s.text()+`"]}}]}`) + `]}`},
+		{"networking", "Gateway", `{"selector":{"a":"b"},"servers":[` + numbered(n, `{"hosts":["*.h#.`+host+`"],"port":{"number":80,"name":"p#","protocol":"HTTP"}}`) + `]}`},
+		{"networking", "DestinationRule", `{"host":"` + host + `","subsets":[` + numbered(n, `{"name":"v#","labels":{"v":"#"}}`) + `]}`},
+	}[s["resourceKind"]]
+	return fmt.Sprintf(`{"clusters":{"selector":%s},"resource":{"apiVersion":"%s.istio.io/v1","kind":%q,"metadata":{"name":"r%d"},"spec":%s}}`, selectorOf(s["serverClusters"]), kinds[0], kinds[1], r, kinds[2])
+}
+
+// operations yields the operations of a shape, each with whether it belongs to the last stage.
+func (s shape) operations() iter.Seq2[string, bool] {
+	last := append([]string{""}, stages...)[s["last"]]
+	return func(yield func(string, bool) bool) {
+		isOpen := true
+		add := func(stage, operation string) { isOpen = isOpen && yield(operation, stage == last || last == "") }
+		each := func(dimension string, least int, do func(i int)) {
+			for i := 0; i < max(least, s[dimension]) && isOpen; i++ {
+				do(i)
+			}
+		}
+		each("groups", 1, func(g int) {
+			if last == "placement" {
+				add("groups", s.group(g, false))
+			}
+			add("placement", s.group(g, true))
+		})
+		traffic := shapeGroups + "/g0/traffic-group-intents/t"
+		add("traffic", putOperation(traffic, "{}"))
+		each("mirror", 0, func(int) {
+			add("inbounds", putOperation(traffic+"/inbound-intents/mirror", `{"app":"server","appLabel":"app=m","serviceName":"m","port":80,"protocol":"HTTP"}`))
+		})
+		each("newClusters", 0, func(i int) { add("clusters", shapeCluster(fmt.Sprint("new-", i), i)) })
+		each("outbounds", 0, func(o int) {
+			add("outbounds", putOperation(fmt.Sprint(traffic, "/outbound-intents/o", o), s.outbound(o)))
+		})
+		each("resources", 0, func(r int) {
+			add("istio-resources", putOperation(fmt.Sprint(traffic, "/istio-resources/r", r), s.resource(r)))
+		})
+		each("services", 1, func(i int) {
+			inbound := fmt.Sprint(traffic, "/inbound-intents/s", i)
+			if last == "ports" {
+				add("inbounds", putOperation(inbound, s.inbound(i, 0)))
+			}
+			add("ports", putOperation(inbound, s.inbound(i, s["ports"])))
+			each("clients", 0, func(c int) {
+				client := fmt.Sprint(inbound, "/clients/c", c)
+				add("clients", putOperation(client, s.client(c)))
+				each("accessPoints", 0, func(a int) {
+					add("access-points", putOperation(fmt.Sprint(client, "/access-points/a", a), s.accessPoint(a)))
+				})
+			})
+			each("rules", 0, func(r int) { add("routing-rules", putOperation(fmt.Sprint(inbound, "/routing-rules/r", r), s.rule(r))) })
+		})
+	}
+}
+
+const (
+	maxShapeBody   = 1<<20 - 1000
+	maxShapeBodies = 3 // before the last one
+)
+
+// transactions returns the bodies that store the earlier stages of a shape, and the body of its last stage. The
+// operations that don't fit are left out.
+func (s shape) transactions() (earlier []string, last string) {
+	type batch struct {
+		operations []string
+		bytes      int
+	}
+	batches, final := []*batch{{}}, &batch{}
+	hasRoom := func(b *batch, operation string) bool {
+		return len(b.operations) < intent.MaxOps && b.bytes+len(operation) < maxShapeBody
+	}
+	for operation, isLast := range s.operations() {
+		b := batches[len(batches)-1]
+		if isLast {
+			b = final
+		} else if !hasRoom(b, operation) && len(batches) < maxShapeBodies {
+			b = &batch{}
+			batches = append(batches, b)
+		}
+		if !hasRoom(b, operation) {
+			break
+		}
+		b.operations, b.bytes = append(b.operations, operation), b.bytes+len(operation)+1
+	}
+	for _, b := range batches {
+		if len(b.operations) > 0 {
+			earlier = append(earlier, transactionOf(b.operations...))
+		}
+	}
+	return earlier, transactionOf(final.operations...)
+}
+
+func transactionOf(operations ...string) string {
+	return `{"operations":[` + strings.Join(operations, ",") + `]}`
+}
+
+// addShapeFleet registers the 100 clusters that shapes select.
+func (s *server) addShapeFleet() {
+	s.t.Helper()
+	s.must(200, "POST", "/v2/transactions", transactionOf(repeat(100, func(i int) string { return shapeCluster(fmt.Sprint("site-", i), i) })))
+	s.waitForSnapshots()
+}
+
+// sendShape sends all requests about a shape, each by way of measure, and then deletes its objects.
+func (s *server) sendShape(t testing.TB, of shape, measure func(name string, send func() reply)) {
+	t.Helper()
+	send := func(name, method, path, body string) (r reply) {
+		measure(name, func() reply {
+			r = s.raw(method, path, body, "Content-Type: "+[]string{"application/json", "application/yaml"}[of["yaml"]])
+			s.waitForSnapshots()
+			return r
+		})
+		if r.status >= 500 {
+			t.Errorf("%s of %s: status %d: %s", name, of, r.status, r.body)
+		}
+		return r
+	}
+	earlier, last := of.transactions()
+	for _, body := range earlier {
+		send("an earlier write", "POST", "/v2/transactions", body)
+	}
+	if send("the dry run", "POST", "/v2/transactions?dryRun=true", last).status == 200 {
+		send("the dry run of a rollout", "POST", "/v2/transactions"+inHalves+"&dryRun=true", last)
+	}
+	send("the write", "POST", "/v2/transactions", last)
+	var deletions []string
+	for o := range s.store.Set().List(intent.KindGroup, shapeGroups) {
+		deletions = append(deletions, fmt.Sprintf(`{"method":"DELETE","path":%q,"cascade":true}`, o.Path))
+	}
+	for o := range s.store.Set().List(intent.KindCluster, "") {
+		if strings.HasPrefix(o.Path.Name(), "new-") {
+			deletions = append(deletions, fmt.Sprintf(`{"method":"DELETE","path":%q}`, o.Path))
+		}
+	}
+	for some := range slices.Chunk(deletions, intent.MaxOps) {
+		if r := send("the deletion", "POST", "/v2/transactions", transactionOf(some...)); r.status != 200 {
+			t.Fatalf("the deletion of %s: status %d: %s", of, r.status, r.body)
+		}
+	}
+}
