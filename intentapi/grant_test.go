@@ -369,3 +369,21 @@ func TestOverlappingGrantsWarn(t *testing.T) {
 	}, root.putSpec(201, "/v2/projects/games", `"clusters":["*"],"namespaces":["bank","istio-system"],"hostSuffixes":["eu.bank.example"],
 		"externalHosts":["shop.mesh.internal"],"ingressPorts":[5432],"credentialNames":["bank-tls"]`).member(t, "warnings"))
 }
+
+// TestEditorCreatesEMCOProject checks that an orchestrator with the role editor can create and delete
+// projects in EMCO's form, and that these routes let no editor write grants.
+func TestEditorCreatesEMCOProject(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	editor := s.withToken(issuer.Token("editor-everywhere"))
+	editor.must(201, "POST", "/v2/projects", `{"metadata":{"name":"games"}}`)
+	editor.must(204, "DELETE", "/v2/projects/games", "")
+
+	editor.must(403, "POST", "/v2/projects", bodyAt("/v2/projects/games", `"clusters":["*"]`))
+	editor.must(403, "DELETE", bankProject, "")
+	for _, op := range []string{
+		`{"method":"POST","path":"/v2/projects/games","body":` + bodyAt("/v2/projects/games", `"clusters":["*"]`) + `}`,
+		`{"method":"DELETE","path":"` + bankProject + `"}`,
+	} {
+		editor.must(403, "POST", "/v2/transactions", `{"operations":[`+op+`]}`)
+	}
+}

@@ -16,6 +16,9 @@ func createProject(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	if members, _ := body.(map[string]any); members["spec"] != nil {
+		if err := r.RequireAdmin(); err != nil {
+			return nil, err
+		}
 		return r.writeBody(intent.Create, "/v2/projects", true, body)
 	}
 	if err := r.AuthorizeLatest(); err != nil {
@@ -40,6 +43,9 @@ func deleteProject(r *request) (*rest.Response, error) {
 	}
 	if r.Store.Set().Project(intent.ProjectPath(r.Gin.Param("project"))) == nil {
 		return deleteImplied(r)
+	}
+	if err := r.RequireAdmin(); err != nil {
+		return nil, err
 	}
 	return deleteObject(r)
 }

@@ -28,6 +28,15 @@ func (r *Request) Authorize(set *state.Set) error {
 	return refusal
 }
 
+// RequireAdmin refuses the request unless the caller is an admin, whatever its route allows.
+func (r *Request) RequireAdmin() error {
+	needed := intent.RoleRequirement{Roles: []intent.Role{intent.Admin}}
+	if r.required = []intent.RoleRequirement{needed}; !r.Caller.HasRole(r.Set, needed) {
+		return intent.MissingRole(r.Caller.Name, needed)
+	}
+	return nil
+}
+
 // routeRequirement returns the roles that allow the request, for the project or cluster
 // in its path.
 func (r *Request) routeRequirement() intent.RoleRequirement {
@@ -99,7 +108,9 @@ func (r *Request) AuthorizeOps(ops []intent.Op) error {
 	r.required = nil
 	for i, op := range ops {
 		needed := r.roleRequirement(string(op.Method), op.Path)
-		if op.State != nil { // it can make an object older than those of others
+		// A state can make an object older than those of others. Editors have the routes of a project
+		// only for EMCO's form, which stores nothing.
+		if op.State != nil || op.Path.Kind() == intent.KindProject {
 			needed.Roles = []intent.Role{intent.Admin}
 		}
 		r.required = append(r.required, needed)
