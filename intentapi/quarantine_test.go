@@ -224,15 +224,17 @@ func TestQuarantineDuringRollout(t *testing.T) {
 	s.must(409, "GET", edge1+"/bundle", "")
 }
 
-// TestReleaseIsValidated gives a quarantined cluster two Istio resources of one name.
-func TestReleaseIsValidated(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	s.quarantine()
+// TestTenantCannotBlockRelease has a tenant give a quarantined cluster two Istio resources of one name.
+func TestTenantCannotBlockRelease(t *testing.T) {
+	s, issuer := startWithAccess(t)
+	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	root.grant("shop", `"namespaces":["shop"],"hostSuffixes":["shop.example"],"resourceKinds":["AuthorizationPolicy"]`)
+	root.quarantine()
 	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
-	s.must(201, "POST", tgPath+"/istio-resources", policy)
-	s.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
-	s.must(409, "DELETE", quarantineOfEdge1, "")
-	s.must(204, "DELETE", tgPath+"/istio-resources/y", "")
-	s.must(200, "DELETE", quarantineOfEdge1, "")
+	editor.must(201, "POST", tgPath+"/istio-resources", policy)
+	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
+	root.must(409, "DELETE", quarantineOfEdge1, "")
+	diff(t, "the first warning", "to make way, the write deletes the Istio resource "+tgPath+"/istio-resources/x",
+		root.must(200, "DELETE", quarantineOfEdge1+"?evict=true", "").member(t, "warnings").([]any)[0])
+	root.must(200, "GET", edge1+"/bundle", "")
 }

@@ -106,6 +106,7 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	case Configure:
 		err = tx.configure(c.Settings)
 	case Quarantine:
+		tx.eviction = c.Eviction
 		err = tx.changeQuarantine(c.Quarantine)
 	case ControlRollout:
 		c.By, err = tx.controlRollout(c)

@@ -316,8 +316,11 @@ func (tx *txn) carryRollouts(c Command) error {
 		if err == nil && together != nil {
 			all, err = together.stageRollout(tx.next.Get(o.Path))
 		}
-		if slices.Contains(near, o) && c.Kind != Quarantine { // no write of the record changes its quarantine
-			if i := slices.IndexFunc(tx.changedPaths, r.Writes); i >= 0 { // as a side effect of an operation
+		if slices.Contains(near, o) {
+			overlaps := func(p intent.Path) bool { // no write of a cluster's record changes its quarantine
+				return r.Writes(p) && (c.Quarantine == nil || p != c.Quarantine.Cluster)
+			}
+			if i := slices.IndexFunc(tx.changedPaths, overlaps); i >= 0 { // as a side effect of an operation
 				err = fmt.Errorf("both write the %s %s", tx.changedPaths[i].Kind().Noun(), tx.changedPaths[i])
 			}
 		}

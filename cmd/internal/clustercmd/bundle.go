@@ -66,7 +66,7 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 			if out != "" && signature != "" {
 				return cli.Usagef("--out writes the signature into the directory: leave out --signature")
 			}
-			body, signed, err := readSigned(cmd.Context(), c, r, verifyKey)
+			body, signed, err := readSigned(cmd.Context(), c, r, verifyKey, cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}
@@ -95,8 +95,8 @@ func newBundle(conn *cli.Connection) *cobra.Command {
 }
 
 // readSigned reads a bundle and its signature, which is nil if there is none. With a key
-// file, it verifies the signature.
-func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile string) (body, signature []byte, err error) {
+// file, it verifies the signature. It prints the server's warnings.
+func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile string, stderr io.Writer) (body, signature []byte, err error) {
 	resp, err := c.Send(ctx, r)
 	if err != nil {
 		return nil, nil, err
@@ -105,6 +105,7 @@ func readSigned(ctx context.Context, c *client.Client, r client.Request, keyFile
 	if body, err = io.ReadAll(resp.Body); err != nil {
 		return nil, nil, err
 	}
+	cli.PrintWarnings(stderr, warningsOf(resp))
 	signature = bundleSignature(resp)
 	if keyFile != "" {
 		err = verifyBundle(keyFile, body, signature)

@@ -140,13 +140,21 @@ func (s *bundleSource) Fetch(ctx context.Context, etag string) (*installer.Bundl
 	if err != nil {
 		return nil, fmt.Errorf("read the bundle from %s: %w", s.config.Server, err)
 	}
-	for _, header := range resp.Header.Values("Warning") {
-		if text, err := strconv.Unquote(strings.TrimPrefix(header, "299 - ")); err == nil {
-			s.warn(text)
-		}
+	for _, text := range warningsOf(resp) {
+		s.warn(text)
 	}
 	s.sent, s.timeline = configuration, bundle.Position.Timeline.ID
 	return bundle, nil
+}
+
+// warningsOf returns the texts of a response's Warning headers.
+func warningsOf(resp *http.Response) (texts []string) {
+	for _, header := range resp.Header.Values("Warning") {
+		if text, err := strconv.Unquote(strings.TrimPrefix(header, "299 - ")); err == nil {
+			texts = append(texts, text)
+		}
+	}
+	return texts
 }
 
 // readConfiguration returns the cluster's record as JSON, or "" if there is no file.

@@ -65,7 +65,8 @@ func writeQuarantine(out io.Writer, q response.Quarantine) error {
 }
 
 func newRelease(conn *cli.Connection) *cobra.Command {
-	return conn.AddTo(&cobra.Command{
+	var evict bool
+	cmd := &cobra.Command{
 		Use:               "release PROVIDER/CLUSTER",
 		Short:             "End the quarantine of a cluster",
 		Long:              releaseLong,
@@ -77,7 +78,7 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			done, err := c.Release(cmd.Context(), cluster)
+			done, err := c.Release(cmd.Context(), cluster, evict)
 			if err != nil {
 				return err
 			}
@@ -85,5 +86,7 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is released. Its old certificates stay revoked: approve its agent, or give that a new join token.\n", done.Cluster)
 			return err
 		},
-	})
+	}
+	cmd.Flags().BoolVar(&evict, "evict", false, "Remove the tenants' objects that have come to conflict on the cluster.")
+	return conn.AddTo(cmd)
 }
