@@ -25,6 +25,14 @@ func (tx *txn) rememberRevocation(cluster intent.Path, before time.Time) {
 	tx.acknowledged().Set(acknowledgmentKey(cluster, deletionType), intent.Acknowledgment{Cluster: cluster, Type: deletionType, At: before})
 }
 
+// revokePredecessor revokes the certificates of a deleted cluster whose name is registered again. The time of the
+// registration does that, unless the cluster was just revoked: its later certificates may then begin in the future.
+func (tx *txn) revokePredecessor(cluster intent.Path) {
+	if last := tx.next.Acknowledgment(cluster, deletionType).At; !last.IsZero() && !last.Before(tx.next.at.Truncate(time.Second)) {
+		tx.rememberRevocation(cluster, last.Add(time.Second))
+	}
+}
+
 // keepRevocations remembers the revocations of the clusters that a restore deletes, and of those that the backup
 // knows as deleted.
 func (tx *txn) keepRevocations(backup *Set) {

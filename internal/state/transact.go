@@ -180,6 +180,9 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 	if old == nil && op.State != nil {
 		tx.restoreState(&o, op.State)
 	}
+	if old == nil && op.Path.Kind() == intent.KindCluster {
+		tx.revokePredecessor(op.Path)
+	}
 	if op.Path == intent.AgentAuthorityPath {
 		tx.retireAuthorities(old, &o)
 	}
