@@ -78,7 +78,7 @@ func addProject(t *testing.T, admin caller, issuer, project string) {
 	for i := range 10 {
 		admin.must(t, putService(project, i, 8080, ""))
 		for j := range 5 {
-			admin.must(t, put(fmt.Sprint(servicePath(project, i), "/clients/client-", j), "", fmt.Sprintf("app: client, appLabel: app=client-%d, serviceAccount: client-%[1]d", j)))
+			admin.must(t, put(fmt.Sprint(servicePath(project, i), "/clients/client-", j), "", fmt.Sprintf("app: client, appLabel: app=client-%d, serviceAccount: client-%[1]d, namespaces: [], cidrs: []", j)))
 		}
 	}
 	admin.must(t, putAccessPoint(project, 0))
