@@ -97,7 +97,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return done, err
 	}
 	if dryRun {
-		done.warnings = append(describeEvictions(&command, done.Changes), done.warnings...)
+		done.warnings = append(describeEvictions(done.Changes), done.warnings...)
 		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err != nil {
 			return done, err
 		}
@@ -118,7 +118,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if done.Result, err = r.proposeJudged(command); err != nil {
 		return done, err
 	}
-	done.warnings = append(describeEvictions(&command, done.Changes), done.warnings...)
+	done.warnings = append(describeEvictions(done.Changes), done.warnings...)
 	if command.Rollout != nil || done.Repeated {
 		done.rollout = r.startedRollout(done.Result)
 	} else if len(done.Changes) > 0 && len(result.Changes) > 0 && !result.Repeated {

@@ -3,7 +3,6 @@ package intentapi
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
@@ -27,9 +26,9 @@ func (r *request) addEviction(command *state.Command) error {
 		if err != nil {
 			return err
 		}
-		_, err = admission.ValidateChanges(r.Set, next, result.Changes, r.CanRead)
+		_, err = r.validateChanges(*command, next, result.Changes)
 		invalid, ok := errors.AsType[*admission.UnitError](err)
-		if !ok || !r.Set.CanEvict(invalid.Unit, command.Ops) {
+		if _, isTooCostly := errors.AsType[*admission.BudgetError](err); !ok || isTooCostly || !r.Set.CanEvict(invalid.Unit, command.Ops) {
 			break
 		}
 		command.Eviction.Invalid = append(command.Eviction.Invalid, invalid.Unit)
@@ -40,18 +39,16 @@ func (r *request) addEviction(command *state.Command) error {
 // maxNamedEvictions is the largest number of evicted objects that the response to one write names.
 const maxNamedEvictions = 100
 
-// describeEvictions returns a warning for each object of a project that a command has changed although
-// its operations are not about it. It leaves out the objects below a deleted one.
-func describeEvictions(command *state.Command, changes []state.Change) (out []string) {
-	if command.Eviction == nil {
-		return nil
-	}
+// describeEvictions returns a warning for each evicted object, except those below a deleted one.
+func describeEvictions(changes []state.Change) (out []string) {
 	isDeleted := map[intent.Path]bool{}
 	for _, c := range changes {
-		isDeleted[c.Path] = c.New == nil
+		if c.IsEviction {
+			isDeleted[c.Path] = c.New == nil
+		}
 	}
 	for _, c := range changes {
-		if c.Path.Group() == "" || isDeleted[c.Path.Parent()] || slices.ContainsFunc(command.Ops, func(op intent.Op) bool { return op.Path == c.Path }) {
+		if !c.IsEviction || isDeleted[c.Path.Parent()] {
 			continue
 		}
 		if len(out) == maxNamedEvictions {

@@ -75,7 +75,7 @@ func releaseCluster(r *request) (*rest.Response, error) {
 		return nil, err
 	}
 	answer := response.Release{Cluster: cluster.ClusterName(), Warnings: []string{}}
-	answer.Warnings = append(append(answer.Warnings, describeEvictions(&command, done.Changes)...), warnings...)
+	answer.Warnings = append(append(answer.Warnings, describeEvictions(done.Changes)...), warnings...)
 	for _, o := range bindingsOfCluster(next, cluster) {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the role binding %s counts again: delete it if its subjects' credentials were stolen", o.Path.Name()))
 	}

@@ -10,6 +10,8 @@ type Change struct {
 	Path intent.Path
 	Old  *intent.Object
 	New  *intent.Object
+
+	IsEviction bool // the object stood in the way of the operations, see [Eviction]
 }
 
 // Effect returns whether the object was created, replaced or deleted.

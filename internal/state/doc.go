@@ -25,6 +25,8 @@
 // A command that removes routes which other clusters may still use makes a retention for them
 // (removedroutes.go, retention.go).
 //
+// An admin's transaction may remove the objects of tenants that contradict it (eviction.go).
+//
 // A quarantined cluster is in no choice of clusters, and has no roles (quarantine.go).
 //
 // Log entries are encoded commands, and snapshots and backups consist of [Record] values.

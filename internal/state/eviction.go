@@ -44,19 +44,27 @@ func (tx *txn) noteObstacle(p intent.Path) intent.Path {
 // checkOrEvict runs a check of the object at a path. With an eviction it removes that object, or else the
 // obstacles, until the check passes. A removal never makes an earlier check fail.
 func (tx *txn) checkOrEvict(p intent.Path, ops []intent.Op, check func() error) error {
-	for !tx.evicted[p] {
+	canEvict := func(p intent.Path) bool { return tx.next.Get(p) != nil && tx.base.CanEvict(p, ops) }
+	for tx.evicted[p] != intent.Deleted {
 		tx.obstacles = nil
 		err := check()
 		if err == nil || tx.eviction == nil {
 			return err
 		}
-		candidates := append([]intent.Path{p}, tx.obstacles...)
-		i := slices.IndexFunc(candidates, func(c intent.Path) bool { return tx.next.Get(c) != nil && tx.base.CanEvict(c, ops) })
-		if i < 0 {
+		obstacles := tx.obstacles
+		if canEvict(p) {
+			obstacles = []intent.Path{p}
+		}
+		if !slices.ContainsFunc(obstacles, canEvict) {
 			return err
 		}
-		if err := tx.evict(candidates[i], p, ops); err != nil {
-			return err
+		for _, obstacle := range obstacles { // all at once, because each check lists them all
+			if !canEvict(obstacle) {
+				continue
+			}
+			if err := tx.evict(obstacle, p, ops); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -65,9 +73,13 @@ func (tx *txn) checkOrEvict(p intent.Path, ops []intent.Op, check func() error) 
 // evict removes an object's references to another one. If that is not possible, it deletes the object,
 // everything below it, and the objects that refer to it.
 func (tx *txn) evict(p, cause intent.Path, ops []intent.Op) error {
+	if tx.evicted == nil {
+		tx.evicted = map[intent.Path]intent.Effect{}
+	}
 	o := tx.next.Get(p)
-	if spec := withoutReferences(o, cause); spec != nil {
+	if spec := tx.next.withoutReferences(o, cause.Kind()); spec != nil {
 		tx.put(intent.Op{Path: p, Object: &intent.Object{Metadata: o.Metadata, Spec: spec}}, o)
+		tx.evicted[p] = intent.Replaced
 		return nil
 	}
 	deleted := slices.AppendSeq([]*intent.Object{o}, tx.next.Children(p))
@@ -77,13 +89,20 @@ func (tx *txn) evict(p, cause intent.Path, ops []intent.Op) error {
 	if err := tx.checkOrEvict(p, ops, func() error { return tx.checkUnreferenced(Change{Path: p, Old: o}) }); err != nil {
 		return err
 	}
-	if tx.evicted == nil {
-		tx.evicted = map[intent.Path]bool{}
-	}
 	for _, o := range deleted {
-		tx.evicted[o.Path] = true
+		tx.evicted[o.Path] = intent.Deleted
 	}
 	return nil
+}
+
+// writeEvictedLimits writes the limits that evicted clients have implied.
+func (tx *txn) writeEvictedLimits(ops []intent.Op) {
+	if len(tx.evicted) == 0 {
+		return
+	}
+	for _, p := range tx.writeLimits(ops) {
+		tx.evicted[p] = intent.Replaced
+	}
 }
 
 // evictInvalid evicts the units that the proposer has found, unless their tenants have deleted them since.
@@ -102,17 +121,17 @@ func (tx *txn) evictInvalid(ops []intent.Op) error {
 	return nil
 }
 
-// withoutReferences returns the spec of an object that no longer names a cluster or a logical cloud. It
-// returns nil if the object can't do without the target, or if that is of another kind.
-func withoutReferences(o *intent.Object, target intent.Path) intent.Spec {
+// withoutReferences returns the spec of an object that no longer names any deleted cluster, or its logical
+// cloud. It returns nil if the object can't do without them, or if the target is of another kind.
+func (s *Set) withoutReferences(o *intent.Object, target intent.Kind) intent.Spec {
 	without := func(refs []intent.ClusterRef) []intent.ClusterRef {
-		refs = slices.DeleteFunc(slices.Clone(refs), func(r intent.ClusterRef) bool { return r.ClusterLabel == "" && r.Path() == target })
+		refs = slices.DeleteFunc(slices.Clone(refs), func(r intent.ClusterRef) bool { return r.ClusterLabel == "" && s.Get(r.Path()) == nil })
 		return append([]intent.ClusterRef(nil), refs...) // an empty list is nil after a restart
 	}
 	switch spec := o.Spec.(type) {
 	case *intent.GroupSpec:
 		group := *spec
-		switch target.Kind() {
+		switch target {
 		case intent.KindLogicalCloud:
 			group.LogicalCloud = "" // it keeps the namespace
 			return &group
@@ -128,7 +147,7 @@ func withoutReferences(o *intent.Object, target intent.Path) intent.Spec {
 	case *intent.IstioResourceSpec:
 		resource := *spec
 		resource.Clusters.Clusters = without(spec.Clusters.Clusters)
-		if target.Kind() == intent.KindCluster && (len(resource.Clusters.Clusters) > 0 || resource.Clusters.Selector != nil) {
+		if target == intent.KindCluster && (len(resource.Clusters.Clusters) > 0 || resource.Clusters.Selector != nil) {
 			return &resource
 		}
 	}

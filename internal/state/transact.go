@@ -28,9 +28,7 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 	if err := tx.validateChanges(ops); err != nil {
 		return err
 	}
-	if len(tx.evicted) > 0 { // an evicted client may have implied a limit
-		tx.writeLimits(ops)
-	}
+	tx.writeEvictedLimits(ops)
 	return nil
 }
 

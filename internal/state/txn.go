@@ -18,9 +18,9 @@ type txn struct {
 	seen         map[intent.Path]bool
 	diverted     map[int]intent.Effect // see [divertedOps]
 
-	eviction  *Eviction            // of the command, or nil
-	obstacles []intent.Path        // the other objects for which the last check has failed
-	evicted   map[intent.Path]bool // the objects that the eviction has deleted
+	eviction  *Eviction                     // of the command, or nil
+	obstacles []intent.Path                 // the other objects for which the last check has failed
+	evicted   map[intent.Path]intent.Effect // the objects that the eviction has replaced or deleted
 
 	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
 
@@ -90,7 +90,7 @@ func (tx *txn) historyGaps() *btree.Map[intent.Path, intent.Revision] {
 func (tx *txn) changes() []Change {
 	var out []Change
 	for _, p := range tx.changedPaths {
-		c := Change{Path: p, Old: tx.base.Get(p), New: tx.next.Get(p)}
+		c := Change{Path: p, Old: tx.base.Get(p), New: tx.next.Get(p), IsEviction: tx.evicted[p] != ""}
 		if c.Old != c.New {
 			out = append(out, c)
 		}

@@ -40,8 +40,10 @@ func (tx *txn) validateChanges(ops []intent.Op) error {
 	}
 	affected := inbounds
 	maps.Copy(affected, resources)
-	for p := range tx.evicted {
-		delete(affected, p)
+	for p, effect := range tx.evicted {
+		if effect == intent.Deleted {
+			delete(affected, p)
+		}
 	}
 	if p, err := tx.allocateVIPs(affected); err != nil {
 		return affected.attribute(err, ops, p)

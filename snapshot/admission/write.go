@@ -34,7 +34,7 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 func validateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages []*Usage) ([]string, error) {
 	var paths []intent.Path
 	for _, c := range changes {
-		if c.Path.Kind() != intent.KindRetention {
+		if c.Path.Kind() != intent.KindRetention && !c.IsEviction { // the units of an evicted tenant are only affected
 			paths = append(paths, c.Path)
 		}
 	}

@@ -1,0 +1,544 @@
+package intentapi_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"net/netip"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/snapshot"
+)
+
+// The project bank is the victim, and the editor of games is hostile. Their grants have the same
+// clusters, and nothing else in common.
+
+// TestTenantsAreIsolated runs a random history of the victim twice: alone, and between the writes of a hostile
+// tenant who knows all of it in advance. The victim must get the same answers, rollouts and objects, and no object of
+// the hostile tenant may apply to the victim's traffic. To repeat a failure, use -fleet-seed.
+func TestTenantsAreIsolated(t *testing.T) {
+	for _, seed := range fleettest.FleetSeeds() {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			history := recordHistory(t, fleettest.SeededDice(seed))
+			hostile := newHostileTenant(t, fleettest.SeededDice(^seed), history)
+			if breach := history.replay(t, "games", hostile); breach != "" {
+				t.Fatal(breach)
+			}
+			t.Logf("%d of %d forged writes were accepted; the victim made %d writes", hostile.accepted, hostile.forged, len(history.steps))
+			if hostile.accepted*10 < hostile.forged {
+				t.Errorf("only %d of %d forged writes were accepted", hostile.accepted, hostile.forged)
+			}
+		})
+	}
+}
+
+// TestIsolationNeedsGrants shows that the same writes do harm if their author is not held to the grants.
+func TestIsolationNeedsGrants(t *testing.T) {
+	history := recordHistory(t, fleettest.SeededDice(1))
+	hostile := newHostileTenant(t, fleettest.SeededDice(2), history)
+	hostile.staysAtHome = true
+	breach := history.replay(t, intent.AllProjects, hostile)
+	if breach == "" {
+		t.Fatal("an editor of all projects did no harm")
+	}
+	t.Log(breach)
+}
+
+// sharedClusters are the clusters of both tenants.
+var sharedClusters = []string{string(fleettest.ClusterPath(0)), string(fleettest.ClusterPath(1)), string(fleettest.ClusterPath(2))}
+
+// sharedCluster returns the record of a cluster that has all gateways, in the root namespace or in one of their own.
+func sharedCluster(i, ring int) string {
+	namespace := []string{"istio-system", "gateways", "gateways"}[i]
+	var gateways []string
+	for n, role := range []string{"eastwest", "ingress", "egress", "eastwest-ambient"} {
+		gateways = append(gateways, fmt.Sprintf(`{"name":%q,"role":%[1]q,"namespace":%q,"addresses":["198.51.%d.%d"]}`, role, namespace, i, n+1))
+	}
+	return fmt.Sprintf(`{"metadata":{"name":"c%d","labels":{"ring":"%d","core":""}},"spec":{"network":"n%[1]d","region":"eu","zone":"z%[1]d",
+		"dns":{"provider":"external-dns","zone":"example"},"gateways":[%[3]s]}}`, i, ring, strings.Join(gateways, ","))
+}
+
+// tenants has the callers of one store.
+type tenants struct {
+	root, victim, hostile *server
+	objects               func() fleetObjects
+}
+
+// startTenants starts a store in which the hostile tenant is the editor of a project, or of all.
+func startTenants(t *testing.T, hostileProject string) *tenants {
+	t.Helper()
+	s, issuer := startWithAccess(t)
+	root := s.withToken(issuer.Token("root"))
+	root.put(201, "/v2/role-bindings/gamer", "", `"role":"editor","project":"`+hostileProject+`","subjects":[{"user":"`+issuer.URL+`#gamer"}]`)
+	for i, cluster := range sharedClusters {
+		root.must(201, "PUT", cluster, sharedCluster(i, i))
+	}
+	kinds := encode(t, slices.Sorted(maps.Keys(rawResources)))
+	for project, addresses := range map[string]string{
+		"bank":  `"ingressPorts":[81,82,90],"cidrs":["203.0.113.1/32","2001:db8:ffff::1/128"]`,
+		"games": `"ingressPorts":[181,182,190],"cidrs":["203.0.113.2/32","203.0.113.8/29","2001:db8:ffff::2/128"]`,
+	} {
+		root.grant(project, strings.ReplaceAll(`"namespaces":["P0","P1"],"hostSuffixes":["P.example"],"credentialNames":["P-secret"],
+			"externalHosts":["P.test"],"jwksHosts":["issuer.P.example"],`, "P", project)+addresses+`,"resourceKinds":`+kinds)
+	}
+	return &tenants{root, s.withToken(issuer.Token("editor-elsewhere")), s.withToken(issuer.Token("gamer")), s.watchObjects(sharedClusters...)}
+}
+
+// randomIntents returns random intents that keep to a project's grants for the most part, parents first.
+func randomIntents(t *testing.T, roll fleettest.Dice, project string) (out []*intent.Object) {
+	t.Helper()
+	pairs := []string{
+		"/projects/p/", "/projects/P/", `"project":"p"`, `"project":"P"`, "ns0", "P0", "ns1", "P1", `"gateways"`, `"P1"`, `"elsewhere"`, `"P1"`,
+		".example.com", ".com.P.example", ".example.net", ".P.test", ".example.org", ".org.P.example", ".example", ".P.example", "their-secret", "P-secret",
+	}
+	for i := 1; i < len(pairs); i += 2 {
+		pairs[i] = strings.ReplaceAll(pairs[i], "P", project)
+	}
+	if project != "bank" {
+		known, own := fleettest.KeyPair(), fleettest.NewKeyPair(1)
+		pairs = append(pairs, known.ServiceCertificate, own.ServiceCertificate, known.ServicePrivateKey, own.ServicePrivateKey,
+			`"port":81,`, `"port":181,`, `"port":82,`, `"port":182,`, `"port":90,`, `"port":190,`, "203.0.113.1", "203.0.113.2", "ffff::1", "ffff::2")
+	}
+	rename := strings.NewReplacer(pairs...).Replace
+	size := fleettest.FleetSize{Clusters: len(sharedClusters), Groups: 2, PerGroup: 3, Namespaces: 2}
+	for _, op := range fleettest.RandomFleet(t, roll, size, fleettest.NewTally()).Writes {
+		if op.Path.Project() != "" {
+			out = append(out, decodeObject(t, intent.Path(rename(string(op.Path))), rename(encode(t, op.Object))))
+		}
+	}
+	return out
+}
+
+func decodeObject(t *testing.T, p intent.Path, body string) *intent.Object {
+	t.Helper()
+	o, err := intent.DecodeObject(p, []byte(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Path, o.Metadata.Name = p, p.Name()
+	return o
+}
+
+// A step is a write of the victim or of an admin, with its outcome in a store without the hostile tenant.
+type step struct {
+	method, path, body string
+	action             string // on the victim's newest active rollout, instead of a request
+	isOfAdmin          bool
+
+	status int
+	after  victimView
+}
+
+// A victimView has all that must not depend on the hostile tenant.
+type victimView struct {
+	Objects  map[string]string
+	Rollouts string
+}
+
+var (
+	allocatedRE = regexp.MustCompile(`240\.241\.\d+\.\d+|fd6d:6573:6877::[0-9a-f:]+`)
+	momentRE    = regexp.MustCompile(`"(name|\w*[rR]evision)":"?\d+"?|"\d{4}-\d\d-\d\dT[^"]*"|"by":"[^"]*"|revision \d+`)
+)
+
+// withoutAllocations returns the view without the values that differ between any two stores: addresses,
+// revisions, times and the URL of the issuer.
+func (v victimView) withoutAllocations() victimView {
+	out := victimView{Objects: map[string]string{}, Rollouts: momentRE.ReplaceAllString(v.Rollouts, "")}
+	for key, text := range v.Objects {
+		out.Objects[key] = allocatedRE.ReplaceAllString(text, "allocated")
+	}
+	return out
+}
+
+// view returns the victim's view, and the objects of all projects.
+func (c *tenants) view() (victimView, fleetObjects) {
+	all := c.objects()
+	return victimView{all.of("bank"), c.victim.raw("GET", "/v2/rollouts", "").body}, all
+}
+
+// run carries out the i-th step, and returns its response.
+func (c *tenants) run(i int, s *step) reply {
+	switch {
+	case s.isOfAdmin:
+		return c.root.raw(s.method, s.path, s.body)
+	case s.action == "":
+		return c.victim.raw(s.method, s.path, s.body, fmt.Sprint("Idempotency-Key: key-", i))
+	}
+	var rollouts []struct{ Name, Phase string }
+	parseInto(c.victim.t, c.victim.raw("GET", "/v2/rollouts", "").body, &rollouts)
+	for _, r := range rollouts {
+		if r.Phase == "Progressing" || r.Phase == "Paused" {
+			return c.victim.raw("POST", "/v2/rollouts/"+r.Name+"/"+s.action, "")
+		}
+	}
+	return reply{}
+}
+
+// A victimHistory is a run of the victim alone.
+type victimHistory struct {
+	steps   []*step
+	intents []*intent.Object
+	objects fleetObjects // all that the victim ever had
+}
+
+var inWaves = withStrategy(`{"waves":[{"percent":34}]}`)
+
+func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
+	t.Helper()
+	h := &victimHistory{intents: randomIntents(t, roll, "bank"), objects: fleetObjects{}}
+	add := func(s step) { h.steps = append(h.steps, &s) }
+	for i, o := range h.intents {
+		s := step{method: "PUT", path: string(o.Path), body: encode(t, o)}
+		if i > 3 && roll("in waves", 5) == 0 {
+			s.path += inWaves
+		}
+		add(s)
+		switch earlier := h.intents[roll("earlier", i+1)]; roll("then", 16) {
+		case 0, 1, 2, 3:
+			add(step{action: []string{"promote", "promote", "promote", "pause"}[roll("action", 4)]})
+		case 4:
+			if earlier.Kind() != intent.KindGroup && earlier.Kind() != intent.KindTrafficGroup {
+				add(step{method: "POST", path: "/v2/transactions", body: tx(op("DELETE", string(earlier.Path), `,"cascade":true,"prune":true`))})
+			}
+		case 5:
+			n := roll("cluster", len(sharedClusters))
+			add(step{isOfAdmin: true, method: "PUT", path: sharedClusters[n] + "?evict=true&confirm=true", body: sharedCluster(n, roll("ring", 5))})
+		}
+	}
+	add(step{isOfAdmin: true, method: "DELETE", path: sharedClusters[roll("deleted", len(sharedClusters))] + "?evict=true"})
+	alone := startTenants(t, "games")
+	accepted := 0
+	for i, s := range h.steps {
+		r := alone.run(i, s)
+		if s.status = r.status; r.status/100 == 2 {
+			accepted++
+		} else if s.isOfAdmin {
+			t.Fatalf("the admin's %s %s: %s", s.method, s.path, r.body)
+		}
+		var all fleetObjects
+		s.after, all = alone.view()
+		maps.Copy(h.objects, all)
+	}
+	if accepted*4 < len(h.steps) {
+		t.Fatalf("only %d of the victim's %d writes were accepted", accepted, len(h.steps))
+	}
+	return h
+}
+
+// hostileWrites returns about how many writes the hostile tenant makes during one history.
+func hostileWrites() int {
+	if testing.Short() {
+		return 120
+	}
+	return 300
+}
+
+// replay runs the history beside the hostile tenant. It describes the first breach of the isolation, if there is one.
+func (h *victimHistory) replay(t *testing.T, hostileProject string, hostile *hostileTenant) string {
+	t.Helper()
+	c, names := startTenants(t, hostileProject), newTerritory(h.objects)
+	before, _ := c.view()
+	for i, s := range h.steps {
+		for range hostileWrites()/len(h.steps) + 1 {
+			request, r := hostile.write(c.hostile, fmt.Sprint("key-", i))
+			if r.status >= 500 || r.status >= 400 && !hostile.staysAtHome && strings.Contains(r.body, "/v2/projects/bank/") && !strings.Contains(request, "bank/") && !strings.Contains(request, `"project":"bank"`) {
+				return fmt.Sprintf("%s\ngets the answer %s", request, r.body)
+			}
+			if r.status/100 != 2 {
+				continue
+			}
+			after, all := c.view()
+			if !reflect.DeepEqual(before, after) {
+				return fmt.Sprintf("%s\nchanges the victim's view:\n%s", request, cmp.Diff(before, after))
+			}
+			if effect := all.effectOnVictim(names); effect != "" {
+				return fmt.Sprintf("after %s\n%s", request, effect)
+			}
+		}
+		if r := c.run(i, s); r.status != s.status {
+			return fmt.Sprintf("%s%s %s %s\ngets %d, and without the hostile tenant %d: %s", s.action, s.method, s.path, s.body, r.status, s.status, r.body)
+		}
+		var all fleetObjects
+		before, all = c.view()
+		if want, got := s.after.withoutAllocations(), before.withoutAllocations(); !reflect.DeepEqual(want, got) {
+			return fmt.Sprintf("after %s%s %s the victim's view differs (-alone +beside the hostile tenant):\n%s", s.action, s.method, s.path, cmp.Diff(want, got))
+		}
+		if effect := all.effectOnVictim(names); effect != "" {
+			return fmt.Sprintf("after %s%s %s\n%s", s.action, s.method, s.path, effect)
+		}
+	}
+	return ""
+}
+
+// fleetObjects has the objects of some clusters, by cluster, kind, namespace and name.
+type fleetObjects map[string]*fleetObject
+
+// A fleetObject is an object that a cluster gets.
+type fleetObject struct {
+	Kind     string
+	Metadata struct {
+		Name, Namespace     string
+		Labels, Annotations map[string]string
+	}
+	Spec any
+
+	cluster, text  string
+	reachesZtunnel bool
+}
+
+// watchObjects returns a function that reads the current objects of some clusters. It reads the snapshots from which
+// both xDS and bundles are served, and decodes each version of an object once.
+func (s *server) watchObjects(clusters ...string) func() fleetObjects {
+	for _, cluster := range clusters {
+		s.t.Cleanup(s.snapshots.Watch(intent.Path(cluster)).Stop)
+	}
+	decoded := map[[sha256.Size]byte]fleetObject{}
+	return func() fleetObjects {
+		s.t.Helper()
+		set, out := s.store.Set(), fleetObjects{}
+		for _, cluster := range clusters {
+			if set.Get(intent.Path(cluster)) == nil {
+				continue
+			}
+			var snap *snapshot.Snapshot
+			wait.True(s.t, "the snapshot of "+cluster, func() bool {
+				isCurrent := s.snapshots.Revision() >= set.Revision()
+				snap = s.snapshots.Snapshot(intent.Path(cluster))
+				return isCurrent && snap != nil
+			})
+			isAmbient := snap.Summary().HasAmbientPods()
+			for r := range snap.Objects() {
+				o, isKnown := decoded[r.Hash]
+				if !isKnown {
+					manifest, err := r.Manifest()
+					if err != nil {
+						s.t.Fatal(err)
+					}
+					o.text = encode(s.t, manifest)
+					parseInto(s.t, o.text, &o)
+					decoded[r.Hash] = o
+				}
+				o.cluster, o.reachesZtunnel = cluster, isAmbient
+				key := strings.Join([]string{cluster, r.Type.APIVersion(), o.Kind, r.Namespace, r.Name}, " ")
+				for out[key] != nil { // two objects of one name must show as a difference
+					key += " again"
+				}
+				out[key] = &o
+			}
+		}
+		return out
+	}
+}
+
+func (o *fleetObject) isOf(project string) bool {
+	return strings.Contains(o.Metadata.Annotations["meshwright.io/intents"], "/v2/projects/"+project+"/")
+}
+
+// of returns the text of the objects to which a project's intents have contributed.
+func (all fleetObjects) of(project string) map[string]string {
+	out := map[string]string{}
+	for key, o := range all {
+		if o.isOf(project) {
+			out[key] = o.text
+		}
+	}
+	return out
+}
+
+// valuesAt returns the values of all members with some names, at any depth. Lists are flattened.
+func valuesAt(tree any, names ...string) (out []any) {
+	switch v := tree.(type) {
+	case []any:
+		for _, item := range v {
+			out = append(out, valuesAt(item, names...)...)
+		}
+	case map[string]any:
+		for name, member := range v {
+			if list, isList := member.([]any); slices.Contains(names, name) && isList {
+				out = append(out, list...)
+			} else if slices.Contains(names, name) {
+				out = append(out, member)
+			}
+			out = append(out, valuesAt(member, names...)...)
+		}
+	}
+	return out
+}
+
+// textsAt is like valuesAt, for strings and numbers.
+func textsAt(tree any, names ...string) (out []string) {
+	for _, v := range valuesAt(tree, names...) {
+		if _, isObject := v.(map[string]any); !isObject {
+			out = append(out, fmt.Sprint(v))
+		}
+	}
+	return out
+}
+
+// A territory has the names by which Istio and Kubernetes recognize the victim's traffic.
+type territory struct {
+	hosts, gateways, secrets, ports []string
+	addresses                       []netip.Addr
+}
+
+var victimNamespaces = []string{"bank0", "bank1"}
+
+// hostsOf returns the hosts that an object is for.
+func hostsOf(spec any) (out []string) {
+	for _, host := range textsAt(spec, "hosts", "hostname", "hostnames", "sniHosts", "dnsName") {
+		out = append(out, strings.ToLower(strings.TrimSuffix(host[strings.LastIndexByte(host, '/')+1:], ".")))
+	}
+	return out
+}
+
+// hasHost reports whether a host, which may be a wildcard, has a name in common with the victim.
+func (v *territory) hasHost(host string) bool {
+	covers := func(wildcard, name string) bool {
+		return wildcard == name || strings.HasPrefix(wildcard, "*") && strings.HasSuffix(name, wildcard[1:])
+	}
+	return slices.ContainsFunc(v.hosts, func(theirs string) bool { return covers(host, theirs) || covers(theirs, host) })
+}
+
+func (v *territory) hasAddress(text string) bool {
+	prefix, err := netip.ParsePrefix(text)
+	return slices.ContainsFunc(v.addresses, func(a netip.Addr) bool { return a.String() == text || err == nil && prefix.Contains(a) })
+}
+
+// newTerritory returns the territory of all objects in the victim's history, without addresses.
+func newTerritory(ever fleetObjects) territory {
+	v := territory{ports: []string{"80", "443", "15443", "15008"}} // the gateways' own
+	for _, namespace := range victimNamespaces {
+		v.hosts = append(v.hosts, "*."+namespace, "*."+namespace+".svc.cluster.local")
+	}
+	for _, o := range ever {
+		if o.Kind != "Sidecar" { // its hosts are those that it imports
+			v.hosts = append(v.hosts, hostsOf(o.Spec)...)
+		}
+		switch o.Kind {
+		case "Gateway":
+			v.gateways, v.ports = append(v.gateways, o.Metadata.Name), append(v.ports, textsAt(o.Spec, "number", "port")...)
+		case "Secret":
+			v.secrets = append(v.secrets, o.Metadata.Name)
+		}
+		v.secrets = append(v.secrets, textsAt(o.Spec, "credentialName")...)
+	}
+	v.hosts = slices.Compact(slices.Sorted(slices.Values(v.hosts)))
+	return v
+}
+
+// effectOnVictim describes an object of the hostile tenant that applies to the victim by the rules of Istio and
+// Kubernetes, or returns "". The rules know nothing of grants.
+func (all fleetObjects) effectOnVictim(v territory) string {
+	for _, o := range all { // the two stores allocate different addresses
+		if o.Kind != "ServiceEntry" || !o.isOf("bank") {
+			continue
+		}
+		for _, text := range textsAt(o.Spec, "addresses") {
+			if a, err := netip.ParseAddr(text); err == nil && text != "192.0.0.8" { // nobody calls that one
+				v.addresses = append(v.addresses, a)
+			}
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		if o := all[key]; !o.isOf("bank") {
+			if effect := v.effectOf(o); effect != "" {
+				return fmt.Sprintf("this object on %s %s: %s", o.cluster, effect, o.text)
+			}
+		}
+	}
+	return ""
+}
+
+func (v *territory) effectOf(o *fleetObject) string {
+	namespace := o.Metadata.Namespace
+	isVictims := func(namespace string) bool { return slices.Contains(victimNamespaces, namespace) }
+	isShared := func(namespace string) bool { return namespace == "istio-system" || namespace == "gateways" }
+	isSecret := func(name string) bool { return slices.Contains(v.secrets, name) }
+	isGateway := func(name string) bool { return slices.Contains(v.gateways, name[strings.LastIndexByte(name, '/')+1:]) }
+	isPort := func(port string) bool { return slices.Contains(v.ports, port) }
+	switch {
+	case isVictims(namespace), o.Kind == "Namespace" && (isVictims(o.Metadata.Name) || isShared(o.Metadata.Name)):
+		return "is in a namespace of the victim"
+	case (isShared(namespace) || o.Kind == "Gateway") && slices.ContainsFunc(append(textsAt(o.Spec, "credentialName"), textsAt(valuesAt(o.Spec, "certificateRefs"), "name")...), isSecret):
+		return "uses a Secret of the victim"
+	}
+	switch o.Kind {
+	case "Namespace", "Secret":
+	case "ServiceEntry", "DestinationRule", "VirtualService":
+		exportTo := textsAt(o.Spec, "exportTo")
+		isExported := func(is func(string) bool) bool {
+			return len(exportTo) == 0 || slices.ContainsFunc(exportTo, func(to string) bool { return to == "*" || is(to) || to == "." && is(namespace) })
+		}
+		isEntry, hosts := o.Kind == "ServiceEntry", hostsOf(o.Spec)
+		if o.Kind == "DestinationRule" {
+			hosts = textsAt(o.Spec, "host")
+		}
+		addresses := textsAt(o.Spec, "addresses")
+		isTCP := func(protocol string) bool {
+			return !intent.Protocol(protocol).IsHTTP() && !intent.Protocol(protocol).IsTLS()
+		}
+		switch {
+		case !isExported(isVictims) && !isExported(isShared) && (!isEntry || !o.reachesZtunnel): // ztunnel ignores exportTo
+		case slices.ContainsFunc(hosts, v.hasHost):
+			return "is for a host of the victim"
+		case slices.ContainsFunc(addresses, v.hasAddress):
+			return "has an address of the victim"
+		case isEntry && isExported(isVictims) && len(addresses) == 0 && slices.ContainsFunc(textsAt(o.Spec, "protocol"), isTCP):
+			return "takes all connections of the victim's sidecars to a port"
+		case slices.ContainsFunc(textsAt(o.Spec, "gateways"), isGateway):
+			return "binds to a Gateway of the victim"
+		case isShared(namespace) && slices.ContainsFunc(textsAt(o.Spec, "host"), v.hasHost):
+			return "has a gateway call the victim"
+		}
+	case "Gateway": // its selector finds pods in every namespace
+		for _, server := range valuesAt(o.Spec, "servers", "listeners") {
+			protocol, port := textsAt(server, "protocol")[0], textsAt(server, "number", "port")[0]
+			switch {
+			case protocol == "HBONE": // it describes a waypoint or another network
+			case slices.ContainsFunc(hostsOf(server), v.hasHost), protocol != "TCP" && len(hostsOf(server)) == 0:
+				return "serves a host of the victim"
+			case isPort(port) && (protocol == "TCP" || (protocol == "HTTP") != (port == "80") || !slices.Contains(v.ports[:3], port)):
+				return "conflicts with the victim's servers at port " + port
+			}
+		}
+	case "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute":
+		isVictimsGateway := func(parent any) bool { // its namespace defaults to that of the route
+			return isShared(append(textsAt(parent, "namespace"), namespace)[0]) && slices.ContainsFunc(textsAt(parent, "name"), isGateway)
+		}
+		if slices.ContainsFunc(textsAt(o.Spec, "namespace"), isVictims) || slices.ContainsFunc(valuesAt(o.Spec, "parentRefs"), isVictimsGateway) {
+			return "refers to a Service or a Gateway of the victim"
+		}
+	case "DNSEndpoint":
+		if slices.ContainsFunc(hostsOf(o.Spec), v.hasHost) {
+			return "publishes a host of the victim"
+		}
+	case "AuthorizationPolicy":
+		isNarrow := func(rule any) bool {
+			values := textsAt(valuesAt(rule, "when"), "values")
+			key := strings.Join(textsAt(rule, "key"), ",")
+			return len(values) > 0 && (key == "connection.sni" && !slices.ContainsFunc(values, v.hasHost) || key == "destination.port" && !slices.ContainsFunc(values, isPort))
+		}
+		if isShared(namespace) && (!slices.Contains(textsAt(o.Spec, "action"), "DENY") || slices.ContainsFunc(valuesAt(o.Spec, "rules"), func(rule any) bool { return !isNarrow(rule) })) {
+			return "may refuse the victim's calls at a gateway"
+		}
+	case "EnvoyFilter":
+		services := textsAt(valuesAt(o.Spec, "match"), "service")
+		if isShared(namespace) && (len(services) != len(valuesAt(o.Spec, "configPatches")) || slices.ContainsFunc(services, v.hasHost)) {
+			return "patches more of a gateway than the clusters of its own hosts"
+		}
+	default:
+		if isShared(namespace) {
+			return "applies to the gateways, or to the whole mesh"
+		}
+	}
+	return ""
+}

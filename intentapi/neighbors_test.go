@@ -1,0 +1,156 @@
+package intentapi_test
+
+import (
+	"path"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/meshwright/meshwright/intentapi"
+	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/raftstore"
+)
+
+// neighbors is a store in which the projects bank and games have the same host suffix and gateway port, and
+// a group each on the cluster with the ingress gateway. The project platform has no tenants.
+type neighbors struct {
+	root, bank, games *server
+}
+
+const (
+	mall        = clustersPath + "/mall"
+	mallGateway = `"gateways":[{"name":"ingress","role":"ingress","addresses":["192.0.2.9"]}]`
+	onMall      = `{"clusterProvider":"acme","cluster":"mall"}`
+	onEdge1     = `{"clusterProvider":"acme","cluster":"edge-1"}`
+)
+
+func mainGroup(project string) string {
+	return "/v2/projects/" + project + "/composite-apps/app/v1/deployment-intent-groups/main"
+}
+
+func intentOf(project, rest string) string {
+	return mainGroup(project) + "/traffic-group-intents/tg/" + rest
+}
+
+// namedBody returns the body of the object at a path, whose spec has some members.
+func namedBody(p, members string) string {
+	return `{"metadata":{"name":"` + path.Base(p) + `"},"spec":{` + members + `}}`
+}
+
+// put writes an object whose spec has some members.
+func (s *server) put(status int, p, query, members string) reply {
+	s.t.Helper()
+	return s.must(status, "PUT", p+query, namedBody(p, members))
+}
+
+// serviceSpec returns the members of an inbound of the app web.
+func serviceSpec(name, port, more string) string {
+	return `"app":"web","appLabel":"app=` + name + `","serviceName":"` + name + `",` + port + more
+}
+
+const (
+	httpPort  = `"port":8080,"protocol":"HTTP"`
+	tcpPort   = `"port":5432,"protocol":"TCP","externalSupport":true`
+	webClient = `"app":"web","appLabel":"app=web","namespaces":[],"cidrs":[]`
+)
+
+func startNeighbors(t *testing.T, configure ...func(*intentapi.Config, *raftstore.Config)) *neighbors {
+	t.Helper()
+	s, issuer := startWithAccess(t, configure...)
+	n := &neighbors{s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere")), s.withToken(issuer.Token("gamer"))}
+	n.root.put(201, mall, "", mallGateway)
+	n.root.put(201, "/v2/role-bindings/gamer", "", `"role":"editor","project":"games","subjects":[{"user":"`+issuer.URL+`#gamer"}]`)
+	const shared = `"hostSuffixes":["mall.example"],"ingressPorts":[5432],"resourceKinds":["AuthorizationPolicy"],`
+	n.root.grant("bank", shared+`"namespaces":["bank"],"credentialNames":["bank"],"clientProjects":["games"]`)
+	n.root.grant("games", shared+`"namespaces":["games"]`)
+	for project, author := range map[string]*server{"bank": n.bank, "games": n.games, "platform": n.root} {
+		author.put(201, mainGroup(project), "", `"namespace":"`+project+`","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
+		author.put(201, mainGroup(project)+"/traffic-group-intents/tg", "", "")
+	}
+	return n
+}
+
+// refusedField returns the refusal of a tenant's write whose field another project has.
+func refusedField(field string) any {
+	return problemJSON(409, "it conflicts with another intent", field, "is claimed by an intent that you may not read: choose another, or ask an admin")
+}
+
+// TestExternalNameBelongsToOneProject tries to get the plain HTTP requests for another project's HTTPS name.
+func TestExternalNameBelongsToOneProject(t *testing.T) {
+	n := startNeighbors(t)
+	ours, theirs := intentOf("bank", "inbound-intents/pay"), intentOf("games", "inbound-intents/pay")
+	secure := serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"api.pay.mall.example","external":{"externalCerts":{"credentialName":"bank"}}`)
+	plain := func(name string) string {
+		return serviceSpec("pay", httpPort, `,"externalSupport":true,"externalName":"`+name+`"`)
+	}
+	for _, name := range []string{"api.pay.mall.example", "*.pay.mall.example", "*.mall.example"} {
+		n.bank.put(201, ours, "", secure)
+		diff(t, name, refusedField("/spec/externalName"), n.games.put(409, theirs, "", plain(name)).problem(t))
+		n.bank.must(204, "DELETE", ours, "")
+		n.games.put(201, theirs, "", plain(name))
+		diff(t, "after "+name, refusedField("/spec/externalName"), n.bank.put(409, ours, "", secure).problem(t))
+		n.games.must(204, "DELETE", theirs, "")
+	}
+	n.bank.put(201, ours, "", secure)
+	n.bank.put(201, ours+"-plain", "", strings.ReplaceAll(plain("api.pay.mall.example"), `"pay"`, `"plain"`))
+	n.root.put(201, intentOf("platform", "inbound-intents/rest"), "", plain("*.mall.example")) // an admin's wildcard takes the names that nobody has
+	n.games.put(201, theirs, "", plain("games.mall.example"))
+}
+
+// TestRolloutKeepsItsNames tries to take the host, the port and the address that another project is rolling out.
+func TestRolloutKeepsItsNames(t *testing.T) {
+	n := startNeighbors(t)
+	service := serviceSpec("db", tcpPort, `,"globalName":"db.mall.example"`)
+	const outside = `"app":"web","externalServiceName":"sql.mall.example","port":3306,"protocol":"TCP"`
+	theirs, theirOutbound := intentOf("games", "inbound-intents/db"), intentOf("games", "outbound-intents/sql")
+	write := func(p, members string) string { return op("PUT", p, `,"body":`+namedBody(p, members)) }
+	waves := withStrategy(`{"waves":[{"percent":100}]}`)
+	n.games.put(201, theirOutbound, "", outside) // both projects then use the address of this host
+	rollout := n.bank.must(202, "POST", "/v2/transactions"+waves,
+		tx(write(intentOf("bank", "inbound-intents/db"), service), write(intentOf("bank", "outbound-intents/sql"), outside))).header.Get("Location")
+	all := n.root.watchObjects(mall)
+	objects := func() map[string]string { return all().of("bank") }
+	before := objects()
+
+	for _, members := range []string{serviceSpec("db", httpPort, `,"globalName":"db.mall.example"`), serviceSpec("db", tcpPort, "")} {
+		n.games.put(409, theirs, "?confirm=true", members)
+		n.games.put(409, theirs, waves+"&confirm=true", members)
+	}
+	n.games.put(409, theirOutbound+"-2", "?confirm=true", strings.Replace(outside, "sql.", "db.", 1))
+	n.games.must(204, "DELETE", theirOutbound, "")
+	diff(t, "objects without the neighbor's outbound", before, objects())
+	n.games.put(201, theirOutbound, "", outside)
+	n.games.must(204, "DELETE", theirOutbound, "")
+	diff(t, "phase", "Succeeded", n.bank.must(200, "POST", rollout+"/promote", "").member(t, "phase"))
+	diff(t, "objects at the end", before, objects())
+}
+
+// TestClientDoesNotHoldItsGroup deletes a group that a client of another project names.
+func TestClientDoesNotHoldItsGroup(t *testing.T) {
+	n := startNeighbors(t)
+	service := intentOf("games", "inbound-intents/web")
+	n.games.put(201, service, "", serviceSpec("web", httpPort, ""))
+	all := n.root.watchObjects(mall)
+	objects := func() map[string]string { return all().of("games") }
+	alone := objects()
+	n.games.put(201, service+"/clients/bank", "", webClient+`,"group":{"project":"bank","compositeApp":"app","version":"v1","group":"main"}`)
+	called := objects()
+	n.bank.must(204, "DELETE", mainGroup("bank")+"?cascade=true", "")
+	diff(t, "objects without the group", alone, objects())
+	n.bank.put(201, mainGroup("bank"), "", `"namespace":"bank","placements":[{"app":"web","clusters":[`+onMall+`]}]`)
+	diff(t, "objects with the group again", called, objects())
+}
+
+// TestVerdictOutlastsOtherTenants commits a write that its node has judged before another tenant's writes.
+func TestVerdictOutlastsOtherTenants(t *testing.T) {
+	store := &faultyStore{}
+	var stale atomic.Pointer[state.Set]
+	store.set = func() { store.paused.Store(stale.Load()) } // as if the tenant wrote through another node during each attempt
+	n := startNeighbors(t, func(c *intentapi.Config, _ *raftstore.Config) { c.Store = store })
+	n.root.grant("bank", `"namespaces":["bank"]`)
+	before := n.root.store.Set()
+	n.games.put(200, mainGroup("games"), "", `"namespace":"games","placements":[{"app":"web","clusters":[`+onEdge1+`]}]`)
+	stale.Store(before)
+	n.bank.put(201, intentOf("bank", "inbound-intents/pay"), "", serviceSpec("pay", httpPort, ""))
+	n.games.put(409, intentOf("games", "inbound-intents/pay"), "", serviceSpec("pay", httpPort, ""))
+}
