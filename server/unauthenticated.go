@@ -33,8 +33,10 @@ func (s *Server) checkUnauthenticated(cluster intent.Path) error {
 
 // concealReason returns the status for a stream that was not admitted. It does not tell a
 // stranger which clusters exist. Neither does the time: the stream waits for each of these reasons.
+// An agent without a credential is refused before its cluster is looked up.
 func (s *Server) concealReason(c client, reason error) error {
-	if s.config.RequireCredentials && c.identity == nil && (reason == errUnknownCluster || reason == errNotAllowed || reason == errBesideAgent) {
+	code := status.Code(reason)
+	if s.config.RequireCredentials && !c.hasCredential() && !c.isAgent && (code == codes.NotFound || code == codes.Unauthenticated) {
 		return errNoCredential
 	}
 	return reason

@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 )
@@ -76,15 +77,18 @@ func TestNoUnauthenticatedBesideAgent(t *testing.T) {
 }
 
 // TestStrangerLearnsNoClusters checks that a client without a credential waits, and then gets the same
-// refusal, for a cluster that needs a credential, one that has an agent, and one that does not exist.
+// refusal, for a cluster that needs a credential, one that has an agent, one in quarantine, and one that does not exist.
 func TestStrangerLearnsNoClusters(t *testing.T) {
 	patient := startSecureServer(t, func(c *Config) { c.AdmissionTimeout = time.Hour })
 	g := startSecureServer(t)
 	for _, h := range []secureServer{patient, g} {
-		h.store.apply(t, openCluster(t, "b"))
+		h.store.apply(t, openCluster(t, "b"), openCluster(t, "c"))
 		h.putToken(t, "b", "key")
+		if err := h.store.Run(state.Command{Kind: state.Quarantine, At: time.Now(), Quarantine: &state.QuarantineChange{Cluster: clusterPath("c")}}); err != nil {
+			t.Fatal(err)
+		}
 	}
-	for _, name := range []string{"a.example", "b.example", "none.example"} {
+	for _, name := range []string{"a.example", "b.example", "c.example", "none.example"} {
 		patient.connect(t, name)
 		stream, err := g.dial(t, name).StreamAggregatedResources(t.Context())
 		if err == nil {
@@ -92,7 +96,7 @@ func TestStrangerLearnsNoClusters(t *testing.T) {
 		}
 		diff(t, name, errNoCredential.Error(), fmt.Sprint(err))
 	}
-	wait.True(t, "all streams wait", func() bool { return patient.metric(t, "waiting_streams") == 3 })
+	wait.True(t, "all streams wait", func() bool { return patient.metric(t, "waiting_streams") == 4 })
 }
 
 // TestStrangersUseUpNoLimit fills each limit with clients that have no credential. One with a

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/meshwright/meshwright/internal/doctest"
 	"github.com/meshwright/meshwright/internal/testing/golden"
 	"github.com/meshwright/meshwright/internal/testing/repository"
+	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
 // TestDocs runs the commands of each page. The package doctest says how to write a page.
@@ -41,6 +43,16 @@ func TestDocs(t *testing.T) {
 			}
 			page.Run(t, *golden.Update)
 		})
+	}
+}
+
+// TestThreatModelNamesTests checks that the tests exist which the threat model gives as evidence.
+func TestThreatModelNamesTests(t *testing.T) {
+	tests := readFiles(t, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
+	for _, name := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(testfile.Read(t, repository.Path(t, "docs/security.md")), -1) {
+		if !slices.ContainsFunc(tests, func(f textFile) bool { return strings.Contains(f.text, "\nfunc "+name+"(") }) {
+			t.Errorf("docs/security.md names %s, which no file declares", name)
+		}
 	}
 }
 

@@ -786,7 +786,7 @@ components:
           description: >-
             Serves the cluster to xDS clients without a credential, such as a stock istiod, until an agent of it has joined.
             Whoever reaches the xDS port can then read the cluster's configuration, without private keys, and confirm or reject
-            its rollouts. Only an admin may change this field. A node that authenticates nobody and listens only on loopback does not need it.
+            its rollouts. An installer's change of this field needs an admin's consent. A node that authenticates nobody and listens only on loopback does not need it.
         dns:
           type: object
           additionalProperties: false

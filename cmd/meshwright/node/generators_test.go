@@ -20,6 +20,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -137,6 +138,23 @@ func TestGenerator(t *testing.T) {
 
 	mustCall(t, n, 204, "DELETE", generatorURL, "")
 	istiod.waitFor("own", "own")
+}
+
+func TestGeneratorGetsNoPrivateKey(t *testing.T) {
+	n, pair := start(t, testConfig(t)), fleettest.KeyPair()
+	putCluster(t, n)
+	mustCall(t, n, 201, "PUT", groupURL, `{"metadata":{"name":"g"},"spec":{"namespace":"shop","placements":[{"app":"web","clusters":[{"clusterProvider":"edge","cluster":"a"}]}]}}`)
+	mustCall(t, n, 201, "PUT", tgURL, `{"metadata":{"name":"t"}}`)
+	mustCall(t, n, 201, "PUT", tgURL+"/outbound-intents/pay", fmt.Sprintf(`{"metadata":{"name":"pay"},"spec":{"app":"web","appLabel":"app=web","externalServiceName":"pay.example",
+		"port":80,"protocol":"HTTP","tls":{"mode":"MUTUAL","clientCertificate":%[1]q,"caCertificate":%[1]q,"clientPrivateKey":%[2]q}}}`, pair.ServiceCertificate, pair.ServicePrivateKey))
+	questions := make(chan question, 100)
+	startGenerator(t, 0, func(ctx context.Context, q question) (*generatorpb.GenerateResponse, error) {
+		questions <- q
+		return entries()(ctx, q)
+	}).register(t, n, generatorURL, 1, "")
+	if text := fmt.Sprint(<-questions); !strings.Contains(text, pair.ServiceCertificate) || strings.Contains(text, pair.ServicePrivateKey) {
+		t.Errorf("the question lacks the certificate, or has its key: %s", text)
+	}
 }
 
 // TestGeneratorNotAnswered checks that a generator is pending until its first answer, and that its
