@@ -169,7 +169,7 @@ func TestRolloutEndsWithTheGrantsOfItsProject(t *testing.T) {
 	}
 	defer background.Run(t, controller.Run)()
 	hasEnded := func(rollout string) func() bool {
-		return func() bool { return shop.rollout(rollout).Phase == waves.RolledBack }
+		return func() bool { return root.rollout(rollout).Phase == waves.RolledBack }
 	}
 	wait.True(t, "the rollback of the paused rollout", hasEnded(paused))
 	wait.True(t, "the rollback of the waiting rollout", hasEnded(waiting))
