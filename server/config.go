@@ -119,7 +119,7 @@ type Config struct {
 	SubscribeTimeout time.Duration
 
 	RecheckInterval time.Duration // how often the server checks that streams may still have their cluster's configuration
-	ShutdownTimeout time.Duration // how long responses that are being sent may delay a shutdown, or the end of a stream without a credential
+	ShutdownTimeout time.Duration // how long responses that are being sent may delay a shutdown, or the end of a stream
 
 	options []grpc.ServerOption // set by tests
 }

@@ -134,10 +134,9 @@ func (s *Server) endStream(session *session, reason error) {
 	delete(s.unauthenticated, session)
 	session.endReason = reason
 	close(session.endSignal)
-	if !session.client.hasCredential() {
-		// A client that does not read blocks its stream in a send, and would keep its cluster out of sync.
-		session.endTimer = time.AfterFunc(s.config.ShutdownTimeout, session.transport.abort)
-	}
+	// A client that does not read blocks its stream in a send. It would keep its cluster out of sync, and its
+	// place in the limit of streams, also after a revocation. Any other has time to hear the reason.
+	session.endTimer = time.AfterFunc(max(s.config.ShutdownTimeout, time.Second), session.transport.abort)
 }
 
 // identify records who the client says it is.

@@ -13,6 +13,7 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -165,6 +166,28 @@ func TestStrangerCannotStayByNotReading(t *testing.T) {
 	wait.True(t, "the server is blocked", func() bool { return goroutinesIn("(*writeQuota).get") > 0 })
 	h.putToken(t, "a", "key")
 	wait.True(t, "the stream is gone", func() bool { return h.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
+}
+
+// TestThiefCannotStayByNotReading does the same with a credential, whose streams would keep the next agent out.
+func TestThiefCannotStayByNotReading(t *testing.T) {
+	g := startSecureServer(t, func(c *Config) { c.ShutdownTimeout = time.Millisecond })
+	var ops []intent.Op
+	for i := range 300 {
+		ops = append(ops, route(t, fmt.Sprint("r", i), strings.Repeat("long-name.", 20)+"example", "a"))
+	}
+	g.store.apply(t, ops...)
+	config := &tls.Config{RootCAs: g.authority.Pool, Certificates: []tls.Certificate{g.authority.EdgeCertificate("edge/a")}}
+	stream, err := xdstest.Dial(t, g.server.TLSAddr().String(), grpc.WithTransportCredentials(credentials.NewTLS(config)),
+		grpc.WithAuthority("a.example"), grpc.WithStaticStreamWindowSize(64<<10)).StreamAggregatedResources(t.Context())
+	for i := 0; i < 10 && err == nil; i++ {
+		err = stream.Send(&discovery.DiscoveryRequest{TypeUrl: virtualServices})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	wait.True(t, "the server is blocked", func() bool { return goroutinesIn("(*writeQuota).get") > 0 })
+	g.store.apply(t, g.store.Set().PutAgent(clusterPath("a"), intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
+	wait.True(t, "the stream is gone", func() bool { return g.tracker.Status(clusterPath("a")).Connectivity != response.Connected })
 }
 
 // goroutinesIn counts the goroutines that run a function of any package.

@@ -172,6 +172,7 @@ type Purpose string
 const (
 	CheckpointSignature Purpose = "meshwright agent checkpoint" // by the agent authority
 	RenewalSignature    Purpose = "meshwright agent renewal"    // by an agent that asks for its next certificate
+	joinSignature       Purpose = "meshwright agent join"       // by the key of a join token
 	AuthoritySignature  Purpose = "meshwright authority list"   // by each of the listed authorities
 )
 

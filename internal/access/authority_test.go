@@ -183,9 +183,9 @@ func TestRevocation(t *testing.T) {
 		issuedAfter time.Duration
 		want        string // the sets in which the certificate of an agent counts, and that of another authority
 	}{
-		{-time.Second, "; created recreated"},
-		{0, "created; created recreated"},
-		{time.Hour - time.Second, "created; created recreated"},
+		{-time.Second, "; created"},
+		{0, "created; created"},
+		{time.Hour - time.Second, "created; created"},
 		{time.Hour, "created revoked; created revoked recreated"},
 		{2 * time.Hour, "created revoked recreated; created revoked recreated"},
 	} {

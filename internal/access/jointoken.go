@@ -1,6 +1,7 @@
 package access
 
 import (
+	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
@@ -10,9 +11,9 @@ import (
 )
 
 // A join token is the name of a cluster, a random text, and the fingerprint of the agent
-// authority's key: acme/shop-1/SECRET:PIN. The agent authenticates the hub by the pin before it
-// sends the token. A shared token has AnyCluster in the place of shop-1, which each site replaces
-// with its name.
+// authority's key: acme/shop-1/SECRET:PIN. The agent authenticates the hub by the pin. It never
+// sends the secret, but signs its request with a key that derives from it. A shared token has AnyCluster
+// in the place of shop-1, which each site replaces with its name.
 
 // AnyCluster stands for the name of the cluster in a shared token.
 const AnyCluster = "*"
@@ -48,23 +49,55 @@ func PinOf(token string) string {
 // ParseJoinToken returns the cluster that a token is for, and the hash by which the store
 // knows the token. The cluster is "" if the text is no token.
 func ParseJoinToken(token string) (cluster intent.Path, hash string) {
-	token, _, _ = strings.Cut(token, ":")
-	name := token[:max(0, strings.LastIndexByte(token, '/'))]
+	name, _ := splitJoinToken(token)
 	return intent.ParseClusterName(name), hashJoinToken(token)
 }
 
 // ParseSharedToken returns the ID and the hash by which the store knows a token if it is a
 // shared one, whichever cluster it names.
 func ParseSharedToken(token string) (id, hash string) {
-	token, _, _ = strings.Cut(token, ":")
-	provider, rest, _ := strings.Cut(token, "/")
-	_, secret, _ := strings.Cut(rest, "/")
-	hash = hashJoinToken(provider + "/" + AnyCluster + "/" + secret)
-	return hash[:16], hash
+	hash = hashJoinToken(token)
+	return SharedTokenID(hash), hash
 }
 
-// hashJoinToken needs no salt, and no slow function: the token itself is random.
+// SharedTokenID returns the ID of the shared token with a hash.
+func SharedTokenID(hash string) string { return hash[:16] }
+
+// SignJoin returns the name of a token's cluster, the token's public key, and its signature for a
+// certificate request. These are of no use for another request.
+func SignJoin(token string, request []byte) (cluster string, publicKey, signature []byte) {
+	cluster, key := splitJoinToken(token)
+	return cluster, key.Public().(ed25519.PublicKey), ed25519.Sign(key, joinDigest(cluster, request))
+}
+
+// VerifyJoin checks the results of [SignJoin], and returns the hash by which the store knows the token.
+func VerifyJoin(cluster string, publicKey, signature, request []byte) (hash string, isValid bool) {
+	if len(publicKey) != ed25519.PublicKeySize || !ed25519.Verify(publicKey, joinDigest(cluster, request), signature) {
+		return "", false
+	}
+	return hashTokenKey(cluster, publicKey), true
+}
+
+func joinDigest(cluster string, request []byte) []byte {
+	return joinSignature.digest(append([]byte(cluster+"\x00"), request...))
+}
+
+// splitJoinToken needs no salt, and no slow function: the secret is random.
+func splitJoinToken(token string) (cluster string, key ed25519.PrivateKey) {
+	token, _, _ = strings.Cut(token, ":")
+	i := strings.LastIndexByte(token, '/')
+	seed := sha256.Sum256([]byte(token[i+1:]))
+	return token[:max(0, i)], ed25519.NewKeyFromSeed(seed[:])
+}
+
 func hashJoinToken(token string) string {
-	sum := sha256.Sum256([]byte(token))
+	cluster, key := splitJoinToken(token)
+	return hashTokenKey(cluster, key.Public().(ed25519.PublicKey))
+}
+
+// hashTokenKey includes the provider, so that a shared token is good for no other one.
+func hashTokenKey(cluster string, publicKey []byte) string {
+	provider, _, _ := strings.Cut(cluster, "/")
+	sum := sha256.Sum256(append([]byte(provider+"/"), publicKey...))
 	return hex.EncodeToString(sum[:])
 }

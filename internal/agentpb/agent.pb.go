@@ -146,13 +146,19 @@ func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
 	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18, 0}
 }
 
+// JoinRequest proves that an agent has a join token. It lacks the token itself, which an agent on the
+// way to the hub could use for a key of its own.
 type JoinRequest struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Token string                 `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Cluster string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"` // provider/cluster, as the token names it
 	// A certificate request (PKCS #10, DER). The hub takes only its public key.
 	CertificateRequest []byte `protobuf:"bytes,2,opt,name=certificate_request,json=certificateRequest,proto3" json:"certificate_request,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// The Ed25519 public key that derives from the token's secret.
+	TokenKey []byte `protobuf:"bytes,3,opt,name=token_key,json=tokenKey,proto3" json:"token_key,omitempty"`
+	// Its signature for the cluster and the certificate request, as access.SignJoin makes it.
+	Signature     []byte `protobuf:"bytes,4,opt,name=signature,proto3" json:"signature,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinRequest) Reset() {
@@ -185,9 +191,9 @@ func (*JoinRequest) Descriptor() ([]byte, []int) {
 	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{0}
 }
 
-func (x *JoinRequest) GetToken() string {
+func (x *JoinRequest) GetCluster() string {
 	if x != nil {
-		return x.Token
+		return x.Cluster
 	}
 	return ""
 }
@@ -195,6 +201,20 @@ func (x *JoinRequest) GetToken() string {
 func (x *JoinRequest) GetCertificateRequest() []byte {
 	if x != nil {
 		return x.CertificateRequest
+	}
+	return nil
+}
+
+func (x *JoinRequest) GetTokenKey() []byte {
+	if x != nil {
+		return x.TokenKey
+	}
+	return nil
+}
+
+func (x *JoinRequest) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
 	}
 	return nil
 }
@@ -445,6 +465,9 @@ type Checkpoint struct {
 	IssuedAt *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=issued_at,json=issuedAt,proto3" json:"issued_at,omitempty"`
 	// The types that have resources, group/Kind.
 	Types []string `protobuf:"bytes,5,rep,name=types,proto3" json:"types,omitempty"`
+	// The types that have resources too, and that the subscriber has not asked for. An agent that knows
+	// one of them refuses the checkpoint: an agent on the way could otherwise withhold all policies.
+	OmittedTypes []string `protobuf:"bytes,7,rep,name=omitted_types,json=omittedTypes,proto3" json:"omitted_types,omitempty"`
 	// The istiod revision of the resources that xDS can carry, "" for none. The versions depend on it.
 	IstioRevision string `protobuf:"bytes,6,opt,name=istio_revision,json=istioRevision,proto3" json:"istio_revision,omitempty"`
 	// Certificates of the cluster's agents that were issued earlier are revoked.
@@ -520,6 +543,13 @@ func (x *Checkpoint) GetIssuedAt() *timestamppb.Timestamp {
 func (x *Checkpoint) GetTypes() []string {
 	if x != nil {
 		return x.Types
+	}
+	return nil
+}
+
+func (x *Checkpoint) GetOmittedTypes() []string {
+	if x != nil {
+		return x.OmittedTypes
 	}
 	return nil
 }
@@ -1757,10 +1787,12 @@ var File_internal_agentpb_agent_proto protoreflect.FileDescriptor
 
 const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\n" +
-	"\x1cinternal/agentpb/agent.proto\x12\x13meshwright.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"T\n" +
-	"\vJoinRequest\x12\x14\n" +
-	"\x05token\x18\x01 \x01(\tR\x05token\x12/\n" +
-	"\x13certificate_request\x18\x02 \x01(\fR\x12certificateRequest\"\x7f\n" +
+	"\x1cinternal/agentpb/agent.proto\x12\x13meshwright.agent.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\x93\x01\n" +
+	"\vJoinRequest\x12\x18\n" +
+	"\acluster\x18\x01 \x01(\tR\acluster\x12/\n" +
+	"\x13certificate_request\x18\x02 \x01(\fR\x12certificateRequest\x12\x1b\n" +
+	"\ttoken_key\x18\x03 \x01(\fR\btokenKey\x12\x1c\n" +
+	"\tsignature\x18\x04 \x01(\fR\tsignature\"\x7f\n" +
 	"\fRenewRequest\x12 \n" +
 	"\vcertificate\x18\x01 \x01(\fR\vcertificate\x12/\n" +
 	"\x13certificate_request\x18\x02 \x01(\fR\x12certificateRequest\x12\x1c\n" +
@@ -1774,13 +1806,14 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
 	"\vauthorities\x18\x03 \x03(\fR\vauthorities\x121\n" +
 	"\x14authority_signatures\x18\x04 \x03(\fR\x13authoritySignatures\x125\n" +
-	"\x16alternate_certificates\x18\x05 \x03(\fR\x15alternateCertificates\"\xa2\x04\n" +
+	"\x16alternate_certificates\x18\x05 \x03(\fR\x15alternateCertificates\"\xc7\x04\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x04R\brevision\x127\n" +
 	"\tissued_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\bissuedAt\x12\x14\n" +
-	"\x05types\x18\x05 \x03(\tR\x05types\x12%\n" +
+	"\x05types\x18\x05 \x03(\tR\x05types\x12#\n" +
+	"\romitted_types\x18\a \x03(\tR\fomittedTypes\x12%\n" +
 	"\x0eistio_revision\x18\x06 \x01(\tR\ristioRevision\x12R\n" +
 	"\x17certificates_valid_from\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x15certificatesValidFrom\x129\n" +
 	"\btimeline\x18\n" +

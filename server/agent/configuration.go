@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
@@ -131,6 +132,9 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnknownAuthority, err)
 	}
+	if err := checkpoint.CheckComplete(described); err != nil {
+		return nil, err
+	}
 	updates := map[resource.TypeID]snapshot.TypeUpdate{}
 	for _, response := range responses {
 		t, known := resource.AnyTypeByURL(response.TypeUrl)
@@ -170,6 +174,9 @@ func (c *configuration) check(last *discovery.DeltaDiscoveryResponse, responses 
 // build returns the configuration that follows from an older one, or from nothing, if that
 // matches the checkpoint.
 func (c *configuration) build(from *version, described *agentpb.Checkpoint, signed *agentpb.SignedCheckpoint, updates map[resource.TypeID]snapshot.TypeUpdate) (*version, error) {
+	if err := checkNames(updates); err != nil {
+		return nil, err
+	}
 	var old *snapshot.Snapshot
 	if from != nil {
 		old = from.snap
@@ -184,6 +191,22 @@ func (c *configuration) build(from *version, described *agentpb.Checkpoint, sign
 		return nil, err
 	}
 	return &version{snap: snap, signed: signed, checkpoint: described}, nil
+}
+
+// checkNames refuses an update that names a resource twice. The version of a type is the sum of
+// its changes, so it would then match the checkpoint with other resources than those of the hub.
+func checkNames(updates map[resource.TypeID]snapshot.TypeUpdate) error {
+	for id, update := range updates {
+		names := slices.Clone(update.Removed)
+		for _, o := range update.Changed {
+			names = append(names, o.FullName())
+		}
+		slices.Sort(names)
+		if count := len(names); len(slices.Compact(names)) < count {
+			return fmt.Errorf("the update names a resource of kind %s twice", resource.Types[id].Kind)
+		}
+	}
+	return nil
 }
 
 // publish makes a configuration the current one.

@@ -2,7 +2,9 @@ package agent
 
 import (
 	"errors"
+	"slices"
 	"testing"
+	"time"
 
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"google.golang.org/protobuf/proto"
@@ -12,7 +14,9 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/snapshot"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
+	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
 // TestNewerHub checks that an agent holds back an update with a type of a newer release, and
@@ -50,6 +54,50 @@ func TestWrongCheckpoint(t *testing.T) {
 	}
 	if err := c.apply(f.sign(described), nil); err == nil || needsUpdateAgain(err) || c.refusal() == "" {
 		t.Errorf("the agent then says %v", err)
+	}
+}
+
+// TestOmittedPolicies lets an agent in between ask the hub for all types but the policies, and pass on the
+// checkpoint that the hub signs for that.
+func TestOmittedPolicies(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, server := f.startHub(""), fleettest.ClusterPath(0)
+	c := f.startInSync(f.config(server, h), h).downstream.configurations[server]
+	h.stop()
+	have := c.latest()
+	removal := &discovery.DeltaDiscoveryResponse{TypeUrl: resource.Types[resource.AuthorizationPolicy].URL()}
+	for o := range have.snap.Resources(resource.AuthorizationPolicy).All() {
+		removal.RemovedResources = append(removal.RemovedResources, o.FullName())
+	}
+	described := checkpoint.New(have.snap, resource.AllTypes&^resource.MaskOf(resource.AuthorizationPolicy), have.position.Timeline, have.position.Revision, checkpoint.Terms{}, time.Now())
+	err := c.apply(f.sign(described), []*discovery.DeltaDiscoveryResponse{removal})
+	if !errors.Is(err, checkpoint.ErrOmittedType) || needsUpdateAgain(err) || c.latest() != have {
+		t.Errorf("the agent says %v, and has %d policies", err, c.latest().snap.Resources(resource.AuthorizationPolicy).Len())
+	}
+}
+
+// TestRepeatedResource lets an agent in between follow a changed policy with the old one, whose hashes cancel out.
+func TestRepeatedResource(t *testing.T) {
+	f := newFleet(t, fleettest.Fleet(t, 2))
+	h, server := f.startHub(""), fleettest.ClusterPath(0)
+	c := f.startInSync(f.config(server, h), h).downstream.configurations[server]
+	h.stop()
+	have := c.latest()
+	old := slices.Collect(have.snap.Resources(resource.AuthorizationPolicy).All())[0]
+	changed, err := resource.NewResource(&resource.Config{Type: old.Type, Namespace: old.Namespace, Name: old.Name, Spec: old.Type.NewSpec()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	update := func(changes ...*resource.Resource) map[resource.TypeID]snapshot.TypeUpdate {
+		return map[resource.TypeID]snapshot.TypeUpdate{resource.AuthorizationPolicy: {Changed: changes}}
+	}
+	next := c.mirror.Next(have.snap, c.cluster, have.snap.Revision, update(changed)).WithDescription(have.snap.Description())
+	described := checkpoint.New(next, resource.AllTypes, have.position.Timeline, have.position.Revision, checkpoint.Terms{}, time.Now())
+	if _, err := c.build(have, described, nil, update(changed)); err != nil {
+		t.Errorf("the hub's update: %v", err)
+	}
+	if _, err := c.build(have, described, nil, update(changed, old)); err == nil {
+		t.Error("the agent takes an update that ends with the old policy")
 	}
 }
 

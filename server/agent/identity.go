@@ -177,10 +177,11 @@ func (f *identityFile) store(id *identity) error {
 	return nil
 }
 
-// newIdentity returns the identity for the credentials that a hub has issued. One of the keys
-// with the trusted fingerprints must have signed the list of authorities.
-func newIdentity(c *agentpb.Credentials, key *ecdsa.PrivateKey, tokenHash string, trusted []string) (*identity, error) {
-	id := &identity{cluster: intent.ParseClusterName(c.Cluster), key: key, tokenHash: tokenHash}
+// newIdentity returns the identity for the credentials that a hub has issued for a cluster. An agent may have
+// passed them on, so one of the keys with the trusted fingerprints must have signed the list of authorities,
+// and these must have issued each certificate.
+func newIdentity(c *agentpb.Credentials, cluster intent.Path, key *ecdsa.PrivateKey, tokenHash string, trusted []string) (*identity, error) {
+	id := &identity{cluster: cluster, key: key, tokenHash: tokenHash}
 	var err error
 	if id.certificate, err = x509.ParseCertificate(c.Certificate); err != nil {
 		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
@@ -192,8 +193,11 @@ func newIdentity(c *agentpb.Credentials, key *ecdsa.PrivateKey, tokenHash string
 	if id.alternates, err = x509.ParseCertificates(slices.Concat(c.AlternateCertificates...)); err != nil {
 		return nil, fmt.Errorf("the hub sent an invalid certificate: %w", err)
 	}
-	if id.cluster == "" || len(id.authorities) == 0 || !key.PublicKey.Equal(id.certificate.PublicKey) {
-		return nil, errors.New("the hub sent credentials that are not complete, or not for this agent")
+	for _, own := range append([]*x509.Certificate{id.certificate}, id.alternates...) {
+		isIssued := slices.ContainsFunc(id.authorities, func(a *x509.Certificate) bool { return isIssuer(a, own) })
+		if !isIssued || !key.PublicKey.Equal(own.PublicKey) || len(own.URIs) != 1 || own.URIs[0].String() != access.AgentName(cluster) {
+			return nil, errors.New("the hub sent a certificate that is not from its authorities, or not for this agent")
+		}
 	}
 	signers := slices.DeleteFunc(slices.Clone(id.authorities), func(a *x509.Certificate) bool { return !isPinned(a, trusted) })
 	if !slices.ContainsFunc(c.AuthoritySignatures, func(signature []byte) bool {

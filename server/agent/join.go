@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/backoff"
+	"github.com/meshwright/meshwright/server/enrollment"
 )
 
 // tokenCheckInterval is the time between two reads of the join token file.
@@ -152,11 +153,12 @@ func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 	}
 	return j.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
 		defer j.upstream.abandon(conn) // has no effect after reconnect
-		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: request})
+		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, enrollment.NewJoinRequest(token, request))
 		if err != nil {
 			return err
 		}
-		id, err := newIdentity(credentials, key, hashToken(token), j.upstream.trust.fingerprints())
+		cluster, _ := access.ParseJoinToken(token)
+		id, err := newIdentity(credentials, cluster, key, hashToken(token), j.upstream.trust.fingerprints())
 		if err != nil {
 			return err
 		}

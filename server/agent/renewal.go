@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync/atomic"
@@ -139,12 +138,9 @@ func (r *renewer) renew(ctx context.Context, old *identity, isRefused bool) erro
 		if err != nil {
 			return err
 		}
-		id, err := newIdentity(credentials, key, old.tokenHash, r.upstream.trust.fingerprints())
+		id, err := newIdentity(credentials, old.cluster, key, old.tokenHash, r.upstream.trust.fingerprints())
 		if err != nil {
 			return err
-		}
-		if id.cluster != old.cluster {
-			return fmt.Errorf("the hub sent a certificate for cluster %s", id.cluster.ClusterName())
 		}
 		if err := r.identity.store(id); err != nil {
 			return err

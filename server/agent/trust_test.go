@@ -87,8 +87,32 @@ func TestAddedAuthority(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.AuthoritySignatures = append(c.AuthoritySignatures, signature)
-		if _, err = newIdentity(c, key, "", access.KeyFingerprints(known.Certificates)); (err == nil) != (authority == known) {
+		if _, err = newIdentity(c, fleettest.ClusterPath(1), key, "", access.KeyFingerprints(known.Certificates)); (err == nil) != (authority == known) {
 			t.Errorf("credentials with %d authorities: the error is %v", len(c.Authorities), err)
+		}
+	}
+}
+
+// TestExchangedCertificate checks that an agent which passes credentials on can't replace the certificate: with
+// a worthless one, or with one for its own cluster, whose configuration the agent would then serve.
+func TestExchangedCertificate(t *testing.T) {
+	known, other, key := accesstest.NewAgentAuthority(t, time.Now()), accesstest.NewAgentAuthority(t, time.Now()), accesstest.NewKey(t)
+	list := known.Certificates[0].Raw
+	signature, err := known.Sign(access.AuthoritySignature, list)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, issuer := range []*access.Authority{known, other} {
+		for _, cluster := range []string{"edge/c1", "edge/c0"} {
+			certificate, err := issuer.IssueEdgeCertificate(cluster, &key.PublicKey, time.Now())
+			if err != nil {
+				t.Fatal(err)
+			}
+			c := &agentpb.Credentials{Cluster: cluster, Certificate: certificate.Raw, Authorities: [][]byte{list}, AuthoritySignatures: [][]byte{signature}}
+			_, err = newIdentity(c, fleettest.ClusterPath(1), key, "", access.KeyFingerprints(known.Certificates))
+			if (err == nil) != (issuer == known && cluster == "edge/c1") {
+				t.Errorf("a certificate for %s, whose issuer is known: %t: the error is %v", cluster, issuer == known, err)
+			}
 		}
 	}
 }

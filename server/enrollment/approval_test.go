@@ -17,6 +17,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/server/enrollment"
 )
 
 // sharedToken returns a shared token that is good for an hour, as a function of a site's name.
@@ -37,7 +38,7 @@ func TestRequestLimits(t *testing.T) {
 		for _, a := range agents {
 			host++
 			ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.IPv4(192, 0, 2, host)}})
-			_, err := h.Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: a.request(t)})
+			_, err := h.Join(ctx, enrollment.NewJoinRequest(token, a.request(t)))
 			line += " " + status.Code(err).String()
 		}
 		got = append(got, fmt.Sprintf("%s; %d writes, %d requests", line, h.store.Set().Revision()-before, h.store.Set().Len(intent.KindJoinRequest)))

@@ -14,11 +14,18 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
+// NewJoinRequest returns the request by which an agent with a token gets a certificate.
+func NewJoinRequest(token string, certificateRequest []byte) *agentpb.JoinRequest {
+	r := &agentpb.JoinRequest{CertificateRequest: certificateRequest}
+	r.Cluster, r.TokenKey, r.Signature = access.SignJoin(token, certificateRequest)
+	return r
+}
+
 // Join exchanges a join token for the first certificate of an agent.
 func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Credentials, error) {
 	return s.answer(ctx, "join", r.CertificateRequest, func(set *state.Set, a *applicant) error {
-		var hash string
-		if a.cluster, hash = access.ParseJoinToken(r.Token); a.cluster == "" {
+		hash, isSigned := access.VerifyJoin(r.Cluster, r.TokenKey, r.Signature, r.CertificateRequest)
+		if a.cluster = intent.ParseClusterName(r.Cluster); a.cluster == "" || !isSigned {
 			return refusef(codes.InvalidArgument, "this is not a join token: `meshwright cluster token PROVIDER/CLUSTER` makes one, and a shared token needs the cluster's name in the place of its %s", access.AnyCluster)
 		}
 		if a.isAdmitted(set) {
@@ -28,7 +35,7 @@ func (s *Server) Join(ctx context.Context, r *agentpb.JoinRequest) (*agentpb.Cre
 		i := slices.IndexFunc(tokens, func(t intent.JoinToken) bool { return t.Hash == hash })
 		switch {
 		case i < 0:
-			return s.useSharedToken(ctx, set, a, r.Token)
+			return s.useSharedToken(ctx, set, a, hash)
 		case !tokens[i].UsedAt.IsZero() && tokens[i].UsedBy != a.fingerprint:
 			return s.requestApproval(ctx, set, a, "the join token was used at "+tokens[i].UsedAt.Format(time.RFC3339)+", and is good for one agent", "")
 		case !a.now.Before(tokens[i].ExpiresAt):
@@ -55,8 +62,8 @@ func (s *Server) useToken(ctx context.Context, set *state.Set, a *applicant, i i
 }
 
 // useSharedToken asks for the approval of a site that has a shared token.
-func (s *Server) useSharedToken(ctx context.Context, set *state.Set, a *applicant, text string) error {
-	id, hash := access.ParseSharedToken(text)
+func (s *Server) useSharedToken(ctx context.Context, set *state.Set, a *applicant, hash string) error {
+	id := access.SharedTokenID(hash)
 	token := set.SharedToken(id)
 	if token == nil || token.Hash != hash {
 		return refusef(codes.Unauthenticated, "the join token is not known: it is old, or it was revoked, or its cluster was deleted: make a new one")

@@ -50,7 +50,8 @@ type Server struct {
 }
 
 // A peer may be refused this often at once, and then once in each interval. An agent that is
-// refused stops, so only mistakes and attacks get here.
+// refused stops, so only mistakes and attacks get here. The limit spares the log, and never stops a good
+// credential: behind a load balancer or another agent, all agents have the address of the attacker.
 const (
 	maxRefusals     = 10
 	refusalInterval = 10 * time.Second
@@ -94,11 +95,6 @@ func (s *Server) answer(ctx context.Context, request string, certificateRequest 
 	if p, ok := peer.FromContext(ctx); ok {
 		address = p.Addr.String()
 	}
-	refusals := s.refusalsOf(address)
-	if refusals.TokensAt(s.config.Now()) < 1 {
-		s.enrollments.WithLabelValues(request, "limited").Inc()
-		return nil, errTooManyRefusals
-	}
 	credentials, err := s.admitAndIssue(ctx, address, certificateRequest, admit)
 	log := s.config.Logger.With("request", request, "peer", address)
 	var refusal refusalError
@@ -110,9 +106,11 @@ func (s *Server) answer(ctx context.Context, request string, certificateRequest 
 	case errors.As(err, &refusal) && refusal.code == codes.FailedPrecondition: // the agent has to ask again
 		s.enrollments.WithLabelValues(request, "waiting").Inc()
 		return nil, status.Error(refusal.code, refusal.reason)
+	case errors.As(err, &refusal) && !s.refusalsOf(address).AllowN(s.config.Now(), 1):
+		s.enrollments.WithLabelValues(request, "limited").Inc()
+		return nil, errTooManyRefusals
 	case errors.As(err, &refusal):
 		s.enrollments.WithLabelValues(request, "refused").Inc()
-		refusals.AllowN(s.config.Now(), 1)
 		log.WarnContext(ctx, "agent refused", "reason", refusal.reason)
 		return nil, status.Error(refusal.code, refusal.reason)
 	}

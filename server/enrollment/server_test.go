@@ -110,7 +110,7 @@ func (r *agent) request(t *testing.T) []byte { return accesstest.CertificateRequ
 // join returns why the agent is refused, or "".
 func (r *agent) join(h *hub, token string) string {
 	h.t.Helper()
-	credentials, err := h.Join(h.t.Context(), &agentpb.JoinRequest{Token: token, CertificateRequest: r.request(h.t)})
+	credentials, err := h.Join(h.t.Context(), enrollment.NewJoinRequest(token, r.request(h.t)))
 	return r.accept(h, credentials, err)
 }
 
@@ -204,6 +204,33 @@ func TestJoin(t *testing.T) {
 	}
 }
 
+// TestForwardedJoin lets an agent that passes a request on use it for its own key, and for another cluster.
+func TestForwardedJoin(t *testing.T) {
+	h := newHub(t)
+	shared, _ := h.sharedToken()
+	var got []string
+	for _, token := range []string{h.token(), shared("shop-2")} {
+		for _, change := range []func(*agentpb.JoinRequest){
+			func(r *agentpb.JoinRequest) { r.CertificateRequest = newAgent(t).request(t) },
+			func(r *agentpb.JoinRequest) { r.Cluster = "acme/shop-3" },
+			func(r *agentpb.JoinRequest) { r.TokenKey = nil },
+			func(*agentpb.JoinRequest) {},
+		} {
+			request := enrollment.NewJoinRequest(token, newAgent(t).request(t))
+			if secret := token[strings.LastIndexByte(token, '/')+1:]; strings.Contains(request.String(), secret) {
+				t.Errorf("the request has the token's secret: %v", request)
+			}
+			change(request)
+			_, err := h.Join(t.Context(), request)
+			got = append(got, status.Code(err).String())
+		}
+	}
+	refused := strings.Repeat("InvalidArgument ", 3)
+	if diff := cmp.Diff(strings.Fields(refused+"OK "+refused+"FailedPrecondition"), got); diff != "" {
+		t.Errorf("answers (-want +got):\n%s", diff)
+	}
+}
+
 // TestTokenIsUsedOnce lets many agents join with one token at the same moment.
 func TestTokenIsUsedOnce(t *testing.T) {
 	h := newHub(t)
@@ -213,7 +240,7 @@ func TestTokenIsUsedOnce(t *testing.T) {
 	for range 10 {
 		request := newAgent(t).request(t)
 		joining.Go(func() {
-			if _, err := h.Join(t.Context(), &agentpb.JoinRequest{Token: token, CertificateRequest: request}); err == nil {
+			if _, err := h.Join(t.Context(), enrollment.NewJoinRequest(token, request)); err == nil {
 				joined.Add(1)
 			}
 		})
@@ -265,22 +292,22 @@ func TestRenew(t *testing.T) {
 	}
 }
 
-// TestRefusalLimit checks that a peer which is refused often has to wait, and others don't.
+// TestRefusalLimit checks that a peer which is refused often has to wait, and that it stops no agent at its address.
 func TestRefusalLimit(t *testing.T) {
 	h := newHub(t)
 	from := func(host string, port int, token string) string {
 		ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{IP: net.ParseIP(host), Port: port}})
-		_, err := h.Join(ctx, &agentpb.JoinRequest{Token: token, CertificateRequest: newAgent(t).request(t)})
+		_, err := h.Join(ctx, enrollment.NewJoinRequest(token, newAgent(t).request(t)))
 		return fmt.Sprint(status.Code(err))
 	}
 	var got []string
 	for port := range 11 {
 		got = append(got, from("192.0.2.1", port, "x"))
 	}
-	got = append(got, from("192.0.2.1", 100, h.token()), from("192.0.2.2", 100, h.token()))
+	got = append(got, from("192.0.2.1", 100, h.token()), from("192.0.2.2", 100, "x"))
 	h.now = h.now.Add(10 * time.Second)
-	got = append(got, from("192.0.2.1", 101, h.token()))
-	want := strings.Fields(strings.Repeat("InvalidArgument ", 10) + "ResourceExhausted ResourceExhausted OK OK")
+	got = append(got, from("192.0.2.1", 101, "x"))
+	want := strings.Fields(strings.Repeat("InvalidArgument ", 10) + "ResourceExhausted OK InvalidArgument InvalidArgument")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("answers (-want +got):\n%s", diff)
 	}
@@ -291,7 +318,7 @@ func TestStoreUnavailable(t *testing.T) {
 	h := newHub(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err := h.Join(ctx, &agentpb.JoinRequest{Token: h.token(), CertificateRequest: newAgent(t).request(t)})
+	_, err := h.Join(ctx, enrollment.NewJoinRequest(h.token(), newAgent(t).request(t)))
 	if got := fmt.Sprint(status.Code(err)); got != "Unavailable" {
 		t.Errorf("%s, want Unavailable: %v", got, err)
 	}

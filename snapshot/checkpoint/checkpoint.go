@@ -42,7 +42,11 @@ func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timelin
 	c.Delivery, c.HasAmbientPods, c.SecretsVersion = string(d.Delivery), d.HasAmbientPods, d.SecretsVersion
 	for _, t := range resource.Types {
 		set := snap.Resources(t.ID)
-		if set.Len() == 0 || !types.Has(t.ID) && t.ID != resource.Secret {
+		if set.Len() == 0 {
+			continue
+		}
+		if !types.Has(t.ID) && t.ID != resource.Secret {
+			c.OmittedTypes = append(c.OmittedTypes, t.GroupKind())
 			continue
 		}
 		c.Types = append(c.Types, t.GroupKind())
@@ -78,6 +82,20 @@ var ErrReplaced = errors.New("there is a newer configuration already")
 // ErrUnknownType says that a hub of a newer release has resources that this release can't
 // have.
 var ErrUnknownType = errors.New("this release of the agent does not know a type that the cluster should have, and has to be upgraded")
+
+// ErrOmittedType says that a checkpoint was made for an agent that knows fewer types.
+var ErrOmittedType = errors.New("the agent's hub is an agent that does not pass on a type which the cluster should have, and has to be upgraded")
+
+// CheckComplete returns [ErrOmittedType] if a checkpoint omits a type that this release knows. It is
+// not for a stored checkpoint, which may be from before an upgrade.
+func CheckComplete(c *agentpb.Checkpoint) error {
+	for _, t := range resource.Types {
+		if slices.Contains(c.OmittedTypes, t.GroupKind()) {
+			return fmt.Errorf("%w: %s", ErrOmittedType, t.GroupKind())
+		}
+	}
+	return nil
+}
 
 // Match returns an error unless a snapshot has exactly the resources that a checkpoint
 // describes. It may lack all Secrets, see [snapshot.Snapshot.LacksSecrets].

@@ -20,6 +20,7 @@ import (
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/testing/process"
+	"github.com/meshwright/meshwright/server/enrollment"
 	"github.com/meshwright/meshwright/test/bench/edges"
 	"github.com/meshwright/meshwright/test/meshwright"
 )
@@ -153,9 +154,9 @@ func (h *hub) agents(shops, perConnection int) *edges.Fleet {
 	var options []grpc.DialOption
 	for i := 0; i < shops; i += perConnection {
 		key := accesstest.NewKey(h)
-		request := &agentpb.JoinRequest{CertificateRequest: accesstest.CertificateRequest(h, key)}
-		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), request))
-		joined, err := agentpb.NewEnrollmentClient(conn).Join(h.Context(), request)
+		var made struct{ Token string }
+		h.check(json.Unmarshal([]byte(h.send("POST", h.node.URL()+clustersPath+edges.Name(i)+"/join-tokens", "{}")), &made))
+		joined, err := agentpb.NewEnrollmentClient(conn).Join(h.Context(), enrollment.NewJoinRequest(made.Token, accesstest.CertificateRequest(h, key)))
 		h.check(err)
 		options = append(options, showing(tls.Certificate{Certificate: [][]byte{joined.Certificate}, PrivateKey: key}))
 	}

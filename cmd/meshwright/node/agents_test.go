@@ -24,6 +24,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/server/agent"
+	"github.com/meshwright/meshwright/server/enrollment"
 )
 
 // edge is an agent in the cluster a.
@@ -60,7 +61,7 @@ func (e *edge) prepareJoin(n *Node, token string) func() string {
 	request := accesstest.CertificateRequest(e.t, e.key)
 	client := agentpb.NewEnrollmentClient(e.dial(n))
 	return func() string {
-		issued, err := client.Join(e.t.Context(), &agentpb.JoinRequest{Token: token, CertificateRequest: request})
+		issued, err := client.Join(e.t.Context(), enrollment.NewJoinRequest(token, request))
 		if err == nil {
 			e.certificate = [][]byte{issued.Certificate}
 		}
