@@ -297,7 +297,7 @@ bench-fairness: build ## Measure the latency of an honest tenant while another o
 
 .PHONY: search-costs
 search-costs: ## Search for a request that takes more than 2 CPU seconds or 256 MiB on a fleet of 100, for SEARCH_TIME of CPU.
-	$(GOTEST) $(MANUAL) -v -count=1 -timeout=0 -run '^TestCostSearch$$' ./intentapi -search-time $(or $(SEARCH_TIME),10m)
+	$(GOTEST) $(MANUAL) -v -count=1 -timeout=0 -run '^Test(CostSearch|BudgetFitsLargeFleets)$$' ./intentapi -search-time $(or $(SEARCH_TIME),10m)
 
 .PHONY: bench-packages
 bench-packages: ## Run the benchmarks of the packages. Compare the results with benchstat.

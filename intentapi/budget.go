@@ -19,11 +19,17 @@ func isRemoval(ops []intent.Op) bool {
 	return !slices.ContainsFunc(ops, func(op intent.Op) bool { return op.Method != intent.Delete || op.Path.Kind() == intent.KindRoutingRule })
 }
 
+// isSingleCluster reports whether operations write one cluster and nothing else. Such a write can't be split, and
+// a fleet must be able to change whatever its intents have grown to.
+func isSingleCluster(ops []intent.Op) bool {
+	return len(ops) == 1 && ops[0].Path.Kind() == intent.KindCluster
+}
+
 // newWriteMeter returns the meter for applying and validating some operations. The work of a removal
 // depends on stored intents alone, and so does that of a write outside the projects. Tenants could make
 // it exceed any limit, so it has none, apart from those of [admission.ValidateChanges].
 func (r *request) newWriteMeter(ops []intent.Op) *budget.Meter {
-	if isRemoval(ops) || len(projectsOf(ops)) == 0 && r.Set.Len(intent.KindProject) > 0 {
+	if isRemoval(ops) || isSingleCluster(ops) || len(projectsOf(ops)) == 0 && r.Set.Len(intent.KindProject) > 0 {
 		return budget.New(r.Context, budget.Unlimited)
 	}
 	return budget.New(r.Context, admission.WriteSteps(r.Set))
@@ -48,7 +54,7 @@ func (r *request) validateChanges(command state.Command, next *state.Set, change
 		}
 	}
 	warnings, err := admission.ValidateChanges(r.Set.WithMeter(r.meter), next.WithMeter(r.meter), changes, r.CanRead, r.heldUsages...)
-	if e, ok := errors.AsType[*admission.BudgetError](err); ok && isRemoval(command.Ops) {
+	if e, ok := errors.AsType[*admission.BudgetError](err); ok && (isRemoval(command.Ops) || isSingleCluster(command.Ops) && !e.IsOfService) {
 		return []string{"the remaining objects were not all validated, because " + e.Error()}, nil
 	}
 	return warnings, err

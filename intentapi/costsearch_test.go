@@ -16,7 +16,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
+	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 var (
@@ -182,4 +185,40 @@ var moreCostlyShapes = []shape{
 	{"resources": 2, "resourceKind": 2, "resourceEntries": 5000, "clients": 10},
 	{"resources": 1, "resourceKind": 3, "resourceEntries": 10000},
 	{"newClusters": 100, "last": 7, "services": 5, "clients": 1, "fleetScope": 1, "serverClusters": 100, "clientClusters": 100},
+}
+
+// TestBudgetFitsLargeFleets checks that the largest writes of the benchmarks stay within all budgets.
+func TestBudgetFitsLargeFleets(t *testing.T) {
+	check := func(name string, r reply) {
+		t.Helper()
+		if strings.Contains(r.body, "budget") || strings.Contains(r.body, "too many policies") || strings.Contains(r.body, "are incomplete") {
+			t.Errorf("%s: %.1000s", name, r.body[max(0, strings.Index(r.body, `"warnings"`)):])
+		}
+	}
+	s := startChain(t, fleettest.Chain{Shops: 10_000, HasGateways: true, HasTrustDomains: true})
+	spec := *s.store.Set().Get(fleettest.ChainGroup).Spec.(*intent.GroupSpec)
+	spec.ServiceAccounts = map[string]string{"local-0": "other"}
+	change := transactionOf(putOperation(chainGroup, encode(t, spec)))
+	for _, query := range []string{"?dryRun=true", inHalves + "&dryRun=true", ""} {
+		check("the group of 10,000 shops"+query, s.must(200, "POST", "/v2/transactions"+query, change))
+	}
+	usage := admission.NewUsage(fleettest.ChainGroup.Project())
+	if err := usage.Update(t.Context(), s.store.Set(), s.store.Since); err != nil {
+		t.Fatal(err)
+	}
+	used := usage.Describe()
+	if t.Logf("10,000 shops use %+v", used); used.Objects.Used > used.Objects.Limit/10 || used.Bytes.Used > used.Bytes.Limit/10 {
+		t.Error("that is more than a tenth of the default quota")
+	}
+
+	s = start(t)
+	s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("site-0", 0)))
+	var operations []string
+	for operation := range (shape{"resources": 10_000}).operations() {
+		operations = append(operations, operation)
+	}
+	for some := range slices.Chunk(operations, 500) {
+		check("500 Istio resources", s.must(200, "POST", "/v2/transactions", transactionOf(some...)))
+	}
+	check("a cluster with 10,000 Istio resources", s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("late", 0))))
 }

@@ -83,7 +83,7 @@ func putOperation(path, spec string) string {
 	return fmt.Sprintf(`{"method":"PUT","path":%q,"body":{"metadata":{"name":%q},"spec":%s}}`, path, intent.Path(path).Name(), spec)
 }
 
-// shapeCluster returns the operation for a cluster with the label rank-N for each N from its number to 100.
+// shapeCluster returns the operation for a cluster with the label rank-N for some N above its number.
 func shapeCluster(name string, i int) string {
 	labels := `"all":"yes"`
 	for _, rank := range []int{1, 3, 10, 30} {

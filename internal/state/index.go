@@ -269,6 +269,7 @@ func (s *Set) keysOfAll(objects []*intent.Object) map[string]intent.Path {
 			continue
 		}
 		for _, key := range s.keysOf(o) {
+			s.meter.ChargeRead(keySteps)
 			keys[key] = o.Path
 		}
 	}

@@ -6,6 +6,7 @@ import "github.com/meshwright/meshwright/internal/budget"
 const (
 	getSteps   = 80
 	yieldSteps = 16
+	keySteps   = 1500 // of the index, which is also written when the store applies the command, and for a rollout
 )
 
 // WithMeter returns the same Set for one goroutine, whose reads charge a meter. So do those of the

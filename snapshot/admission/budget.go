@@ -27,7 +27,10 @@ func budgetsOf(set *state.Set) int64 { return 1 + int64(set.Len(intent.KindClust
 func WriteSteps(set *state.Set) int64 { return budgetsOf(set) * maxWriteSteps }
 
 // A BudgetError refuses a write that costs too much.
-type BudgetError struct{ refusal *intent.Error }
+type BudgetError struct {
+	IsOfService bool // the limit is that of one service on one cluster, and not that of the write
+	refusal     *intent.Error
+}
 
 func (e *BudgetError) Error() string { return e.refusal.Error() }
 
@@ -35,12 +38,12 @@ func (e *BudgetError) Error() string { return e.refusal.Error() }
 func (e *BudgetError) Unwrap() error { return e.refusal }
 
 func exceedsBudget(limit int64, unit string) error {
-	return &BudgetError{intent.Errorf(intent.Invalid, "the write exceeds the budget of one write, which is %d %s: "+
+	return &BudgetError{refusal: intent.Errorf(intent.Invalid, "the write exceeds the budget of one write, which is %d %s: "+
 		"change fewer intents at a time, or give the services fewer ports, routing rules, clients, namespaces or clusters", limit, unit)}
 }
 
 func exceedsUnitBudget(unit, cluster intent.Path) error {
-	return &BudgetError{intent.Errorf(intent.Invalid, "%s exceeds the budget of one service on cluster %s, which is %d steps of work: "+
+	return &BudgetError{IsOfService: true, refusal: intent.Errorf(intent.Invalid, "%s exceeds the budget of one service on cluster %s, which is %d steps of work: "+
 		"give it fewer ports, routing rules, clients or namespaces", plan.ShortName(unit, unit), cluster.ClusterName(), plan.MaxUnitSteps)}
 }
 

@@ -227,7 +227,7 @@ func workloadEntries(s *plan.Service, e *plan.Entry, meter *budget.Meter) []*net
 		}
 		meter.Charge(300 + 50*len(s.Ports) + len(e.Subsets)*(500+10*min(len(e.Subsets), 1<<14)))
 		for _, labels := range endpointLabels(e, &endpoint) {
-			meter.Charge(len(endpoint.Addresses) * (200 + 30*(len(ports)+len(labels))))
+			meter.Charge(len(endpoint.Addresses) * (500 + 30*(len(ports)+len(labels))))
 			for _, address := range endpoint.Addresses {
 				out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
 			}
