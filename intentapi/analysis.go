@@ -8,7 +8,9 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/check/analysis"
 )
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
@@ -20,7 +22,7 @@ func getClusterAnalysis(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.analyze(p), nil
+	return r.analyze(p)
 }
 
 // getFleetAnalysis returns the findings of Istio's analyzers on all clusters.
@@ -29,13 +31,20 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 	for o := range r.Set.List(intent.KindCluster, "") {
 		clusters = append(clusters, o.Path)
 	}
-	return r.analyze(clusters...), nil
+	return r.analyze(clusters...)
 }
 
 // analyze lists the findings on some clusters that the caller may see.
-func (r *request) analyze(clusters ...intent.Path) *rest.Response {
-	found, leftOut := admission.Findings(r.Set, clusters, maxAnalyzed)
-	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}, LeftOut: leftOut}}
+func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
+	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
+	var found map[intent.Path][]analysis.Finding
+	err := r.readWithBudget(r.Set, func(set *state.Set) error {
+		found, out.LeftOut = admission.Findings(set, clusters, maxAnalyzed)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
 	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
 	var having [][]intent.Path     // the clusters of each finding
 	for _, cluster := range clusters {
@@ -63,5 +72,5 @@ func (r *request) analyze(clusters ...intent.Path) *rest.Response {
 	slices.SortStableFunc(out.Findings, func(a, b response.Finding) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
 	})
-	return &rest.Response{Status: http.StatusOK, Body: out}
+	return &rest.Response{Status: http.StatusOK, Body: out}, nil
 }

@@ -39,7 +39,10 @@ func (r *request) newWriteMeter(ops []intent.Op) *budget.Meter {
 func (r *request) applyWithinBudget(command state.Command) (next *state.Set, result state.Result, err error) {
 	r.meter = r.newWriteMeter(command.Ops)
 	err = admission.WithinBudget(r.Set, func() error {
-		next, result, err = r.Set.WithMeter(r.meter).Apply(command)
+		metered := r.Set.WithMeter(r.meter)
+		if next, result, err = metered.Apply(command); next == metered { // callers compare the Sets
+			next = r.Set
+		}
 		next = next.WithMeter(nil)
 		return err
 	})

@@ -2,7 +2,10 @@ package intentapi
 
 import (
 	"errors"
+	"sync"
+	"time"
 
+	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
@@ -64,10 +67,18 @@ func (r *request) commitCurrent(command state.Command) (commitResult, error) {
 	return r.commitOnce(command)
 }
 
+// maxTenantAlone bounds the time for which a tenant's attempt holds up the other writes. A tenant can make
+// its own verdicts both costly and outdated.
+const maxTenantAlone = 50 * time.Millisecond
+
 // commitAlone judges and commits a command while this node proposes no other transaction.
 func (r *request) commitAlone(command state.Command) (commitResult, error) {
 	r.writing.Lock()
-	defer r.writing.Unlock()
+	unlock := sync.OnceFunc(r.writing.Unlock)
+	defer unlock()
+	if !r.Caller.HasRole(r.Set, intent.EditAllProjects) {
+		defer time.AfterFunc(maxTenantAlone, unlock).Stop()
+	}
 	r.isAlone = true
 	defer func() { r.isAlone = false }()
 	return r.commitCurrent(command)

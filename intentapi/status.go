@@ -2,6 +2,7 @@ package intentapi
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/budget"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -115,14 +118,21 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 		return r.deletionStatus(p, since)
 	}
 	object := cmp.Or(r.Set.Get(p), &intent.Object{}) // a project has none
-	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(admission.Warnings(r.Set, p), r.CanRead)}
+	warnings := []plan.Problem{{Intent: p, Message: admission.TooManyForWarnings}}
+	err := r.readWithBudget(r.Set, func(set *state.Set) error {
+		warnings = admission.Warnings(set, p)
+		return nil
+	})
+	if err != nil && !errors.Is(err, budget.ErrExhausted) {
+		return nil, err
+	}
+	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
 	out.Warnings = append(out.Warnings, delivery.ReadableProblems(r.Delivery.RetentionWarnings(r.Context, r.Set, p), r.CanRead)...)
 	for _, o := range r.rolloutsWithin(p) {
 		out.Warnings = append(out.Warnings, response.IntentProblem{Intent: p, Message: "rollout " + o.Path.Name() + " changes it: the configuration of some clusters differs from the stored one"})
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, 0, since, r.CanRead)
 	out.DNSNames = r.dnsNames(r.inboundsAt(p))
-	var err error
 	if out.Usage, err = r.describeUsage(p); err != nil {
 		return nil, err
 	}

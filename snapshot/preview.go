@@ -113,14 +113,15 @@ func (c sharedChange) size() (n int) {
 
 // sharedChanges generates the units that transitions affect, once for each variant, and compares their objects.
 func sharedChanges(all []*transition) (out []sharedChange) {
-	pool := newResourcePool()
+	pool, meter := newResourcePool(), all[0].old.Meter()
 	for _, t := range all {
-		old, next := newBuilder(t.old, pool, nil), newBuilder(t.next, pool, nil)
+		from, to := t.old.WithMeter(meter), t.next.WithMeter(meter) // the Sets of rollouts come without it
+		old, next := newBuilder(from, pool, nil), newBuilder(to, pool, nil)
 		next.shared = old.shared
-		units, _, clustersOf := affected.ChangedClusters(t.old, t.next, t.changes)
+		units, _, clustersOf := affected.ChangedClusters(from, to, t.changes)
 		deltas := map[intent.Path]clusterDelta{}
 		for _, unit := range units {
-			before, after := old.unitBuild(t.old, unit, clustersOf), next.unitBuild(t.next, unit, clustersOf)
+			before, after := old.unitBuild(from, unit, clustersOf), next.unitBuild(to, unit, clustersOf)
 			for _, cluster := range clustersOfBoth(before, after) {
 				if !t.includes(cluster) {
 					continue

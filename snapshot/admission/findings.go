@@ -16,7 +16,8 @@ import (
 
 // Findings returns the findings of Istio's analyzers in all objects that each cluster gets. They judge
 // the objects that people and external generators wrote, so clusters without such objects have no
-// findings. When most objects have been analyzed, the other clusters are left out, and counted.
+// findings. When most objects have been analyzed, or the Set's meter is exhausted, the other clusters are
+// left out, and counted.
 func Findings(set *state.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int) {
 	found = map[intent.Path][]analysis.Finding{}
 	if set.Len(intent.KindIstioResource)+set.Len(intent.KindGeneratorResult) == 0 {
@@ -25,16 +26,16 @@ func Findings(set *state.Set, clusters []intent.Path, most int) (found map[inten
 	fleet := newFleet(set)
 	keys, known := newChangeKeys(), map[int][]analysis.Finding{} // clusters with the same objects share the work
 	analyzed := 0
-	for _, cluster := range clusters {
+	analyze := func(cluster intent.Path) {
 		c := clusterChange{old: set, next: set, cluster: cluster, unchanged: fleet.unitsOf(cluster)}
 		if !slices.ContainsFunc(c.unchanged, isWritten) {
-			continue
+			return
 		}
 		key := keys.of(&c)
 		findings, isKnown := known[key]
 		if !isKnown && analyzed >= most {
 			leftOut++
-			continue
+			return
 		}
 		if !isKnown {
 			objects := configsOf(set, c.unchanged, cluster)
@@ -42,6 +43,11 @@ func Findings(set *state.Set, clusters []intent.Path, most int) (found map[inten
 			known[key], analyzed = findings, analyzed+len(objects)
 		}
 		found[cluster] = findings
+	}
+	for i, cluster := range clusters {
+		if !set.Meter().Try(func() { analyze(cluster) }) {
+			return found, leftOut + len(clusters) - i
+		}
 	}
 	return found, leftOut
 }

@@ -161,6 +161,9 @@ func (w *writeWarnings) validateUnit(a *account, unit *intent.Object, clusters [
 	return parts, nil
 }
 
+// TooManyForWarnings replaces the warnings about some intents, if finding them exceeds the budget.
+const TooManyForWarnings = "the intents are too many to list their warnings: see the status of each"
+
 // CurrentWarnings returns the warnings for the response to a write that changes nothing:
 // those about the written intents and everything below them. It leaves out warnings about
 // intents that the writer can't read; a nil canRead means that the writer can read
@@ -170,7 +173,7 @@ func CurrentWarnings(set *state.Set, canRead func(intent.Path) bool, paths ...in
 	meter := set.Meter().Separate(WriteSteps(set))
 	isComplete := meter.Try(func() { w.add(Warnings(set.WithMeter(meter), paths...)) })
 	if !isComplete {
-		return []string{"the intents are too many to list their warnings: see the status of each"}
+		return []string{TooManyForWarnings}
 	}
 	return w.lines()
 }

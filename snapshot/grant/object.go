@@ -70,13 +70,18 @@ func (o *object) check() {
 	o.walk("", o.Spec.ProtoReflect(), nil)
 }
 
-// localKeys are those of Istio's labels and annotations that have no effect outside the object's namespace.
-var localKeys = []string{resource.RevisionLabel, resource.DryRunAnnotation, "istio.io/use-waypoint", "networking.istio.io/traffic-distribution"}
+// localKeys are the labels and annotations that have no effect outside the object's namespace, or that generation overwrites.
+var localKeys = []string{
+	resource.RevisionLabel, resource.DryRunAnnotation, "istio.io/use-waypoint", "networking.istio.io/traffic-distribution", resource.IntentsAnnotation,
+}
 
+// checkMetadata refuses the keys of other domains than the project's, because a controller may act on them
+// for the whole cluster: external-dns publishes any host that an annotation names.
 func (o *object) checkMetadata() {
 	for _, pairs := range []map[string]string{o.Labels, o.Annotations} {
 		for key := range pairs {
-			if prefix, _, _ := strings.Cut(key, "/"); isBelow(prefix, []string{"istio.io"}) && !slices.Contains(localKeys, key) {
+			domain, _, hasDomain := strings.Cut(key, "/")
+			if hasDomain && domain != "app.kubernetes.io" && !isBelow(domain, o.project.HostSuffixes) && !slices.Contains(localKeys, key) {
 				o.add(fmt.Sprintf("has the label or annotation %s, which no grant covers%s", key, ungrantable))
 			}
 		}

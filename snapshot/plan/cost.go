@@ -45,6 +45,9 @@ func closedInbound(set *state.Set, unit, cluster *intent.Object) *Inbound {
 
 func (p *service) charge(steps int) { p.set.Meter().Charge(steps) }
 
+// DecodeSteps returns the work to decode an object.
+func DecodeSteps(o *intent.KubernetesObject) int { return 500 + 12*len(o.Spec) }
+
 // accessPointSteps returns the work for the scopes of an access point. Each user may get a copy of the conditions.
 func accessPointSteps(ap *intent.AccessPointSpec) int {
 	steps := 600 + 100*(len(ap.URL)+len(ap.Access)) + 400*len(ap.Ports) + 200*(1+len(ap.Users))*(1+len(ap.When))

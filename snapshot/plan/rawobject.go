@@ -20,7 +20,7 @@ type RawObject struct {
 
 // IstioResource returns the object of an Istio resource.
 func IstioResource(set *state.Set, unit *intent.Object) RawObject {
-	set.Meter().Charge(500 + 12*len(unit.Spec.(*intent.IstioResourceSpec).Resource.Spec)) // the caller decodes it
+	set.Meter().Charge(DecodeSteps(&unit.Spec.(*intent.IstioResourceSpec).Resource)) // the caller decodes it
 	return RawObject{
 		Object: &unit.Spec.(*intent.IstioResourceSpec).Resource, Namespace: set.ResourceNamespace(unit),
 		CreatedAt: unit.Metadata.CreatedAt, Author: unit.Path, Origins: []intent.Path{unit.Path},

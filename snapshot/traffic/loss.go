@@ -62,7 +62,7 @@ func (l *losses) record(found loss, origins, clusters []intent.Path) {
 
 // addRollout adds the losses that show only together with the change of a rollout.
 func (l *losses) addRollout(old, next *state.Set, changes []state.Change, o *intent.Object) {
-	was := o.Spec.(*intent.RolloutSpec)
+	was, meter := o.Spec.(*intent.RolloutSpec), old.Meter()
 	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
 	if now := next.Get(o.Path); slices.Contains(next.ActiveRollouts(), now) {
 		if next = next.WithRollout(now); len(now.Spec.(*intent.RolloutSpec).Ops) == len(was.Ops) {
@@ -76,6 +76,9 @@ func (l *losses) addRollout(old, next *state.Set, changes []state.Change, o *int
 	}
 	for _, c := range changes {
 		paths = append(paths, c.Path)
+	}
+	if slices.ContainsFunc(changes, func(c state.Change) bool { return was.HasProject(c.Path.Project()) }) { // a write does not pay for the rollouts of others
+		old, next = old.WithMeter(meter), next.WithMeter(meter)
 	}
 	l.add(old, next, old.ChangesTo(next, paths), counts)
 }
