@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
+	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 )
@@ -85,7 +86,8 @@ func releaseCluster(r *request) (*rest.Response, error) {
 // quarantineGaps returns a sentence for each way in which a quarantined cluster may still have an effect.
 func quarantineGaps(set *state.Set, record *intent.Object) []string {
 	gaps, spec := []string{}, record.Spec.(*intent.ClusterSpec)
-	var twins, holding []intent.Path
+	agent := access.AgentName(record.Path)
+	var twins, holding, behind []intent.Path
 	for o := range set.List(intent.KindCluster, "") {
 		if o.IsQuarantined() {
 			continue
@@ -96,12 +98,21 @@ func quarantineGaps(set *state.Set, record *intent.Object) []string {
 		if report := set.AgentReport(o.Path).Agent; report != nil && report.HeldBack != "" {
 			holding = append(holding, o.Path)
 		}
+		if set.IsEdge(agent, nil, o.Path) {
+			behind = append(behind, o.Path)
+		}
 	}
 	if len(twins) > 0 {
 		gaps = append(gaps, fmt.Sprintf("it shares the trust domain %s with %s, so services can't tell its workloads from theirs, and still admit them", spec.TrustDomain, listClusters(set, twins)))
 	}
 	if len(holding) > 0 {
 		gaps = append(gaps, fmt.Sprintf("the quarantine does not reach %s, whose agents hold back updates: see `meshwright cluster accept --help`", listClusters(set, holding)))
+	}
+	if len(behind) > 0 {
+		gaps = append(gaps, fmt.Sprintf("its agent may be the hub of %s, whose agents then get no updates, not even this one: give them another --hub, and remove it from their --hub-clusters", listClusters(set, behind)))
+	}
+	for _, domain := range formerTrustDomains(set, record.Path) {
+		gaps = append(gaps, fmt.Sprintf("it had the trust domain %s earlier, which patterns may still admit: register a cluster with that trust domain, and quarantine it too", domain))
 	}
 	if spec.DNS != nil && !spec.DNS.IsRFC2136() {
 		gaps = append(gaps, "its own external-dns publishes its names: revoke its credential at the DNS provider, and delete its records there")
@@ -110,6 +121,21 @@ func quarantineGaps(set *state.Set, record *intent.Object) []string {
 		gaps = append(gaps, fmt.Sprintf("a subject of its roles also has the role binding %s, which still counts: replace that subject's credential", name))
 	}
 	return append(gaps, "its mesh CA still issues certificates, with which it can call services that are open to the mesh, and may forge identities: revoke the CA, see docs/security.md")
+}
+
+// formerTrustDomains returns the trust domains that a cluster has had, and that no record keeps out of patterns.
+// A thief may have changed the record, if its installer is allowed to.
+func formerTrustDomains(set *state.Set, cluster intent.Path) (domains []string) {
+	for e := range set.HistoryOf(cluster) {
+		if e.Before == nil {
+			break
+		}
+		domain := e.Before.Spec.(*intent.ClusterSpec).TrustDomain
+		if !slices.Contains(domains, domain) && set.MayMatchPattern(domain) && !set.HasTrustDomain(domain) {
+			domains = append(domains, domain)
+		}
+	}
+	return domains
 }
 
 // bindingsOfCluster returns the bindings of the roles installer and edge for a cluster.

@@ -16,7 +16,7 @@ type AgentSpec struct {
 // JoinToken is a token with which one agent can join. An admin's approval is one without a
 // hash, which is used up for the approved key.
 type JoinToken struct {
-	Hash      string    `json:"hash,omitempty"` // SHA-256 of the token; nobody can read the token itself
+	Hash      string    `json:"hash,omitempty"` // SHA-256 of the token's public key; nobody can read the token itself
 	ExpiresAt time.Time `json:"expiresAt"`
 	UsedAt    time.Time `json:"usedAt,omitzero"`
 	UsedBy    string    `json:"usedBy,omitempty"` // the fingerprint of the agent's public key

@@ -12,7 +12,7 @@ const SharedTokensPath Path = "/v2/shared-tokens"
 // SharedTokenSpec is a join token for many sites. Each site chooses its name, and an admin
 // approves it. The token decides the rest of the site's record.
 type SharedTokenSpec struct {
-	Hash              string            `json:"hash,omitempty"` // SHA-256 of the token; nobody can read the token itself
+	Hash              string            `json:"hash,omitempty"` // SHA-256 of the token's public key; nobody can read the token itself
 	Provider          string            `json:"provider"`
 	Labels            map[string]string `json:"labels,omitempty"`
 	TrustDomainSuffix string            `json:"trustDomainSuffix,omitempty"` // "": the sites have the default trust domain

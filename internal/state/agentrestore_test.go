@@ -105,6 +105,21 @@ func TestRestoreRevocations(t *testing.T) {
 	}
 }
 
+// TestExportRevivesNoAgent applies the export of a cluster after its deletion, and to a store that has never had it.
+func TestExportRevivesNoAgent(t *testing.T) {
+	cluster := intent.ClusterPath("acme", "a")
+	hour := func(n int) time.Time { return time.Date(2026, 1, 1, n, 0, 0, 0, time.UTC) }
+	op := putOp(cluster, &intent.ClusterSpec{}, nil)
+	s := mustApply(t, NewSet(), Command{Kind: Transact, At: hour(1), Ops: []intent.Op{op}})
+	op.State = s.StateOf(s.Get(cluster))
+	deleted := mustApply(t, s, Command{Kind: Transact, At: hour(2), Ops: []intent.Op{{Method: intent.Delete, Path: cluster}}})
+	for want, s := range map[int]*Set{3: deleted, 1: NewSet()} {
+		if got := mustApply(t, s, Command{Kind: Transact, At: hour(3), Ops: []intent.Op{op}}).AgentCertificatesValidFrom(cluster); !got.Equal(hour(want)) {
+			t.Errorf("valid from %s, want %s", got, hour(want))
+		}
+	}
+}
+
 // TestLostAcknowledgments checks that neither a backup nor a recovered store vouches for a cluster's versions.
 func TestLostAcknowledgments(t *testing.T) {
 	cluster := intent.ClusterPath("acme", "a")

@@ -27,9 +27,14 @@ func (tx *txn) rememberRevocation(cluster intent.Path, before time.Time) {
 
 // revokePredecessor revokes the certificates of a deleted cluster whose name is registered again. The time of the
 // registration does that, unless the cluster was just revoked: its later certificates may then begin in the future.
-func (tx *txn) revokePredecessor(cluster intent.Path) {
-	if last := tx.next.Acknowledgment(cluster, deletionType).At; !last.IsZero() && !last.Before(tx.next.at.Truncate(time.Second)) {
-		tx.rememberRevocation(cluster, last.Add(time.Second))
+// Neither does it if the record is from an export, which has the time of the first registration.
+func (tx *txn) revokePredecessor(record *intent.Object) {
+	tombstone, now := tx.next.Acknowledgment(record.Path, deletionType), tx.next.at.Truncate(time.Second)
+	switch last := tombstone.At; {
+	case !last.IsZero() && !last.Before(now):
+		tx.rememberRevocation(record.Path, last.Add(time.Second))
+	case tombstone.Type != "" && record.Metadata.CreatedAt.Before(now):
+		tx.rememberRevocation(record.Path, now)
 	}
 }
 

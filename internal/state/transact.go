@@ -179,7 +179,7 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 		tx.restoreState(&o, op.State)
 	}
 	if old == nil && op.Path.Kind() == intent.KindCluster {
-		tx.revokePredecessor(op.Path)
+		tx.revokePredecessor(&o)
 	}
 	if op.Path == intent.AgentAuthorityPath {
 		tx.retireAuthorities(old, &o)
