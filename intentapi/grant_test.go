@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/raftstore"
 )
 
 // The tenant of these tests is the editor of project bank. Project shop is its neighbor.
@@ -389,4 +391,18 @@ func TestEditorCreatesEMCOProject(t *testing.T) {
 	} {
 		editor.must(403, "POST", "/v2/transactions", `{"operations":[`+op+`]}`)
 	}
+}
+
+// TestMetricQueryNeedsGrant checks that a tenant can't read other projects' values through the metric of a rollout.
+func TestMetricQueryNeedsGrant(t *testing.T) {
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.HasPrometheus = true })
+	root, tenant := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor-elsewhere"))
+	root.grant("bank", `"namespaces":["bank"],"metricQueries":["bank_errors"]`)
+	rollOut := func(query string) reply {
+		strategy := withStrategy(`{"waves":[{"percent":100}],"soak":"1m","metric":{"query":"` + query + `","max":1}}`)
+		return tenant.do("POST", "/v2/transactions"+strategy, tx(putService("bank", "first", "")...))
+	}
+	diff(t, "another query", problemJSON(403, `the rollout needs the metric query "shop_orders": an admin must add it to spec.metricQueries of /v2/projects/bank`),
+		rollOut("shop_orders").problem(t))
+	diff(t, "the granted query", 202, rollOut("bank_errors").status)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
+	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
 // describeRollout returns a rollout as clients see it. states are those of its clusters, or nil.
@@ -133,6 +134,11 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 	done.warnings = append(done.warnings, describeOverlaps(overlaps, command.Ops, done.Changes)...)
 	if strategy == nil {
 		return nil
+	}
+	if command.Confined && strategy.Metric != nil {
+		if err := grant.CheckMetricQuery(r.Set, command.Ops, strategy.Metric.Query); err != nil {
+			return err
+		}
 	}
 	for _, o := range overlaps {
 		if err := o.Conflict(); err != nil {

@@ -23,6 +23,7 @@ type ProjectSpec struct {
 	CredentialNames []string  `json:"credentialNames,omitempty"` // of Secrets that exist in the clusters
 	JWKSHosts       []string  `json:"jwksHosts,omitempty"`
 	ClientProjects  []string  `json:"clientProjects,omitempty"` // whose clients may name the groups of this project
+	MetricQueries   []string  `json:"metricQueries,omitempty"`  // that its rollouts may send to Prometheus, to the letter
 	Quota           Quota     `json:"quota,omitzero"`
 }
 
@@ -76,6 +77,7 @@ func (p *ProjectSpec) validate(v *field.Violations) {
 	checkEach("credentialNames", p.CredentialNames, field.CheckDNSName)
 	checkEach("jwksHosts", p.JWKSHosts, field.CheckHostOrIP)
 	checkEach("clientProjects", p.ClientProjects, field.CheckName)
+	v.In("metricQueries").EachNotEmpty(p.MetricQueries)
 	p.Quota.validate(v.In("quota"))
 }
 

@@ -1805,6 +1805,7 @@ components:
             credentialNames: { type: array, items: { type: string }, description: 'The Secrets in the clusters that it may name.' }
             jwksHosts: { type: array, items: { type: string }, description: 'The hosts from which the keys of its token issuers may be fetched.' }
             clientProjects: { type: array, items: { type: string }, description: 'The other projects whose clients may name the groups of this project.' }
+            metricQueries: { type: array, items: { type: string }, description: 'The Prometheus queries that the `metric` of its rollouts may have, to the letter.' }
             quota:
               type: object
               additionalProperties: false

@@ -65,6 +65,17 @@ func CheckObjects(next *state.Set, ops []intent.Op) error {
 	})
 }
 
+// CheckMetricQuery requires that each project which a rollout writes has the query of its metric. All
+// projects share one Prometheus, so another query could read their values, or keep it busy.
+func CheckMetricQuery(set *state.Set, ops []intent.Op, query string) error {
+	for _, op := range ops {
+		if p := set.Project(op.Path); p == nil || !slices.Contains(p.MetricQueries, query) {
+			return intent.Errorf(intent.Forbidden, "the rollout needs the metric query %q: an admin must add it to spec.metricQueries of %s", field.Clip(query), op.Path.Project())
+		}
+	}
+	return nil
+}
+
 // checkEach checks each operation that writes an object of a project.
 func checkEach(set *state.Set, ops []intent.Op, check func(*project, intent.Op) *intent.Error) error {
 	projects := map[intent.Path]*project{}
