@@ -11,7 +11,8 @@ import (
 )
 
 // Applying and validating a write share one budget, whose end refuses the write. The guard, the plan of a
-// rollout and the parts of a preview each have their own. All of them end when the request is canceled.
+// rollout and the parts of a preview each have their own, within a common one. All of them end when the
+// request is canceled.
 
 // isRemoval reports whether operations only delete objects, and so can't generate more than before.
 // A routing rule is the exception, because it may hide the rules after it.
@@ -37,7 +38,7 @@ func (r *request) newWriteMeter(ops []intent.Op) *budget.Meter {
 
 // applyWithinBudget applies a command to the request's Set, and starts the meter of the write.
 func (r *request) applyWithinBudget(command state.Command) (next *state.Set, result state.Result, err error) {
-	r.meter = r.newWriteMeter(command.Ops)
+	r.meter, r.effectsMeter = r.newWriteMeter(command.Ops), nil
 	err = admission.WithinBudget(r.Set, func() error {
 		metered := r.Set.WithMeter(r.meter)
 		if next, result, err = metered.Apply(command); next == metered { // callers compare the Sets
@@ -66,7 +67,10 @@ func (r *request) validateChanges(command state.Command, next *state.Set, change
 // withBudget does some work with two Sets that charge a new meter, whose limit is a percentage of that
 // of a write. The error may be [budget.ErrExhausted].
 func (r *request) withBudget(percent int64, old, next *state.Set, work func(old, next *state.Set) error) error {
-	meter := budget.New(r.Context, admission.WriteSteps(r.Set)*percent/100)
+	if r.effectsMeter == nil { // enough for the plan of a rollout and the guard, which come before a preview
+		r.effectsMeter = budget.New(r.Context, admission.WriteSteps(r.Set)*150/100)
+	}
+	meter := r.effectsMeter.Part(admission.WriteSteps(r.Set) * percent / 100)
 	return budget.Run(func() error { return work(old.WithMeter(meter), next.WithMeter(meter)) })
 }
 

@@ -22,8 +22,9 @@ type request struct {
 	isClaim       bool // the write is an installer's, see proposal.go
 	isAlone       bool // see [request.commitAlone]
 
-	meter      *budget.Meter      // of the write, see budget.go
-	heldUsages []*admission.Usage // of the projects whose quotas apply to the write, see usage.go
+	meter        *budget.Meter      // of the write, see budget.go
+	effectsMeter *budget.Meter      // see [request.withBudget]
+	heldUsages   []*admission.Usage // of the projects whose quotas apply to the write, see usage.go
 }
 
 // handler answers one request. Its error becomes a problem.

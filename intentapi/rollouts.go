@@ -169,8 +169,10 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 	}
 	done.warnings = append(done.warnings, warnings...)
 	command.Rollout = &state.RolloutPlan{Strategy: *strategy, Steps: steps}
-	_, _, err = r.Set.Apply(*command) // a dry run is refused like the write
-	return err
+	return admission.WithinBudget(r.Set, func() error {
+		_, _, err := r.Set.WithMeter(r.meter).Apply(*command) // a dry run is refused like the write
+		return err
+	})
 }
 
 // startedRollout returns the rollout that a command has started, or nil.
