@@ -11,7 +11,7 @@ import (
 // message.
 func problemJSON(status int, detail string, errors ...string) any {
 	kinds := map[int][2]string{
-		400: {"malformed", "Bad Request"}, 404: {"not-found", "Not Found"}, 409: {"conflict", "Conflict"},
+		400: {"malformed", "Bad Request"}, 403: {"forbidden", "Forbidden"}, 404: {"not-found", "Not Found"}, 409: {"conflict", "Conflict"},
 		412: {"precondition-failed", "Precondition Failed"}, 413: {"too-large", "Request Entity Too Large"},
 		415: {"unsupported-media-type", "Unsupported Media Type"}, 422: {"invalid", "Unprocessable Entity"},
 	}
