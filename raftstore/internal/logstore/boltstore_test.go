@@ -113,7 +113,9 @@ func mustHold(t *testing.T, s *BoltStore, index uint64, want *raft.Log) {
 		}
 		return
 	}
-	got.AppendedAt = got.AppendedAt.Local()
+	if got.AppendedAt.Equal(want.AppendedAt) { // a time has bits that don't count
+		got.AppendedAt = want.AppendedAt
+	}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("entry %d is %v, %v; want %v", index, got, err, want)
 	}
