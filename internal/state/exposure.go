@@ -37,9 +37,10 @@ func (s *Set) InboundsWithExternalHost(host string) iter.Seq[*intent.Object] {
 // for an inbound's external host, and that inbound itself, in path order. It returns none
 // if the inbound exposes no HTTP port.
 func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
+	canDivide := dividesHostWith(inbound)
 	for other := range s.InboundsWithExternalHost(s.ExternalHost(inbound)) {
 		s.meter.ChargeRead(150 * (2 + len(other.Spec.(*intent.InboundSpec).Ports) + len(inbound.Spec.(*intent.InboundSpec).Ports)))
-		if canDivideHost(inbound, other) {
+		if canDivide(other) {
 			out = append(out, other)
 		}
 	}
@@ -48,9 +49,15 @@ func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
 
 // canDivideHost reports whether two inbounds with the same external host may each have some of
 // its paths. Pages of one host share cookies, so another project can't have any.
-func canDivideHost(a, b *intent.Object) bool {
-	one, other := a.Spec.(*intent.InboundSpec).HTTPExposure(), b.Spec.(*intent.InboundSpec).HTTPExposure()
-	return one != nil && other != nil && one.IngressPort == other.IngressPort && a.Path.Project() == b.Path.Project()
+func canDivideHost(a, b *intent.Object) bool { return dividesHostWith(a)(b) }
+
+// dividesHostWith returns [canDivideHost] for one inbound and any other.
+func dividesHostWith(a *intent.Object) func(b *intent.Object) bool {
+	one, project := a.Spec.(*intent.InboundSpec).HTTPExposure(), a.Path.Project()
+	return func(b *intent.Object) bool {
+		other := b.Spec.(*intent.InboundSpec).HTTPExposure()
+		return one != nil && other != nil && one.IngressPort == other.IngressPort && project == b.Path.Project()
+	}
 }
 
 // InboundsWithCertificateOf yields the inbounds for which gateways serve HTTPS with the same
