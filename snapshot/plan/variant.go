@@ -68,7 +68,6 @@ func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 // and Istio, so the intents say the same about the workloads there. Their objects may still differ. The
 // function remembers its work for clusters with the same labels, so callers should keep it.
 func ClusterVariants(set *state.Set) VariantFunc {
-	set = set.WithMeter(nil) // it reads the groups of all projects, whose size must not refuse the write of one
 	var byLabels sync.Map    // the results of choicesOf
 	return func(cluster *intent.Object) Variant {
 		for range set.GeneratorResults(cluster.Path) {
