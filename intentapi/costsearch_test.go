@@ -80,6 +80,20 @@ func measureRequest(t *testing.T, send func() reply) cost {
 	return c
 }
 
+// dimensions has the largest legal value of each dimension of a shape.
+var dimensions = shape{
+	"groups": 1000, "apps": 1000, "serverClusters": 100, "clientClusters": 100, "ambient": 1, "sidecarScope": 1, "gatewayApi": 1,
+	"services": 1000, "sameService": 1, "samePods": 1, "ports": 32, "tcp": 1, "fleetScope": 1, "perClusterNames": 1, "exposed": 1, "sameHost": 1,
+	"noSidecar": 1, "exactPrincipals": 1, "issuers": 32, "audiences": 256,
+	"clients": 1000, "namespaces": 64, "sharedNamespaces": 1, "cidrs": 256,
+	"accessPoints": 200, "deny": 1, "urls": 256, "accessPorts": 256, "users": 64, "claims": 256, "conditions": 256, "values": 256,
+	"rules": 200, "matches": 32, "headers": 256, "matchClients": 256, "splits": 100, "setHeaders": 256, "mirror": 1, "regexp": len(costlyRegexps),
+	"outbounds": 1000, "sameOutboundHost": 1, "egress": 1,
+	"resources": 1000, "resourceKind": 4, "resourceEntries": 20000,
+	"newClusters": 100, "text": 1000,
+	"last": len(stages), "yaml": 1,
+}
+
 // mutate returns a shape that differs in some dimensions. Small and large values are equally likely.
 func mutate(random *rand.Rand, of shape, changes int) shape {
 	out, names := maps.Clone(of), slices.Sorted(maps.Keys(dimensions))
@@ -224,4 +238,42 @@ func TestBudgetFitsLargeFleets(t *testing.T) {
 		check("500 Istio resources", s.must(200, "POST", "/v2/transactions", transactionOf(some...)))
 	}
 	check("a cluster with 10,000 Istio resources", s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("late", 0))))
+}
+
+// sendShape sends all requests about a shape, each by way of measure, and then deletes its objects.
+func (s *server) sendShape(t testing.TB, of shape, measure func(name string, send func() reply)) {
+	t.Helper()
+	send := func(name, method, path, body string) (r reply) {
+		measure(name, func() reply {
+			r = s.raw(method, path, body, "Content-Type: "+[]string{"application/json", "application/yaml"}[of["yaml"]])
+			s.waitForSnapshots()
+			return r
+		})
+		if r.status >= 500 {
+			t.Errorf("%s of %s: status %d: %s", name, of, r.status, r.body)
+		}
+		return r
+	}
+	earlier, last := of.transactions()
+	for _, body := range earlier {
+		send("an earlier write", "POST", "/v2/transactions", body)
+	}
+	if send("the dry run", "POST", "/v2/transactions?dryRun=true", last).status == 200 {
+		send("the dry run of a rollout", "POST", "/v2/transactions"+inHalves+"&dryRun=true", last)
+	}
+	send("the write", "POST", "/v2/transactions", last)
+	var deletions []string
+	for o := range s.store.Set().List(intent.KindGroup, shapeGroups) {
+		deletions = append(deletions, fmt.Sprintf(`{"method":"DELETE","path":%q,"cascade":true}`, o.Path))
+	}
+	for o := range s.store.Set().List(intent.KindCluster, "") {
+		if strings.HasPrefix(o.Path.Name(), "new-") {
+			deletions = append(deletions, fmt.Sprintf(`{"method":"DELETE","path":%q}`, o.Path))
+		}
+	}
+	for some := range slices.Chunk(deletions, intent.MaxOps) {
+		if r := send("the deletion", "POST", "/v2/transactions", transactionOf(some...)); r.status != 200 {
+			t.Fatalf("the deletion of %s: status %d: %s", of, r.status, r.body)
+		}
+	}
 }

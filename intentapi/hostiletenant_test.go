@@ -273,7 +273,7 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		return "PATCH", path + query + "&fieldManager=hostile&force=true", body, true
 	case door == 11:
 		o.Metadata.Name = fmt.Sprint("new-", revision)
-		return "POST", string(o.Path.Collection()) + query, encode(h.t, o), true
+		return "POST", o.Path.Collection() + query, encode(h.t, o), true
 	}
 	return "PUT", path + query, body, true
 }

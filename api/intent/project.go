@@ -6,7 +6,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// AllClusters, in the clusters of a project, grants every cluster, including future ones.
+// AllClusters is the entry in the clusters of a project that grants every cluster, including future ones.
 const AllClusters = "*"
 
 // ProjectSpec has the grants of a project. They limit its tenants, the editors who may not edit
