@@ -60,16 +60,35 @@ func (s *Set) ClientsInNamespace(namespace string, cluster intent.Path) []*inten
 			add(s.Get(p))
 		}
 	}
-	for group := range s.SelectingCluster(cluster) {
-		for p := range s.lookup(byClientNamespace, namespace+string(group.Path)) {
-			add(s.Get(p))
-		}
+	for _, p := range s.clientsNaming(namespace, cluster) {
+		add(s.Get(p))
 	}
 	var out []*intent.Object
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		out = append(out, s.Get(p))
 	}
 	return out
+}
+
+// fewClients is the number of clients that cost less to read than the groups of a cluster.
+const fewClients = 256
+
+// clientsNaming returns the clients that name a namespace, at least those whose group is on a cluster.
+// It avoids reading the cluster's groups, of which other tenants may have thousands.
+func (s *Set) clientsNaming(namespace string, cluster intent.Path) (paths []intent.Path) {
+	for p := range s.lookupPrefix(byClientNamespace, namespace+"/") {
+		if paths = append(paths, p); len(paths) > fewClients {
+			break
+		}
+	}
+	if len(paths) <= fewClients {
+		return paths
+	}
+	paths = nil
+	for group := range s.SelectingCluster(cluster) {
+		paths = slices.AppendSeq(paths, s.lookup(byClientNamespace, namespace+string(group.Path)))
+	}
+	return paths
 }
 
 // CrossGroupClients yields the clients that are declared below another group's

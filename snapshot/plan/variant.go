@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -68,7 +69,7 @@ func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 // and Istio, so the intents say the same about the workloads there. Their objects may still differ. The
 // function remembers its work for clusters with the same labels, so callers should keep it.
 func ClusterVariants(set *state.Set) VariantFunc {
-	var byLabels sync.Map    // the results of choicesOf
+	var byLabels sync.Map // the results of choicesOf
 	return func(cluster *intent.Object) Variant {
 		for range set.GeneratorResults(cluster.Path) {
 			return OwnVariant(cluster)
@@ -89,7 +90,7 @@ func ClusterVariants(set *state.Set) VariantFunc {
 	}
 }
 
-// choicesOf returns the groups, placements and Istio resources that choose a cluster.
+// choicesOf returns a hash of the groups, placements and Istio resources that choose a cluster.
 func choicesOf(set *state.Set, cluster *intent.Object) (t traits) {
 	for o := range set.SelectingCluster(cluster.Path) {
 		t = t.addText(string(o.Path))
@@ -99,7 +100,8 @@ func choicesOf(set *state.Set, cluster *intent.Object) (t traits) {
 			}
 		}
 	}
-	return t
+	sum := sha256.Sum256(t)
+	return sum[:]
 }
 
 func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
@@ -108,7 +110,7 @@ func groupVariants(set *state.Set, group *intent.Object) VariantFunc {
 		return OwnVariant
 	}
 	if set.HasSidecarScope(namespace) || set.MayUseAmbient() { // Sidecars and waypoints follow from other units
-		variantOf := ClusterVariants(set)
+		variantOf := sharedClusterVariants(set)
 		return func(cluster *intent.Object) Variant {
 			if ValidateAmbient(set, group, cluster) != nil { // its message names the cluster
 				return OwnVariant(cluster)

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"fmt"
+	"runtime"
 	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -31,6 +33,21 @@ func cachedVariants(set *state.Set, rule string, variantOf VariantFunc) VariantF
 		cache.byRule[rule] = memoize(variantOf)
 	}
 	return cache.byRule[rule]
+}
+
+// minCachedGroups is the number of groups from which on the variants of the clusters are worth remembering.
+const minCachedGroups = 32
+
+// sharedClusterVariants is [ClusterVariants] for the groups of one Set. Each group would otherwise read all others.
+func sharedClusterVariants(set *state.Set) VariantFunc {
+	variantOf := ClusterVariants(set)
+	if set.Len(intent.KindGroup) < minCachedGroups {
+		return variantOf
+	}
+	return cachedVariants(set, fmt.Sprintf("%p", set), func(cluster *intent.Object) Variant {
+		runtime.KeepAlive(set) // its address is the rule
+		return variantOf(cluster)
+	})
 }
 
 func memoize(variantOf VariantFunc) VariantFunc {
