@@ -11,6 +11,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -25,7 +26,7 @@ var costlyShapes = []shape{
 	{"rules": 10, "matches": 32, "headers": 32, "regexp": 4},
 }
 
-const budgetAdvice = ": change fewer intents at a time, or give the services fewer ports, routing rules, clients, namespaces or clusters"
+const budgetAdvice = ": change fewer intents at a time, or give the services fewer ports, routing rules, clients, namespaces or clusters. An admin can raise --write-budget"
 
 const tooLargeService = "inbound intent s0 exceeds the budget of one service on cluster acme/site-0, which is 64000000 steps of work: " +
 	"give it fewer ports, routing rules, clients or namespaces"
@@ -166,6 +167,13 @@ func TestWritesThatCantBeSplit(t *testing.T) {
 	s.refuses("", transactionOf(joining, shapeCluster("site-1", 1)), refusal)
 	diff(t, "warnings", []any{"the remaining objects were not all validated, because " + refusal},
 		s.must(200, "POST", "/v2/transactions", transactionOf(joining)).member(t, "warnings"))
+
+	settings := s.store.Set().Settings()
+	settings.WriteBudget = 4
+	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Configure, Settings: &settings}); err != nil {
+		t.Fatal(err)
+	}
+	s.must(200, "POST", "/v2/transactions?confirm=true", transactionOf(large.group(0, true)))
 }
 
 // TestUnknownEffectsAreNamed checks the answers about a write that fits into its budget, while its effects on calls don't.
@@ -191,4 +199,22 @@ func TestCanceledWriteEnds(t *testing.T) {
 	w := httptest.NewRecorder()
 	s.handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, "POST", "/v2/transactions?dryRun=true", strings.NewReader(body)))
 	diff(t, "detail", "the request was canceled before it was answered", parse(t, w.Body.String()).(map[string]any)["detail"])
+}
+
+// TestScopedGroupsCostLinearly checks that a group with a Sidecar does not read all other groups for each
+// cluster. No meter counts that, because they may be another tenant's.
+func TestScopedGroupsCostLinearly(t *testing.T) {
+	s := start(t)
+	s.must(200, "POST", "/v2/transactions", transactionOf(repeat(30, func(i int) string {
+		return strings.Replace(shapeCluster(fmt.Sprint("site-", i), i), `"all":"yes"`, fmt.Sprintf(`"all":"yes","site":"%d"`, i), 1)
+	})))
+	cost := func(groups int) uint64 {
+		body := transactionOf(repeat(groups, func(i int) string {
+			return strings.Replace(shape{"sidecarScope": 1, "serverClusters": 100}.group(i, true), `"namespace":"shop"`, fmt.Sprintf(`"namespace":"n%d"`, i), 1)
+		}))
+		return allocated(func() { s.must(200, "POST", "/v2/transactions?dryRun=true", body) })
+	}
+	if few, many := cost(40), cost(160); many > 6*few {
+		t.Errorf("40 groups allocate %d bytes, and 160 allocate %d", few, many)
+	}
 }

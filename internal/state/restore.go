@@ -160,7 +160,7 @@ func (s *Set) ValidateBackup(backup *Set) error {
 	if backup.format > s.format {
 		return intent.Errorf(intent.Conflict, "the backup has format %d, and this store is at %d: try again when all of its members run a release that supports it", backup.format, s.format)
 	}
-	if was, is := backup.settings, s.settings; was != is {
+	if was, is := backup.settings, s.settings; was.HostSuffix != is.HostSuffix || was.VIPv4 != is.VIPv4 || was.VIPv6 != is.VIPv6 {
 		return intent.Errorf(intent.Conflict, "the backup is of a store with host suffix %s and address ranges %s and %s, this one has %s, %s and %s: start its nodes with the backup's settings, and restore it then",
 			was.HostSuffix, was.VIPv4, was.VIPv6, is.HostSuffix, is.VIPv4, is.VIPv6)
 	}

@@ -21,7 +21,9 @@ const (
 	clustersPerBudget = 1000
 )
 
-func budgetsOf(set *state.Set) int64 { return 1 + int64(set.Len(intent.KindCluster)/clustersPerBudget) }
+func budgetsOf(set *state.Set) int64 {
+	return int64(max(1, set.Settings().WriteBudget)) * (1 + int64(set.Len(intent.KindCluster)/clustersPerBudget))
+}
 
 // WriteSteps returns the limit for the meter of one write.
 func WriteSteps(set *state.Set) int64 { return budgetsOf(set) * maxWriteSteps }
@@ -39,7 +41,7 @@ func (e *BudgetError) Unwrap() error { return e.refusal }
 
 func exceedsBudget(limit int64, unit string) error {
 	return &BudgetError{refusal: intent.Errorf(intent.Invalid, "the write exceeds the budget of one write, which is %d %s: "+
-		"change fewer intents at a time, or give the services fewer ports, routing rules, clients, namespaces or clusters", limit, unit)}
+		"change fewer intents at a time, or give the services fewer ports, routing rules, clients, namespaces or clusters. An admin can raise --write-budget", limit, unit)}
 }
 
 func exceedsUnitBudget(unit, cluster intent.Path) error {

@@ -97,11 +97,13 @@ type Config struct {
 	Insecure string
 
 	// HostSuffix ends the global names of services that ask for no other name. All
-	// members of a store share it, as they do the next two. By default the store keeps
+	// members of a store share it, as they do the next three. By default the store keeps
 	// its current values.
 	HostSuffix string
 	// VIPv4 and VIPv6 are the ranges of the virtual addresses of global names and outside hosts.
 	VIPv4, VIPv6 string
+	// WriteBudget multiplies the work and the objects that one write may cause.
+	WriteBudget int
 
 	// OrchestratorURL has the URLs of orchestrators that are told when the node is ready
 	// and when it stops.
