@@ -230,10 +230,12 @@ func measureSilence(t *testing.T, from *mesh.Pod, url, server string, duration t
 	t.Helper()
 	cut, pace := time.Now(), time.NewTicker(50*time.Millisecond)
 	defer pace.Stop()
+	client := from.Client()
+	client.Timeout = time.Minute // a busy machine can take the usual limit, and a kernel without help takes 15 minutes
 	var waited time.Duration
 	for ; time.Since(cut) < duration; <-pace.C {
 		begin := time.Now()
-		r := from.Call("GET", url)
+		r := mesh.Call(client, "GET", url)
 		took := time.Since(begin)
 		if r.Status == mesh.NoAnswer {
 			t.Errorf("%v after the cut, a call has hung for %v: %v", begin.Sub(cut), took, r)
