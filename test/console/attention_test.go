@@ -105,6 +105,7 @@ func TestQuarantinedEdge(t *testing.T) {
 	p.see("1 is quarantined")
 	p.checkAccessibility("fleet with a quarantined edge")
 	p.click("edge/shop-1")
+	p.see("The edge is quarantined")
 	p.see("shut it out at")
 	p.setColors("dark")
 	p.checkAccessibility("a quarantined edge in the dark")

@@ -224,6 +224,7 @@ func TestRoles(t *testing.T) {
 	const group = "/v2/projects/shop/composite-apps/store/v1/deployment-intent-groups/prod"
 	put("/v2/cluster-providers/edge/clusters/shop-1", `{metadata: {name: shop-1}}`)
 	put(group, `{metadata: {name: prod}, spec: {namespace: shop}}`)
+	put("/v2/projects/shop", `{metadata: {name: shop}, spec: {clusters: ["*"], namespaces: [shop-editor]}}`)
 	for _, role := range []string{"viewer", "editor"} {
 		put("/v2/role-bindings/"+role, fmt.Sprintf(`{metadata: {name: %s}, spec: {role: %s, project: shop, subjects: [{user: "%s#%s"}]}}`, role, role, issuer.URL, role))
 	}

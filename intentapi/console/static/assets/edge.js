@@ -22,6 +22,7 @@ function findings(status, items) {
   const found = [];
   const add = (severity, title, message, intents = []) => found.push(h(`li.notice.${severity}`, icon(severity === 'refused' ? 'cross' : 'warning'),
     h('div', h('strong', title), message && h('p', message), intents.length > 0 && listIntents(intents))));
+  if (status.state === 'Quarantined') add('refused', 'The edge is quarantined', status.message);
   if (status.state === 'Unverified') add('warned', 'Nothing shows that the configuration is in effect', status.message);
   for (const type of status.types) {
     if (!type.rejected) continue;
@@ -73,7 +74,8 @@ function delivery(status, items) {
   if (status.installer) {
     rows.push(h('tr', h('th', { scope: 'row' }, 'Bundle, by the installer'), h('td', badge(status.installer.state)), h('td', '–'), h('td', ago(status.installer.at))));
   }
-  return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', 'Nothing is sent to this edge: no intent concerns it.');
+  const reason = status.state === 'Quarantined' ? 'it is quarantined' : 'no intent concerns it';
+  return rows.length ? table('Delivery by kind', ['Kind', 'State', 'Sent', 'Acknowledged'], rows) : h('p.faint', `Nothing is sent to this edge: ${reason}.`);
 }
 
 function facts(status, cluster) {
