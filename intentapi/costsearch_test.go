@@ -180,6 +180,9 @@ func TestCostSearch(t *testing.T) {
 
 // moreCostlyShapes are further starts, which take too long for each run of the tests.
 var moreCostlyShapes = []shape{
+	{"groups": 1000, "apps": 22, "serverClusters": 100, "clientClusters": 64},
+	{"groups": 1000, "apps": 1000, "ambient": 1, "serverClusters": 30, "clientClusters": 100},
+	{"groups": 1000, "apps": 22, "ambient": 1, "serverClusters": 100, "clientClusters": 100},
 	{"services": 300, "clients": 2, "serverClusters": 100, "clientClusters": 100},
 	{"services": 8, "clients": 2, "fleetScope": 1, "serverClusters": 100, "clientClusters": 100},
 	{"services": 900, "sameService": 1},

@@ -10,14 +10,22 @@ import (
 // DataPlane returns the data plane of a group's app on a cluster: that of its placement, or else of
 // the group, or else of the cluster.
 func (s *Set) DataPlane(group intent.Path, app string, cluster *intent.Object) intent.DataPlane {
-	plane := cmp.Or(cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
 	if g := s.Get(group); g != nil {
 		spec := g.Spec.(*intent.GroupSpec)
-		if i := slices.IndexFunc(spec.Placements, func(p intent.Placement) bool { return p.App == app }); i >= 0 {
-			return cmp.Or(spec.Placements[i].DataPlane, spec.DataPlane, plane)
+		for i := range spec.Placements {
+			if spec.Placements[i].App == app {
+				s.meter.ChargeRead(i)
+				return PlacementPlane(spec, i, cluster)
+			}
 		}
+		s.meter.ChargeRead(len(spec.Placements))
 	}
-	return plane
+	return cmp.Or(cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
+}
+
+// PlacementPlane is [Set.DataPlane] for the app of a group's placement with an index.
+func PlacementPlane(group *intent.GroupSpec, i int, cluster *intent.Object) intent.DataPlane {
+	return cmp.Or(group.Placements[i].DataPlane, group.DataPlane, cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
 }
 
 // MayUseAmbient reports, in constant time, whether any cluster or group says something of data planes.

@@ -28,7 +28,15 @@ func (f *finder) addGroupsInSameNamespace(old, next *state.Set, group intent.Pat
 		if old.Get(group) == next.Get(group) { // only the labels of clusters have changed
 			clusters = slices.Collect(maps.Keys(f.touched))
 		}
+		if f.owned[namespace] == nil {
+			f.owned[namespace] = map[intent.Path]bool{}
+		}
+		isCompared := f.owned[namespace]
 		for _, cluster := range clusters {
+			if isCompared[cluster] {
+				continue
+			}
+			isCompared[cluster] = true
 			if was, is := old.NamespaceOwner(namespace, cluster), next.NamespaceOwner(namespace, cluster); was != is {
 				f.add(was, is)
 			}

@@ -48,12 +48,15 @@ type finder struct {
 	groups   map[intent.Path]bool // whose placements may have changed
 	clusters map[intent.Path]bool // whose records changed, so that all their units are affected
 	touched  map[intent.Path]bool // clusters that were added, removed or changed
+
+	owned map[string]map[intent.Path]bool // the clusters on which the owners of a namespace were compared
 }
 
 // newFinder finds the units that changes between two Sets affect directly. Placements can change without
 // their group: by the labels of a cluster, or by another group's apps.
 func newFinder(old, next *state.Set, changes []state.Change) finder {
 	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
+	f.owned = map[string]map[intent.Path]bool{}
 	for _, c := range changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:

@@ -45,9 +45,11 @@ func UsesAmbient(set *state.Set, unit, cluster *intent.Object) bool {
 	isDefault := cluster.Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
 	switch spec := unit.Spec.(type) {
 	case *intent.GroupSpec:
-		return slices.ContainsFunc(spec.Placements, func(p intent.Placement) bool {
-			return set.DataPlane(unit.Path, p.App, cluster).HasZtunnel() && p.Choice().Includes(cluster)
-		})
+		for i := range spec.Placements {
+			if state.PlacementPlane(spec, i, cluster).HasZtunnel() && set.Includes(spec.Placements[i].Choice(), cluster) {
+				return true
+			}
+		}
 	case *intent.IstioResourceSpec:
 		return IsForZtunnel(spec.Resource.Kind) && (isDefault || set.Get(unit.Path.Group()).Spec.(*intent.GroupSpec).DataPlane.HasZtunnel())
 	case *intent.GeneratorResultSpec:

@@ -23,28 +23,33 @@ const maxCachedRules = 8
 // cluster's record alone. Sets with the same clusters share the results.
 func cachedVariants(set *state.Set, rule string, variantOf VariantFunc) VariantFunc {
 	type key struct{}
-	cache := state.SummarizeClusters(set, intent.ClusterChoice{}, key{}, func([]*intent.Object) *variantCache { return &variantCache{} })
-	cache.mu.Lock()
-	defer cache.mu.Unlock()
-	if cache.byRule[rule] == nil {
-		if cache.byRule == nil || len(cache.byRule) == maxCachedRules {
-			cache.byRule = map[string]VariantFunc{}
-		}
-		cache.byRule[rule] = memoize(variantOf)
-	}
-	return cache.byRule[rule]
+	return cacheOf(set, key{}).get(rule, variantOf)
 }
 
-// minCachedGroups is the number of groups from which on the variants of the clusters are worth remembering.
-const minCachedGroups = 32
+func cacheOf(set *state.Set, key any) *variantCache {
+	return state.SummarizeClusters(set, intent.ClusterChoice{}, key, func([]*intent.Object) *variantCache { return &variantCache{} })
+}
+
+func (c *variantCache) get(rule string, variantOf VariantFunc) VariantFunc {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.byRule[rule] == nil {
+		if c.byRule == nil || len(c.byRule) == maxCachedRules {
+			c.byRule = map[string]VariantFunc{}
+		}
+		c.byRule[rule] = memoize(variantOf)
+	}
+	return c.byRule[rule]
+}
 
 // sharedClusterVariants is [ClusterVariants] for the groups of one Set. Each group would otherwise read all others.
 func sharedClusterVariants(set *state.Set) VariantFunc {
 	variantOf := ClusterVariants(set)
-	if set.Len(intent.KindGroup) < minCachedGroups {
+	if set.Len(intent.KindGroup) == 1 {
 		return variantOf
 	}
-	return cachedVariants(set, fmt.Sprintf("%p", set), func(cluster *intent.Object) Variant {
+	type key struct{} // each write has new rules, which would evict those of the services
+	return cacheOf(set, key{}).get(fmt.Sprintf("%p", set), func(cluster *intent.Object) Variant {
 		runtime.KeepAlive(set) // its address is the rule
 		return variantOf(cluster)
 	})
