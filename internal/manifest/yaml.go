@@ -2,19 +2,18 @@ package manifest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 )
 
-const (
-	maxDepth   = 64   // of nested lists and objects
-	maxMembers = 5000 // of one YAML mapping: the YAML library compares each key with all others
-)
+const maxDepth = 64 // of nested lists and objects
 
 // ErrTooLarge says that a document is larger than the caller allows, or would be
 // once its aliases are written out.
@@ -46,76 +45,78 @@ func SplitYAML(data []byte) ([]*yaml.Node, error) {
 
 // DecodeYAML reads a YAML value as [DecodeJSON] reads the same value in JSON.
 // Dates, yes, no, on and off are strings, and so is every key. The error is
-// [ErrTooLarge] when the value takes more than limit bytes in JSON.
+// [ErrTooLarge] when the value takes more than limit bytes in JSON, not counting escapes.
 func DecodeYAML(node *yaml.Node, limit int64) (any, error) {
-	left := limit
-	if err := normalizeYAML(node, 0, &left); err != nil {
+	if err := measure(node, 0, &limit); err != nil {
 		return nil, notYAML(err)
 	}
-	if left < 0 {
+	if limit < 0 {
 		return nil, ErrTooLarge
 	}
-	var value any
-	if err := node.Decode(&value); err != nil {
-		return nil, notYAML(err)
-	}
-	data, err := json.Marshal(value)
+	value, err := valueOf(node)
 	if err != nil {
 		return nil, notYAML(err)
 	}
-	if int64(len(data)) > limit {
-		return nil, ErrTooLarge
-	}
-	return DecodeJSON(data)
+	return value, nil
 }
 
 func notYAML(err error) error {
 	return errors.New("is not YAML: " + strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
-// normalizeYAML restricts a node to JSON's data model. It follows aliases, as
-// the YAML library does, and stops once it has used up the bytes that are left: a
-// short document can stand for one that does not fit into memory.
-func normalizeYAML(n *yaml.Node, depth int, left *int64) error {
+func resolve(n *yaml.Node) *yaml.Node { return cmp.Or(n.Alias, n) }
+
+// measure subtracts the size of a value from the bytes that are left, and stops once it has used them
+// up: with aliases a short document can stand for one that does not fit into memory.
+func measure(n *yaml.Node, depth int, left *int64) error {
 	if depth > maxDepth {
 		return fmt.Errorf("line %d: nests more than %d levels", n.Line, maxDepth)
 	}
-	if n.Kind == yaml.AliasNode {
-		n = n.Alias
+	n = resolve(n)
+	if n.Kind != yaml.ScalarNode || n.ShortTag() == "!!str" {
+		*left -= 2 // brackets or quotes
 	}
-	if *left -= int64(len(n.Value)) + 1; *left < 0 {
+	if *left -= int64(len(n.Value)); *left < 0 {
 		return nil
 	}
-	switch n.ShortTag() {
-	case "!!timestamp":
-		n.Tag = "!!str"
-	case "!!float":
-		if strings.ContainsAny(n.Value, "iInN") { // .inf and .nan
-			return fmt.Errorf("line %d: %s is not a number in JSON", n.Line, n.Value)
-		}
-	}
-	if n.Kind == yaml.MappingNode {
-		if err := normalizeKeys(n); err != nil {
-			return err
-		}
-	}
-	for _, c := range n.Content {
-		if err := normalizeYAML(c, depth+1, left); err != nil {
+	for i, child := range n.Content {
+		*left -= int64(min(i, 1)) // a comma or a colon
+		if err := measure(child, depth+1, left); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// normalizeKeys makes strings of a mapping's keys, and refuses a key that occurs
-// twice: the YAML library would report every pair of them.
-func normalizeKeys(n *yaml.Node) error {
-	if len(n.Content) > 2*maxMembers {
-		return fmt.Errorf("line %d: has more than %d members", n.Line, maxMembers)
+// valueOf converts a measured node to JSON's data model. The YAML library could do that, but it compares
+// each key of a mapping with all others, and reports every pair of equal ones.
+func valueOf(n *yaml.Node) (_ any, err error) {
+	switch n = resolve(n); n.Kind {
+	case yaml.MappingNode:
+		members := make(map[string]any, len(n.Content)/2)
+		return members, addMembers(members, n)
+	case yaml.SequenceNode:
+		list := make([]any, len(n.Content))
+		for i, item := range n.Content {
+			if list[i], err = valueOf(item); err != nil {
+				return nil, err
+			}
+		}
+		return list, nil
 	}
+	return scalarOf(n)
+}
+
+// addMembers adds those members of a mapping that are missing, and then those of the mappings that it
+// merges (https://yaml.org/type/merge.html).
+func addMembers(members map[string]any, n *yaml.Node) (err error) {
+	if n.Kind != yaml.MappingNode {
+		return fmt.Errorf("line %d: only a mapping or a list of mappings can be merged", n.Line)
+	}
+	var merged []*yaml.Node
 	lines := make(map[string]int, len(n.Content)/2)
-	for i := 0; i < len(n.Content); i += 2 {
-		key := n.Content[i]
+	for pair := range slices.Chunk(n.Content, 2) {
+		key, value := pair[0], resolve(pair[1])
 		if key.Kind != yaml.ScalarNode {
 			return fmt.Errorf("line %d: a key must be a string", key.Line)
 		}
@@ -123,9 +124,42 @@ func normalizeKeys(n *yaml.Node) error {
 			return fmt.Errorf("line %d: %.60q is already given at line %d", key.Line, key.Value, line)
 		}
 		lines[key.Value] = key.Line
-		if key.ShortTag() != "!!merge" {
-			key.Tag = "!!str"
+		switch _, isOverridden := members[key.Value]; {
+		case key.ShortTag() == "!!merge" && value.Kind == yaml.SequenceNode:
+			merged = value.Content
+		case key.ShortTag() == "!!merge":
+			merged = []*yaml.Node{value}
+		case !isOverridden:
+			if members[key.Value], err = valueOf(value); err != nil {
+				return err
+			}
+		}
+	}
+	for _, other := range merged {
+		if err := addMembers(members, resolve(other)); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+func scalarOf(n *yaml.Node) (any, error) {
+	if tag := n.ShortTag(); tag == "!!str" || tag == "!!timestamp" {
+		return n.Value, nil
+	}
+	var value any
+	if err := n.Decode(&value); err != nil {
+		return nil, err
+	}
+	switch value := value.(type) {
+	case nil, bool:
+		return value, nil
+	case string: // binary, or of an unknown tag
+		return strings.ToValidUTF8(value, "\uFFFD"), nil
+	}
+	number, err := json.Marshal(value)
+	if err != nil {
+		return nil, fmt.Errorf("line %d: %s is not a number in JSON", n.Line, n.Value)
+	}
+	return json.Number(number), nil
 }

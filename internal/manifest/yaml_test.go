@@ -31,9 +31,11 @@ func decode(t testing.TB, text string) (string, error) {
 
 func TestDecodeYAML(t *testing.T) {
 	for text, want := range map[string]string{
-		"{a: yes, b: 'no', c: 2024-01-02, d: 12, e: true, f: 1.5, g: ~, 8: x}": `{"8":"x","a":"yes","b":"no","c":"2024-01-02","d":12,"e":true,"f":1.5,"g":null}`,
-		"a: &m {x: 1}\nb: {<<: *m, y: 2}":                                      `{"a":{"x":1},"b":{"x":1,"y":2}}`,
-		"{\"a\":\n\t[1]}":                                                      `{"a":[1]}`,
+		"{a: yes, b: 'no', c: 2024-01-02, d: 12, e: true, f: 1.5, g: ~, 8: x}":      `{"8":"x","a":"yes","b":"no","c":"2024-01-02","d":12,"e":true,"f":1.5,"g":null}`,
+		"a: &m {x: 1}\nb: {<<: *m, y: 2}":                                           `{"a":{"x":1},"b":{"x":1,"y":2}}`,
+		"a: &m {x: 1, y: 1}\nb: {y: 2, <<: [*m, {x: 3, z: 3}], '<<z': 4}":           `{"a":{"x":1,"y":1},"b":{"\u003c\u003cz":4,"x":1,"y":2,"z":3}}`,
+		"[0x10, 1e3, 18446744073709551615, !!str 1, !!binary /w==, !own x, [], {}]": `[16,1000,18446744073709551615,"1","` + "\uFFFD" + `","x",[],{}]`,
+		"{\"a\":\n\t[1]}": `{"a":[1]}`,
 	} {
 		if got, err := decode(t, text); err != nil || got != want {
 			t.Errorf("%s: %s, %v, want %s", text, got, err, want)
@@ -50,6 +52,9 @@ func TestDecodeYAMLRefuses(t *testing.T) {
 		"a: [":        "is not YAML: line 1",
 		"a: 1\na: 2":  `is not YAML: line 2: "a" is already given at line 1`,
 		"a: {[b]: c}": "is not YAML: line 1: a key must be a string",
+		"<<: [1]":     "is not YAML: line 1: only a mapping or a list of mappings can be merged",
+		"a: !!int x":  "is not YAML: cannot decode !!str `x` as a !!int",
+		"&a [*a]":     "nests more than 64 levels",
 		"a: .inf":     "is not YAML: line 1: .inf is not a number in JSON",
 		strings.Repeat("[", 70) + strings.Repeat("]", 70): "nests more than 64 levels",
 		aliases: ErrTooLarge.Error(),
