@@ -1,7 +1,9 @@
 package check
 
 import (
+	"google.golang.org/protobuf/types/known/structpb"
 	networking "istio.io/api/networking/v1alpha3"
+	telemetry "istio.io/api/telemetry/v1alpha1"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/internal/budget"
@@ -9,7 +11,7 @@ import (
 )
 
 // ChargeValidation charges the work of Istio's validation that is not in proportion to the size of
-// an object: it compiles regular expressions, and compares each match with all others.
+// an object: it compiles expressions, converts patches, and compares each match with all others.
 func ChargeValidation(meter *budget.Meter, r *resource.Config) {
 	compile := func(expression string) { meter.Charge(field.RegexpSteps(expression)) }
 	switch spec := r.Spec.(type) {
@@ -34,9 +36,27 @@ func ChargeValidation(meter *budget.Meter, r *resource.Config) {
 			}
 		}
 		meter.Charge(min(len(spec.Hosts), 1<<12) * len(spec.Hosts) * 4)
+	case *telemetry.Telemetry:
+		for _, logging := range spec.AccessLogging {
+			meter.Charge(2000 + 1000*len(logging.GetFilter().GetExpression())) // CEL
+		}
 	case *networking.EnvoyFilter:
 		for _, patch := range spec.ConfigPatches {
 			compile(patch.GetMatch().GetProxy().GetProxyVersion())
+			meter.Charge(5000 + patchSteps(structpb.NewStructValue(patch.GetPatch().GetValue()), 0))
 		}
 	}
+}
+
+// patchSteps returns the work to convert a value of an EnvoyFilter's patch to Envoy's types. The conversion
+// parses a value again for each level above it.
+func patchSteps(value *structpb.Value, depth int) int {
+	steps := 1100 + 8*depth*(2+len(value.GetStringValue()))
+	for _, item := range value.GetListValue().GetValues() {
+		steps += patchSteps(item, depth+1)
+	}
+	for name, member := range value.GetStructValue().GetFields() {
+		steps += 400 + 8*depth*len(name) + patchSteps(member, depth+1)
+	}
+	return steps
 }

@@ -1,6 +1,9 @@
 package plan
 
 import (
+	"bytes"
+	"strings"
+
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/state"
@@ -45,9 +48,14 @@ func closedInbound(set *state.Set, unit, cluster *intent.Object) *Inbound {
 
 func (p *service) charge(steps int) { p.set.Meter().Charge(steps) }
 
-// DecodeSteps returns the work to decode an object. A large one also keeps the garbage collector busy.
+// DecodeSteps returns the work to decode an object. A large one also keeps the garbage collector busy, and
+// in one of short values their number counts more than its size.
 func DecodeSteps(o *intent.KubernetesObject) int {
-	return 500 + 12*len(o.Spec) + 12*max(0, len(o.Spec)-16<<10)
+	values := bytes.Count(o.Spec, []byte(",")) + bytes.Count(o.Spec, []byte("[")) + bytes.Count(o.Spec, []byte("{"))
+	if !strings.HasSuffix(o.Group(), ".istio.io") { // it becomes maps, and its validation decodes it once more
+		values *= 2
+	}
+	return max(500+12*len(o.Spec)+12*max(0, len(o.Spec)-16<<10), 220*values)
 }
 
 // accessPointSteps returns the work for the scopes of an access point. Each user may get a copy of the conditions.
