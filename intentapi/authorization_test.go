@@ -217,9 +217,8 @@ func TestBundleWatchAfterRoleRemoval(t *testing.T) {
 	diff(t, "status", 403, (<-held).status)
 }
 
-// startWithAccess starts an API that authenticates callers, with the fleet that all
-// tests use, and a caller for each role.
-func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
+// startWithIssuer starts an empty API that authenticates callers. The user root is an admin.
+func startWithIssuer(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
 	t.Helper()
 	issuer = accesstest.NewIssuer(t)
 	s = start(t, append([]func(*intentapi.Config, *raftstore.Config){func(c *intentapi.Config, _ *raftstore.Config) {
@@ -232,6 +231,13 @@ func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftsto
 		}
 		c.Access = verifier
 	}}, configure...)...)
+	return s, issuer
+}
+
+// startWithAccess is like startWithIssuer, with the fleet that all tests use, and a caller for each role.
+func startWithAccess(t testing.TB, configure ...func(*intentapi.Config, *raftstore.Config)) (s *server, issuer *accesstest.Issuer) {
+	t.Helper()
+	s, issuer = startWithIssuer(t, configure...)
 	root := s.withToken(issuer.Token("root"))
 	root.fleet()
 	for name, role := range map[string]string{

@@ -10,9 +10,22 @@ import (
 	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
-// Applying and validating a write share one budget, whose end refuses the write. The guard, the plan of a
-// rollout and the parts of a preview each have their own, within a common one. All of them end when the
-// request is canceled.
+// Applying and validating a write share one budget, whose end refuses the write. All that follows has a limit
+// of its own, and gets no more than is left of the budget of the request. What decides about the write therefore
+// comes first: grants, the plan of a rollout, and the guard. Warnings and previews come last, and say what they
+// lack. All work ends when the request is canceled.
+
+// The limits, in percent of [admission.WriteSteps].
+const (
+	requestShare  = 225
+	grantsShare   = 100
+	rolloutShare  = 100
+	guardShare    = 50
+	warningsShare = 75
+	objectsShare  = 75 // of a preview
+	callsShare    = 50 // of a preview
+	leastShare    = 10 // that each part gets even after the end of the request's budget
+)
 
 // isRemoval reports whether operations only delete objects, and so can't generate more than before.
 // A routing rule is the exception, because it may hide the rules after it.
@@ -47,7 +60,7 @@ func (r *request) isViewersDryRun(ops []intent.Op) bool {
 
 // applyWithinBudget applies a command to the request's Set, and starts the meter of the write.
 func (r *request) applyWithinBudget(command state.Command) (next *state.Set, result state.Result, err error) {
-	r.meter, r.effectsMeter = r.newWriteMeter(command.Ops), nil
+	r.meter, r.otherSteps = r.newWriteMeter(command.Ops), 0
 	err = admission.WithinBudget(r.Set, func() error {
 		metered := r.Set.WithMeter(r.meter)
 		if next, result, err = metered.Apply(command); next == metered { // callers compare the Sets
@@ -59,28 +72,46 @@ func (r *request) applyWithinBudget(command state.Command) (next *state.Set, res
 	return next, result, err
 }
 
-// validateChanges is [admission.ValidateChanges] for a command, with the quotas that apply to it.
-func (r *request) validateChanges(command state.Command, next *state.Set, changes []state.Change) ([]string, error) {
+// validateChanges is [admission.ValidateChanges] for a command, with the quotas that apply to it. It returns
+// the function that finds the warnings.
+func (r *request) validateChanges(command state.Command, next *state.Set, changes []state.Change) (findWarnings func() ([]string, error), err error) {
 	for _, usage := range r.heldUsages {
 		if err := usage.Update(r.Context, r.Set, r.Store.Since); err != nil {
 			return nil, err
 		}
 	}
-	warnings, err := admission.ValidateChanges(r.Set.WithMeter(r.meter), next.WithMeter(r.meter), changes, r.CanRead, r.heldUsages...)
+	valid, err := admission.ValidateChanges(r.Set.WithMeter(r.meter), next.WithMeter(r.meter), changes, r.CanRead, r.heldUsages...)
 	if e, ok := errors.AsType[*admission.BudgetError](err); ok && (isRemoval(command.Ops) || isSingleCluster(command.Ops) && !e.IsOfService) {
-		return []string{"the remaining objects were not all validated, because " + e.Error()}, nil
+		return func() ([]string, error) {
+			return []string{"the remaining objects were not all validated, because " + e.Error()}, nil
+		}, nil
 	}
+	return func() ([]string, error) { return r.warningsOf(valid) }, err
+}
+
+// warningsOf returns the warnings of a write. It leaves enough steps to generate the objects once more, for
+// the snapshots or for a preview.
+func (r *request) warningsOf(valid *admission.ValidWrite) (warnings []string, err error) {
+	err = r.spend(warningsShare, r.meter.Spent(), func(meter *budget.Meter) error {
+		warnings = valid.Warnings(meter)
+		return nil
+	})
 	return warnings, err
 }
 
-// withBudget does some work with two Sets that charge a new meter, whose limit is a percentage of that
-// of a write. The error may be [budget.ErrExhausted].
-func (r *request) withBudget(percent int64, old, next *state.Set, work func(old, next *state.Set) error) error {
-	if r.effectsMeter == nil { // enough for the plan of a rollout and the guard, which come before a preview
-		r.effectsMeter = budget.New(r.Context, admission.WriteSteps(r.Set)*150/100)
-	}
-	meter := r.effectsMeter.Part(admission.WriteSteps(r.Set) * percent / 100)
-	return budget.Run(func() error { return work(old.WithMeter(meter), next.WithMeter(meter)) })
+// withBudget does some work with two Sets that charge a meter of [request.spend].
+func (r *request) withBudget(share int64, old, next *state.Set, work func(old, next *state.Set) error) error {
+	return r.spend(share, 0, func(meter *budget.Meter) error { return work(old.WithMeter(meter), next.WithMeter(meter)) })
+}
+
+// spend does some work with a new meter. Its limit is a share, or what the request has left beyond some
+// reserved steps if that is less. The error may be [budget.ErrExhausted].
+func (r *request) spend(share, reserved int64, work func(*budget.Meter) error) error {
+	percent := admission.WriteSteps(r.Set) / 100
+	left := requestShare*percent - r.BodySteps - r.meter.Spent() - r.otherSteps - reserved
+	meter := budget.New(r.Context, min(share*percent, max(leastShare*percent, left)))
+	defer func() { r.otherSteps += meter.Spent() }()
+	return budget.Run(func() error { return work(meter) })
 }
 
 // readWithBudget does the work for a read of a Set. It has the budget of a write, unless the caller may

@@ -78,15 +78,13 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err != nil {
 		return done, err
 	}
+	findWarnings := func() ([]string, error) {
+		return admission.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...), nil
+	}
 	if !result.Repeated && len(result.Changes) > 0 {
-		if done.warnings, err = r.validateChanges(command, next, result.Changes); err != nil {
+		if findWarnings, err = r.validateChanges(command, next, result.Changes); err != nil {
 			return done, err
 		}
-	} else {
-		done.warnings = admission.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...)
-	}
-	if r.isOffline {
-		done.warnings = nil
 	}
 	if err := r.checkGeneratedObjects(&command, next, result); err != nil {
 		return done, err
@@ -103,6 +101,16 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err != nil {
 		return done, err
 	}
+	if len(losses) > 0 && !dryRun {
+		return done, problem.Unconfirmed(losses)
+	}
+	if !r.isOffline {
+		found, err := findWarnings()
+		if err != nil {
+			return done, err
+		}
+		done.warnings = append(found, done.warnings...)
+	}
 	if dryRun {
 		done.warnings = append(describeEvictions(done.Changes), done.warnings...)
 		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err != nil {
@@ -115,9 +123,6 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		r.compareWithRollouts(done.preview, next, command.Ops)
 		r.noteRunningRollouts(r.Set, command.Ops, &done)
 		return done, nil
-	}
-	if len(losses) > 0 {
-		return done, problem.Unconfirmed(losses)
 	}
 	if r.isClaim && next == r.Set {
 		return done, nil

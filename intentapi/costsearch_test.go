@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/admission"
@@ -45,11 +46,6 @@ type cost struct {
 	answer  string
 	cpu     time.Duration
 	heap    int64 // the peak above that before the request, garbage included
-}
-
-// share is above 1 for a request that exceeds a limit.
-func (c cost) share() float64 {
-	return max(float64(c.cpu)/float64(maxRequestCPU), float64(c.heap)/maxRequestHeap)
 }
 
 func (c cost) String() string {
@@ -93,9 +89,9 @@ var dimensions = shape{
 	"accessPoints": 200, "deny": 1, "urls": 256, "accessPorts": 256, "users": 64, "claims": 256, "conditions": 256, "values": 256,
 	"rules": 200, "matches": 32, "headers": 256, "matchClients": 256, "splits": 100, "setHeaders": 256, "mirror": 1, "regexp": len(costlyRegexps),
 	"outbounds": 1000, "sameOutboundHost": 1, "egress": 1,
-	"resources": 1000, "resourceKind": 4, "resourceEntries": 20000,
+	"resources": 1000, "resourceKind": 14, "depth": 45, "resourceEntries": 20000,
 	"newClusters": 100, "text": 1000,
-	"last": len(stages), "yaml": 1,
+	"last": len(stages), "yaml": 1, "tenant": 1,
 }
 
 // mutate returns a shape that differs in some dimensions. Small and large values are equally likely.
@@ -134,17 +130,20 @@ func parseShapes(t *testing.T, text string) (shapes []shape) {
 	return shapes
 }
 
-// TestCostSearch climbs from known and from random shapes toward the costliest request on a fleet of 100. Its
-// node has no authentication, so no quota applies.
+// shapeGrants let a tenant write most shapes.
+var shapeGrants = `"namespaces":["shop",` + numbered(64, `"n0-#"`) + `,` + numbered(190, `"n1#-0"`) + `,"n1-0"],"hostSuffixes":["example"],"jwksHosts":["keys.shop.example"],` +
+	`"cidrs":["10.9.0.0/16"],"resourceKinds":["ServiceEntry","VirtualService","AuthorizationPolicy","DestinationRule","Sidecar","Telemetry","RequestAuthentication","PeerAuthentication"]`
+
+// TestCostSearch climbs from known and from random shapes toward the costliest request on a fleet of 100. An
+// admin has no quota, and the requests of a tenant take more checks.
 func TestCostSearch(t *testing.T) {
 	random, untried := rand.New(rand.NewPCG(*searchSeed, 0)), slices.Concat(costlyShapes, moreCostlyShapes)
 	if *searchStart != "" {
 		untried = parseShapes(t, *searchStart)
 	}
-	var found []cost
-	var mostCPU, mostHeap cost
+	var byCPU, byHeap []cost // the costliest request of each shape, costliest first
 	requests := 0
-	tryShape := func(t *testing.T, s *server) {
+	tryShape := func(t *testing.T, s *server, issuer *accesstest.Issuer) {
 		var next shape
 		switch {
 		case len(untried) > 0:
@@ -152,41 +151,44 @@ func TestCostSearch(t *testing.T) {
 		case random.IntN(4) == 0:
 			next = mutate(random, shape{}, 16)
 		default:
+			found := [][]cost{byCPU, byCPU, byHeap}[random.IntN(3)]
 			next = mutate(random, found[random.IntN(1+random.IntN(min(len(found), 20)))].shape, 1+random.IntN(4))
 		}
-		var worst cost
-		s.sendShape(t, next, func(name string, send func() reply) {
+		var mostCPU, mostHeap cost
+		root := s.withToken(issuer.Token("root"))
+		root.sendShape(t, next, s.withToken(issuer.Token([]string{"root", "editor"}[next["tenant"]])), func(name string, send func() reply) {
 			c := measureRequest(t, send)
 			c.shape, c.request, requests = next, name, requests+1
-			if c.share() > worst.share() {
-				worst = c
-			}
 			if c.cpu > mostCPU.cpu {
 				mostCPU = c
 			}
-			if c.heap > mostHeap.heap {
+			if c.heap >= mostHeap.heap {
 				mostHeap = c
 			}
-			if c.share() > 1 {
+			if c.cpu > maxRequestCPU || c.heap > maxRequestHeap {
 				t.Errorf("too costly: %s", c)
 			}
 		})
-		found = append(found, worst)
-		slices.SortFunc(found, func(a, b cost) int { return cmp.Compare(b.share(), a.share()) })
+		byCPU, byHeap = append(byCPU, mostCPU), append(byHeap, mostHeap)
+		slices.SortFunc(byCPU, func(a, b cost) int { return cmp.Compare(b.cpu, a.cpu) })
+		slices.SortFunc(byHeap, func(a, b cost) int { return cmp.Compare(b.heap, a.heap) })
 	}
 	end := metricstest.CPUTime(t) + *searchTime
 	hasMore := func() bool { return len(untried) > 0 || metricstest.CPUTime(t) < end }
 	for hasMore() {
 		t.Run("node", func(t *testing.T) {
-			s := start(t)
-			s.addShapeFleet()
+			s, issuer := startWithIssuer(t)
+			root := s.withToken(issuer.Token("root"))
+			root.addShapeFleet()
+			root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"editor"},"spec":{"role":"editor","project":"shop","subjects":[{"user":"`+issuer.URL+`#editor"}]}}`)
+			root.grant("shop", shapeGrants)
 			for limit := metricstest.HeapSize() + maxRetainedHeap; hasMore() && metricstest.HeapSize() < limit; {
-				tryShape(t, s)
+				tryShape(t, s, issuer)
 			}
 		})
 	}
-	t.Logf("seed %d: %d shapes, %d requests\nmost CPU:  %s\nmost heap: %s\nthe costliest:", *searchSeed, len(found), requests, mostCPU, mostHeap)
-	for _, c := range found[:min(len(found), 30)] {
+	t.Logf("seed %d: %d shapes, %d requests; those with the most CPU time, and with the most heap:", *searchSeed, len(byCPU), requests)
+	for _, c := range slices.Concat(byCPU[:min(len(byCPU), 20)], byHeap[:min(len(byHeap), 5)]) {
 		t.Log(c)
 	}
 }
@@ -213,7 +215,22 @@ var moreCostlyShapes = []shape{
 	{"services": 150, "exposed": 1, "sameHost": 1, "serverClusters": 3, "resources": 48, "groups": 41, "yaml": 1},
 	{"services": 722, "exposed": 1, "sameHost": 1, "serverClusters": 3, "resources": 46, "perClusterNames": 1, "sidecarScope": 1},
 	{"groups": 395, "newClusters": 1, "clients": 15, "exposed": 1, "resources": 3, "resourceKind": 2, "resourceEntries": 4963, "yaml": 1},
+	{"groups": 224, "newClusters": 3, "clients": 33, "clientClusters": 100, "exposed": 1, "resources": 3, "resourceKind": 2, "resourceEntries": 4915, "yaml": 1},
 	{"resources": 2, "resourceEntries": 20000, "yaml": 1},
+	{"resources": 1, "resourceKind": 5, "resourceEntries": 20000, "yaml": 1},
+	{"resources": 3, "resourceKind": 5, "resourceEntries": 1200},
+	{"resources": 1, "resourceKind": 5, "resourceEntries": 100, "text": 1000, "depth": 45},
+	{"resources": 1, "resourceKind": 6, "resourceEntries": 20000, "yaml": 1},
+	{"resources": 4, "resourceKind": 8, "resourceEntries": 2000},
+	{"resources": 2, "resourceKind": 9, "resourceEntries": 4000},
+	{"resources": 990, "resourceKind": 5, "serverClusters": 100, "services": 1000, "last": 6},
+	{"resources": 9, "resourceKind": 10, "resourceEntries": 5, "text": 1000},
+	{"resources": 2, "resourceKind": 14, "resourceEntries": 3000},
+	{"tenant": 1, "groups": 200, "clients": 15, "exposed": 1, "resources": 3, "resourceKind": 2, "resourceEntries": 3000, "yaml": 1},
+	{"tenant": 1, "services": 150, "exposed": 1, "sameHost": 1, "serverClusters": 3},
+	{"tenant": 1, "services": 300, "clients": 2, "serverClusters": 100, "clientClusters": 100},
+	{"tenant": 1, "services": 4, "clients": 2, "fleetScope": 1, "serverClusters": 100, "clientClusters": 100},
+	{"tenant": 1, "resources": 10, "resourceKind": 1, "resourceEntries": 300},
 	{"groups": 1000, "apps": 1000, "ambient": 1, "serverClusters": 100, "clientClusters": 100},
 	{"groups": 990, "sidecarScope": 1, "serverClusters": 100},
 	{"resources": 990, "resourceKind": 2, "serverClusters": 9},
@@ -258,15 +275,18 @@ func TestBudgetFitsLargeFleets(t *testing.T) {
 	for some := range slices.Chunk(operations, 500) {
 		check("500 Istio resources", s.must(200, "POST", "/v2/transactions", transactionOf(some...)))
 	}
-	check("a cluster with 10,000 Istio resources", s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("late", 0))))
+	// Its validation leaves Istio's analyzers too little of the request's budget.
+	if r := s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("late", 0))); strings.Contains(r.body, "budget") {
+		t.Errorf("a cluster with 10,000 Istio resources: %.1000s", r.body)
+	}
 }
 
-// sendShape sends all requests about a shape, each by way of measure, and then deletes its objects.
-func (s *server) sendShape(t testing.TB, of shape, measure func(name string, send func() reply)) {
+// sendShape lets an author send all requests about a shape, each by way of measure, and then deletes its objects.
+func (s *server) sendShape(t testing.TB, of shape, author *server, measure func(name string, send func() reply)) {
 	t.Helper()
 	send := func(name, method, path, body string) (r reply) {
 		measure(name, func() reply {
-			r = s.raw(method, path, body, "Content-Type: "+[]string{"application/json", "application/yaml"}[of["yaml"]])
+			r = author.raw(method, path, body, "Content-Type: "+[]string{"application/json", "application/yaml"}[of["yaml"]])
 			s.waitForSnapshots()
 			return r
 		})
@@ -283,6 +303,7 @@ func (s *server) sendShape(t testing.TB, of shape, measure func(name string, sen
 		send("the dry run of a rollout", "POST", "/v2/transactions"+inHalves+"&dryRun=true", last)
 	}
 	send("the write", "POST", "/v2/transactions", last)
+	author = s
 	var deletions []string
 	for o := range s.store.Set().List(intent.KindGroup, shapeGroups) {
 		deletions = append(deletions, fmt.Sprintf(`{"method":"DELETE","path":%q,"cascade":true}`, o.Path))

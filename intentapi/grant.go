@@ -72,11 +72,12 @@ func (r *request) checkGeneratedObjects(command *state.Command, next *state.Set,
 	return r.checkGrants(grant.CheckObjects, next, changingOps(command.Ops, result))
 }
 
-// checkGrants runs a check of package grant with the budget of a write. It covers all intents of a written
+// checkGrants runs a check of package grant within its budget. It covers all intents of a written
 // group, even those that the write does not affect.
 func (r *request) checkGrants(check func(*state.Set, []intent.Op) error, next *state.Set, ops []intent.Op) error {
-	meter := budget.New(r.Context, admission.WriteSteps(next))
-	return admission.WithinBudget(next, func() error { return check(next.WithMeter(meter), ops) })
+	return admission.WithinBudget(next, func() error {
+		return r.spend(grantsShare, 0, func(meter *budget.Meter) error { return check(next.WithMeter(meter), ops) })
+	})
 }
 
 // changingOps returns the operations of a command, without the objects of those that change nothing. So a

@@ -23,7 +23,7 @@ func (r *request) guardCommand(command *state.Command, next *state.Set, done *co
 	if err != nil || isConfirmed || done.Repeated {
 		return nil, err
 	}
-	err = r.withBudget(50, r.Set, next, func(old, next *state.Set) error {
+	err = r.withBudget(guardShare, r.Set, next, func(old, next *state.Set) error {
 		losses = traffic.Losses(old, next, done.Changes, r.CanSee)
 		return nil
 	})

@@ -16,7 +16,7 @@ const tooMuchToCompare = "comparing them exceeds the budget of one request, so c
 // previewChanges returns the differences between two Sets, as far as canSee allows.
 func (r *request) previewChanges(old, next *state.Set, changes []state.Change, canSee func(intent.Path, ...intent.Path) bool) (*response.Preview, error) {
 	var out *response.Preview
-	err := r.withBudget(75, old, next, func(old, next *state.Set) (err error) {
+	err := r.withBudget(objectsShare, old, next, func(old, next *state.Set) (err error) {
 		out, err = snapshot.Preview(old, next, changes, canSee)
 		return err
 	})
@@ -26,7 +26,7 @@ func (r *request) previewChanges(old, next *state.Set, changes []state.Change, c
 		return nil, err
 	}
 	out.Objects = []response.ObjectChange{}
-	err = r.withBudget(50, old, next, func(old, next *state.Set) error { return traffic.AddEffects(out, old, next, changes, canSee) })
+	err = r.withBudget(callsShare, old, next, func(old, next *state.Set) error { return traffic.AddEffects(out, old, next, changes, canSee) })
 	switch {
 	case r.Context.Err() != nil:
 		return nil, r.Context.Err()

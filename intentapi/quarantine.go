@@ -67,7 +67,11 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if len(trial.Changes) == 0 {
 		return nil, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined", cluster.ClusterName())
 	}
-	warnings, err := admission.ValidateChanges(r.Set, next, trial.Changes, r.CanRead)
+	valid, err := admission.ValidateChanges(r.Set, next, trial.Changes, r.CanRead)
+	if err != nil {
+		return nil, err
+	}
+	warnings, err := r.warningsOf(valid)
 	if err != nil {
 		return nil, err
 	}

@@ -24,9 +24,9 @@ type request struct {
 
 	children childLists // of a transaction
 
-	meter        *budget.Meter      // of the write, see budget.go
-	effectsMeter *budget.Meter      // see [request.withBudget]
-	heldUsages   []*admission.Usage // of the projects whose quotas apply to the write, see usage.go
+	meter      *budget.Meter      // of the write, see budget.go
+	otherSteps int64              // those that the attempt has taken besides, see [request.spend]
+	heldUsages []*admission.Usage // of the projects whose quotas apply to the write, see usage.go
 }
 
 // handler answers one request. Its error becomes a problem.

@@ -148,12 +148,12 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 	}
 	var steps []waves.Step
 	var warnings []string
-	err = r.withBudget(100, r.Set, next, func(old, next *state.Set) (err error) {
+	err = r.withBudget(rolloutShare, r.Set, next, func(old, next *state.Set) (err error) {
 		steps, warnings, err = rollout.Plan(old, next, done.Changes, strategy)
 		return err
 	})
 	if errors.Is(err, budget.ErrExhausted) {
-		return intent.Errorf(intent.Invalid, "the order of the clusters exceeds the budget of one write, which is %d steps of work: roll out fewer services at a time", admission.WriteSteps(r.Set))
+		return intent.Errorf(intent.Invalid, "the order of the clusters exceeds its budget, which is at most %d steps of work: roll out fewer services at a time", admission.WriteSteps(r.Set))
 	}
 	if err != nil {
 		return err

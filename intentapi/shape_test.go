@@ -146,14 +146,36 @@ func (s shape) outbound(o int) string {
 
 func (s shape) resource(r int) string {
 	n, host := max(1, s["resourceEntries"]), fmt.Sprintf("r%d.shop.example", r)
+	nested := func(list string) string {
+		return strings.Repeat(`{"a":`, 1+s["depth"]) + `[` + list + `]` + strings.Repeat("}", 1+s["depth"])
+	}
+	digits := nested(numbered(n, `[`+strings.Repeat("1,", 7)+`"`+s.text()+`"]`))
+	patch := func(metadata string) string {
+		return `{"configPatches":[{"applyTo":"CLUSTER","patch":{"operation":"MERGE","value":{"metadata":{"filter_metadata":{"x":` + metadata + `}}}}}]}`
+	}
 	kinds := [][3]string{
 		{"networking", "ServiceEntry", `{"hosts":[` + numbered(n, `"h#.`+host+`"`) + `],"ports":[{"number":80,"name":"http","protocol":"HTTP"}],"resolution":"DNS"}`},
 		{"networking", "VirtualService", `{"hosts":["` + host + `"],"http":[` + numbered(n, `{"match":[{"uri":`+s.stringMatch()+`}],"route":[{"destination":{"host":"h#.example"}}]}`) + `]}`},
 		{"security", "AuthorizationPolicy", `{"action":"DENY","rules":[` + numbered(n, `{"to":[{"operation":{"ports":["1#"],"paths":["/#`+s.text()+`"]}}]}`) + `]}`},
 		{"networking", "Gateway", `{"selector":{"a":"b"},"servers":[` + numbered(n, `{"hosts":["*.h#.`+host+`"],"port":{"number":80,"name":"p#","protocol":"HTTP"}}`) + `]}`},
 		{"networking", "DestinationRule", `{"host":"` + host + `","subsets":[` + numbered(n, `{"name":"v#","labels":{"v":"#"}}`) + `]}`},
+		{"networking", "EnvoyFilter", patch(digits)},
+		{"networking", "EnvoyFilter", patch(nested(`{` + numbered(4*n, `"#":1`) + `}`))},
+		{"networking", "EnvoyFilter", `{"configPatches":[` + numbered(n, `{"applyTo":"LISTENER","patch":{"operation":"MERGE","value":{"x":#}}}`) + `]}`},
+		{"extensions", "WasmPlugin", `{"url":"oci://shop.example/p","pluginConfig":` + digits + `}`},
+		{"gateway.networking.k8s", "HTTPRoute", `{"rules":[` + numbered(n, `{"matches":[{},{}],"backendRefs":[{"name":"b#"}]}`) + `]}`},
+		{"telemetry", "Telemetry", `{"accessLogging":[` + numbered(n, `{"filter":{"expression":"`+strings.Repeat("(", s["depth"])+strings.Repeat("a+", s["text"])+`#`+strings.Repeat(")", s["depth"])+`"}}`) + `]}`},
+		{"networking", "Sidecar", `{"egress":[{"hosts":[` + numbered(n, `"n#/*"`) + `,` + numbered(n, `"./h#.example"`) + `]}]}`},
+		{"security", "RequestAuthentication", `{"jwtRules":[` + numbered(n, `{"issuer":"i#","jwks":"{\"keys\":[]}"}`) + `]}`},
+		{"security", "PeerAuthentication", `{"selector":{"matchLabels":{"app":"s0"}},"portLevelMtls":{` + numbered(n, `"1#":{"mode":"STRICT"}`) + `}}`},
+		{"networking", "ServiceEntry", `{"hosts":["` + host + `"],"addresses":[` + repeat(n, func(i int) string { return fmt.Sprintf(`"10.9.%d.%d"`, i/256, i%256) }) + `],"ports":[` +
+			repeat(n, func(i int) string { return fmt.Sprintf(`{"number":%d,"name":"p%[1]d","protocol":"HTTP"}`, 1+i) }) + `]}`},
 	}[s["resourceKind"]]
-	return fmt.Sprintf(`{"clusters":{"selector":%s},"resource":{"apiVersion":"%s.istio.io/v1","kind":%q,"metadata":{"name":"r%d"},"spec":%s}}`, selectorOf(s["serverClusters"]), kinds[0], kinds[1], r, kinds[2])
+	version := kinds[0] + ".istio.io/v1"
+	if kinds[1] == "HTTPRoute" {
+		version = kinds[0] + ".io/v1"
+	}
+	return fmt.Sprintf(`{"clusters":{"selector":%s},"resource":{"apiVersion":%q,"kind":%q,"metadata":{"name":"r%d"},"spec":%s}}`, selectorOf(s["serverClusters"]), version, kinds[1], r, kinds[2])
 }
 
 // operations yields the operations of a shape, each with whether it belongs to the last stage.

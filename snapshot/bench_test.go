@@ -7,7 +7,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 // BenchmarkOneChange measures the build after a change of one access point, which affects
@@ -76,7 +75,7 @@ func BenchmarkValidate(b *testing.B) {
 	m := largeFleet(b, 1_000, 50)
 	old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.InboundPath(0, 0)+"/clients/c/access-points/ap", fleettest.AccessPointSpec("POST")))
 	for b.Loop() {
-		if _, err := admission.ValidateChanges(old, next, changes, nil); err != nil {
+		if _, err := validateWrite(old, next, changes); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -99,7 +98,7 @@ func BenchmarkServiceWithManyClients(b *testing.B) {
 				spec := fleettest.ClusterSpec(1)
 				spec.Gateways[0].Ports = &intent.GatewayPorts{TLS: 1000 + int(m.Set().Revision())%1000}
 				old, next, changes := m.MustChange(b, fleettest.PutOp(b, fleettest.ClusterPath(1), spec))
-				if _, err := admission.ValidateChanges(old, next, changes, nil); err != nil {
+				if _, err := validateWrite(old, next, changes); err != nil {
 					b.Fatal(err)
 				}
 				cache.buildAll(m.Set())

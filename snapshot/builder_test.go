@@ -7,7 +7,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
@@ -46,7 +45,7 @@ func FuzzIstioResource(f *testing.F) {
 			return
 		}
 		transactions, _ := m.Since(before.Revision())
-		_, err := admission.ValidateChanges(before, m.Set(), affected.ChangesOf(transactions), nil)
+		_, err := validateWrite(before, m.Set(), affected.ChangesOf(transactions))
 		var refusal *intent.Error
 		switch {
 		case err == nil:

@@ -12,7 +12,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -66,7 +65,7 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 	} {
 		before, bystander := generated(), cache.Summary(fleettest.ShopPath(1))
 		old, next, changes := m.MustChange(t, step.op)
-		warnings, err := admission.ValidateChanges(old, next, changes, nil)
+		warnings, err := validateWrite(old, next, changes)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -154,7 +153,7 @@ func BenchmarkChain(b *testing.B) {
 			for b.Loop() {
 				n++
 				old, next, changes := m.MustChange(b, change())
-				if _, err := admission.ValidateChanges(old, next, changes, nil); err != nil {
+				if _, err := validateWrite(old, next, changes); err != nil {
 					b.Fatal(err)
 				}
 				cache.buildAll(next)

@@ -12,7 +12,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -38,7 +37,7 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 			}
 			transactions, _ := m.Since(old.Revision())
 			changes := affected.ChangesOf(transactions)
-			if _, err := admission.ValidateChanges(old, m.Set(), changes, nil); err != nil {
+			if _, err := validateWrite(old, m.Set(), changes); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
 			if _, err := Preview(old, m.Set(), changes, nil); err != nil {

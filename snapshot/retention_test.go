@@ -155,10 +155,19 @@ func describeServers(m *fleettest.MemoryStore) (out []string) {
 	return out
 }
 
+// validateWrite does all that precedes the proposal of a write, and returns its warnings.
+func validateWrite(old, next *state.Set, changes []state.Change) ([]string, error) {
+	valid, err := admission.ValidateChanges(old, next, changes, nil)
+	if err != nil {
+		return nil, err
+	}
+	return valid.Warnings(nil), nil
+}
+
 // retentionWarnings returns those warnings of the last write that are about retained or lost routes.
 func retentionWarnings(m *fleettest.MemoryStore, old *state.Set) ([]string, error) {
 	transactions, _ := m.Since(old.Revision())
-	warnings, err := admission.ValidateChanges(old, m.Set(), affected.ChangesOf(transactions), nil)
+	warnings, err := validateWrite(old, m.Set(), affected.ChangesOf(transactions))
 	var out []string
 	for _, w := range warnings {
 		if _, text, _ := strings.Cut(w, ": "); strings.HasPrefix(text, "gateways keep") || strings.HasPrefix(text, "calls from") {

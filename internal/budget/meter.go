@@ -28,7 +28,8 @@ const stepsPerCheck = 1 << 16
 type Meter struct {
 	ctx       context.Context
 	parent    *Meter // it is charged, too
-	left      int64
+	limit     int64
+	spent     int64
 	unchecked int
 	isExact   bool // it ignores reads
 }
@@ -40,7 +41,7 @@ type interruption struct {
 }
 
 // New returns a meter for the work of a request.
-func New(ctx context.Context, limit int64) *Meter { return &Meter{ctx: ctx, left: limit} }
+func New(ctx context.Context, limit int64) *Meter { return &Meter{ctx: ctx, limit: limit} }
 
 // Part returns a meter for a part of the work of m, which has a limit of its own.
 func (m *Meter) Part(limit int64) *Meter {
@@ -65,6 +66,14 @@ func (m *Meter) Separate(limit int64) *Meter {
 	return New(m.ctx, limit)
 }
 
+// Spent returns the steps that m has let pass, or its limit if it is exhausted.
+func (m *Meter) Spent() int64 {
+	if m == nil {
+		return 0
+	}
+	return min(m.spent, m.limit)
+}
+
 // Charge counts steps that follow from the input alone.
 func (m *Meter) Charge(steps int) { m.charge(steps, false) }
 
@@ -76,7 +85,7 @@ func (m *Meter) charge(steps int, isRead bool) {
 		if isRead && m.isExact {
 			continue
 		}
-		if m.left -= int64(steps); m.left < 0 {
+		if m.spent += int64(steps); m.spent > m.limit {
 			panic(interruption{m, ErrExhausted})
 		}
 		if m.unchecked += steps; m.unchecked >= stepsPerCheck {

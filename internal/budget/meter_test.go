@@ -52,6 +52,18 @@ func TestMeter(t *testing.T) {
 	}
 }
 
+func TestSpent(t *testing.T) {
+	whole := budget.New(t.Context(), 100)
+	part := whole.Part(10)
+	part.Try(func() {
+		part.Charge(7)
+		part.Charge(50)
+	})
+	if d := cmp.Diff([]int64{7, 10, 0}, []int64{whole.Spent(), part.Spent(), (*budget.Meter)(nil).Spent()}); d != "" {
+		t.Errorf("the steps of the whole, of its part and of no meter (-want +got):\n%s", d)
+	}
+}
+
 func TestOtherPanicsPass(t *testing.T) {
 	defect := errors.New("a defect")
 	defer func() {

@@ -18,7 +18,7 @@ type Warning struct {
 	Clusters []intent.Path // that have the problem; none for a warning about the intent itself
 }
 
-// FirstWriteWarnings returns all warnings of [ValidateChanges] for a write that creates some objects of a Set in an
+// FirstWriteWarnings returns all of [ValidWrite.Warnings] for a write that creates some objects of a Set in an
 // empty store, in the order of their intents. The objects may be more than one transaction takes. The gaps are
 // sentences about warnings that the budget has left out.
 func FirstWriteWarnings(ctx context.Context, set *state.Set, paths []intent.Path) (warnings []Warning, gaps []string) {
@@ -32,14 +32,15 @@ func FirstWriteWarnings(ctx context.Context, set *state.Set, paths []intent.Path
 		}
 		meter := budget.New(ctx, WriteSteps(set))
 		err := WithinBudget(set, func() error {
-			found, err := validateChanges(state.NewSet().WithMeter(meter), set.WithMeter(meter), changes, nil, nil)
+			valid, err := validateChanges(state.NewSet().WithMeter(meter), set.WithMeter(meter), changes, nil, nil)
 			if err != nil {
 				return err
 			}
-			for p, clusters := range found.clusters {
+			valid.analyze(budget.New(ctx, WriteSteps(set)))
+			for p, clusters := range valid.warnings.clusters {
 				all[p] = append(all[p], clusters...)
 			}
-			gaps = append(gaps, found.gaps...)
+			gaps = append(gaps, valid.warnings.gaps...)
 			return nil
 		})
 		if err != nil { // the same objects were accepted in smaller transactions

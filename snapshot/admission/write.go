@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/check"
@@ -16,25 +17,21 @@ import (
 )
 
 // ValidateChanges checks the objects that a change would generate with Istio's own validation, before the
-// change is proposed. It returns the warnings for the response to the write, without those
-// about intents that the writer can't read; a nil canRead means that the writer can read
-// everything. The warnings include the new findings of Istio's analyzers.
-// The error is an [intent.Error] of kind Invalid with Istio's message.
+// change is proposed. The error is an [intent.Error] of kind Invalid with Istio's message. The warnings of
+// the result leave out the intents that the writer can't read; a nil canRead means that the writer can read
+// everything.
 //
 // It also refuses a change that exceeds the budget of a write, or the quota of one of some usages, which
 // must be those of the old Set. It ends with the request of the Sets' meter.
-func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages ...*Usage) (warnings []string, err error) {
+func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages ...*Usage) (valid *ValidWrite, err error) {
 	err = WithinBudget(next, func() error {
-		found, err := validateChanges(old, next, changes, canRead, usages)
-		if err == nil {
-			warnings = found.lines()
-		}
+		valid, err = validateChanges(old, next, changes, canRead, usages)
 		return err
 	})
-	return warnings, err
+	return valid, err
 }
 
-func validateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages []*Usage) (*writeWarnings, error) {
+func validateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages []*Usage) (*ValidWrite, error) {
 	var paths []intent.Path
 	for _, c := range changes {
 		if c.Path.Kind() != intent.KindRetention && !c.IsEviction { // the units of an evicted tenant are only affected
@@ -89,23 +86,41 @@ func validateChanges(old, next *state.Set, changes []state.Change, canRead func(
 	}
 	warnings.add(unregisteredDomainWarnings(next, changes))
 	warnings.add(retentionWarnings(next, changes))
-	// The rest also reads the intents of others, whose size must not refuse the write.
-	meter, skipped := next.Meter().Separate(WriteSteps(next)*3/4), 0
-	old, next = old.WithMeter(meter), next.WithMeter(meter)
-	warnings.fleet = newFleet(next)
+	return &ValidWrite{old: old, next: next, changes: changes, units: units, clustersOf: clustersOf, warnings: warnings}, nil
+}
+
+// A ValidWrite is a change that has passed [ValidateChanges].
+type ValidWrite struct {
+	old, next  *state.Set
+	changes    []state.Change
+	units      []intent.Path // that it affects
+	clustersOf affected.ClusterLister
+	warnings   *writeWarnings
+}
+
+// Warnings returns the warnings for the response to the write, and may be called once. It charges a meter, which
+// may be nil, for those about lost routes and for the new findings of Istio's analyzers. They depend on the intents
+// of others, whose size must not refuse the write, so the end of that meter only adds a warning.
+func (v *ValidWrite) Warnings(meter *budget.Meter) []string {
+	v.analyze(meter)
+	return v.warnings.lines()
+}
+
+func (v *ValidWrite) analyze(meter *budget.Meter) {
+	old, next, w, skipped := v.old.WithMeter(meter), v.next.WithMeter(meter), v.warnings, 0
+	w.fleet = newFleet(next)
 	isComplete := meter.Try(func() {
-		warnings.add(lostRouteWarnings(old, next, changes, units, clustersOf))
-		slices.Sort(units)
-		skipped = warnings.addFindings(old, next, units, clustersOf)
+		w.add(lostRouteWarnings(old, next, v.changes, v.units, v.clustersOf))
+		slices.Sort(v.units)
+		skipped = w.addFindings(old, next, v.units, v.clustersOf)
 	})
-	warnings.fleet = newFleet(next.WithMeter(nil))
+	w.fleet = newFleet(next.WithMeter(nil))
 	if !isComplete {
-		warnings.gaps = append(warnings.gaps, "so much changes that the warnings about lost routes and those of Istio's analyzers are incomplete: meshwright analyze shows all findings")
+		w.gaps = append(w.gaps, "so much changes that the warnings about lost routes and those of Istio's analyzers are incomplete: meshwright analyze shows all findings")
 	}
 	if skipped > 0 {
-		warnings.gaps = append(warnings.gaps, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", skipped))
+		w.gaps = append(w.gaps, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", skipped))
 	}
-	return warnings, nil
 }
 
 // A UnitError is the refusal of a write for the objects of one unit.

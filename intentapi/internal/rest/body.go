@@ -51,7 +51,7 @@ func (r *Request) ReadBody() (any, error) {
 	case err != nil:
 		return nil, err
 	}
-	return value, checkRegexps(value)
+	return value, r.chargeBody(value)
 }
 
 // findMetadata finds the body of a request in the form of EMCO's clients.
