@@ -20,9 +20,16 @@ var gatewayRouteTypes = []resource.TypeID{resource.HTTPRoute, resource.GRPCRoute
 
 // addUnevaluated adds objects to those that a way does not evaluate, each once.
 func addUnevaluated(w *response.Way, all ...response.Unevaluated) {
+	if len(all) == 0 {
+		return
+	}
+	isListed := make(map[response.Unevaluated]bool, len(w.NotEvaluated)+len(all))
+	for _, u := range w.NotEvaluated {
+		isListed[u] = true
+	}
 	for _, u := range all {
-		if !slices.Contains(w.NotEvaluated, u) {
-			w.NotEvaluated = append(w.NotEvaluated, u)
+		if !isListed[u] {
+			w.NotEvaluated, isListed[u] = append(w.NotEvaluated, u), true
 		}
 	}
 }
