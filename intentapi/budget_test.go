@@ -164,7 +164,7 @@ func TestCostlyRequests(t *testing.T) {
 	diff(t, "detail", "the body has more than 200000 values: split the request", digits.member(t, "detail"))
 }
 
-// TestAdviceGetsWhatIsLeft sends a request whose parts each fit into their own limit, but not together into that of the request.
+// TestAdviceGetsWhatIsLeft sends writes that fit into their budget, and leave Istio's analyzers too little of the request's.
 func TestAdviceGetsWhatIsLeft(t *testing.T) {
 	s := start(t)
 	s.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("site-0", 0)))
@@ -176,9 +176,9 @@ func TestAdviceGetsWhatIsLeft(t *testing.T) {
 	}
 	policies := shape{"resources": 3, "resourceKind": 2, "resourceEntries": 4900}
 	diff(t, "the gaps of a small write", 0, len(gaps(policies.with("resourceEntries", 2000))))
-	diff(t, "the gaps of a large write", []string{
-		"so much changes that the warnings about lost routes and those of Istio's analyzers are incomplete: meshwright analyze shows all findings",
-	}, gaps(policies.with("groups", 200)))
+	incomplete := []string{"so much changes that the warnings about lost routes and those of Istio's analyzers are incomplete: meshwright analyze shows all findings"}
+	diff(t, "the gaps of a large write", incomplete, gaps(policies.with("groups", 200)))
+	diff(t, "the gaps when each of many Sidecars conflicts with all others", incomplete, gaps(shape{"resources": 990, "resourceKind": 11}))
 }
 
 // TestWritesThatCantBeSplit stores services that exceed the budget of a write together. A cluster can still join them.

@@ -224,6 +224,8 @@ var moreCostlyShapes = []shape{
 	{"resources": 4, "resourceKind": 8, "resourceEntries": 2000},
 	{"resources": 2, "resourceKind": 9, "resourceEntries": 4000},
 	{"resources": 990, "resourceKind": 5, "serverClusters": 100, "services": 1000, "last": 6},
+	{"resources": 990, "resourceKind": 5, "services": 885, "ports": 4, "last": 1},
+	{"resources": 990, "resourceKind": 11, "services": 885, "ports": 4, "last": 1},
 	{"resources": 9, "resourceKind": 10, "resourceEntries": 5, "text": 1000},
 	{"resources": 2, "resourceKind": 14, "resourceEntries": 3000},
 	{"tenant": 1, "groups": 200, "clients": 15, "exposed": 1, "resources": 3, "resourceKind": 2, "resourceEntries": 3000, "yaml": 1},

@@ -40,6 +40,12 @@ type interruption struct {
 	err   error
 }
 
+// IsInterruption reports whether a meter has raised a panic. Code that recovers from others must pass it on.
+func IsInterruption(recovered any) bool {
+	_, ok := recovered.(interruption)
+	return ok
+}
+
 // New returns a meter for the work of a request.
 func New(ctx context.Context, limit int64) *Meter { return &Meter{ctx: ctx, limit: limit} }
 

@@ -39,7 +39,7 @@ func Findings(set *state.Set, clusters []intent.Path, most int) (found map[inten
 		}
 		if !isKnown {
 			objects := configsOf(set, c.unchanged, cluster)
-			findings = analysis.Analyze(objects, false)
+			findings = analysis.Analyze(objects, false, set.Meter())
 			known[key], analyzed = findings, analyzed+len(objects)
 		}
 		found[cluster] = findings
@@ -242,7 +242,7 @@ func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []
 		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
 	}
 	places := map[string]int{} // the place of each message in problems
-	for _, f := range analysis.AnalyzeChange(before, after) {
+	for _, f := range analysis.AnalyzeChange(before, after, c.next.Meter()) {
 		if len(f.Origins) == 0 { // something was not analyzed
 			f.Origins = c.after
 		}

@@ -135,7 +135,7 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 				continue // the host is taken
 			}
 			codes := func(units []intent.Path) (out []string) {
-				for _, f := range analysis.Analyze(configsOf(next, sorted.Unique(units), cluster), false) {
+				for _, f := range analysis.Analyze(configsOf(next, sorted.Unique(units), cluster), false, nil) {
 					if slices.Contains(f.Origins, op.Path) {
 						out = append(out, f.Code)
 					}

@@ -17,6 +17,7 @@ import (
 	"istio.io/istio/pkg/config/analysis/diag"
 	"istio.io/istio/pkg/config/analysis/msg"
 
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -55,9 +56,9 @@ var analyzers = []analyzer{
 // says with knowsServices, nothing is said about hosts that may be such a Service.
 //
 // Nothing is said about a generated object either, unless it conflicts with one that somebody
-// wrote: it is as the intents want it.
-func Analyze(objects []resource.Config, knowsServices bool) []Finding {
-	c := newCluster(objects, knowsServices)
+// wrote: it is as the intents want it. The meter may be nil.
+func Analyze(objects []resource.Config, knowsServices bool, meter *budget.Meter) []Finding {
+	c := newCluster(objects, knowsServices, meter)
 	c.run(validator)
 	return c.analyze()
 }
@@ -69,13 +70,13 @@ func Analyze(objects []resource.Config, knowsServices bool) []Finding {
 // Istio's analyzers tell only one conflict of an object, and not always the same.
 //
 // It calls before only if there are findings after the change, which is rare.
-func AnalyzeChange(before func() []resource.Config, after []resource.Config) []Finding {
-	found := newCluster(after, false).analyze()
+func AnalyzeChange(before func() []resource.Config, after []resource.Config, meter *budget.Meter) []Finding {
+	found := newCluster(after, false, meter).analyze()
 	if len(found) == 0 {
 		return nil
 	}
 	old := map[findingID]bool{}
-	for _, f := range newCluster(before(), false).analyze() {
+	for _, f := range newCluster(before(), false, meter).analyze() {
 		old[f.id()] = true
 	}
 	return slices.DeleteFunc(found, func(f Finding) bool { return old[f.id()] })
@@ -106,7 +107,9 @@ func (c *cluster) sortedFindings() []Finding {
 // them, so a panic becomes a finding.
 func (c *cluster) run(a analyzer) {
 	defer func() {
-		if p := recover(); p != nil {
+		if p := recover(); budget.IsInterruption(p) {
+			panic(p)
+		} else if p != nil {
 			c.fail(fmt.Sprintf("%s failed: %s", a.Metadata().Name, resource.OneLine(fmt.Sprint(p))))
 		}
 	}()

@@ -10,6 +10,7 @@ import (
 	istioresource "istio.io/istio/pkg/config/resource"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -72,7 +73,7 @@ func hostsOf(o *resource.Config) []string {
 
 // checkComparisons returns an error if the analyzers would have to compare too many hosts. One
 // object of a megabyte can name a hundred thousand.
-func checkComparisons(objects []*resource.Config) error {
+func checkComparisons(objects []*resource.Config, meter *budget.Meter) error {
 	var entryHosts, gatewayHosts, routeHosts, scopedHosts, destinations, subsets int
 	for _, o := range objects {
 		switch spec := o.Spec.(type) {
@@ -95,8 +96,10 @@ func checkComparisons(objects []*resource.Config) error {
 			}
 		}
 	}
-	if n := destinations*(entryHosts+subsets) + routeHosts*gatewayHosts + scopedHosts*routeHosts; n > maxComparisons {
+	n := destinations*(entryHosts+subsets) + routeHosts*gatewayHosts + scopedHosts*routeHosts
+	if n > maxComparisons {
 		return fmt.Errorf("the objects name too many hosts to compare: %d in VirtualServices, %d in their routes, %d in ServiceEntries, %d in Gateways", routeHosts, destinations, entryHosts, gatewayHosts)
 	}
+	meter.Charge(15 * n)
 	return nil
 }
