@@ -55,7 +55,8 @@ func exampleFleets(t *testing.T) map[string]*state.Set {
 }
 
 // TestExplanationsAgreeWithGraph asks about each call in some graphs.
-// No call that the graph has as impossible may be allowed, and only a route may refuse a possible one.
+// No call that the graph has as impossible may be allowed, and only a route may refuse a possible one,
+// unless the graph too has an instance that refuses it: the call may go there first.
 func TestExplanationsAgreeWithGraph(t *testing.T) {
 	verdicts := map[response.Verdict]int{}
 	for name, set := range exampleFleets(t) {
@@ -85,7 +86,8 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 					}
 					verdicts[e.Verdict]++
 					isAtRoute := slices.Contains([]response.Cause{response.CauseAborted, response.CauseRedirected, response.CauseNoEndpoints}, e.Cause) && e.DecidedBy.Kind() == intent.KindRoutingRule
-					if e.Verdict == response.VerdictAllowed && (!way.Possible || len(way.NotEvaluated) > 0) || e.Verdict == response.VerdictRefused && way.Possible && !isAtRoute {
+					isAllowedEverywhere := way.Possible && !slices.ContainsFunc(way.Access, func(a response.Access) bool { return !allowsAny(&a) })
+					if e.Verdict == response.VerdictAllowed && (!way.Possible || len(way.NotEvaluated) > 0) || e.Verdict == response.VerdictRefused && isAllowedEverywhere && !isAtRoute {
 						t.Errorf("%s: %+v is %+v, and the graph says %v %v %v", name, q, e.Outcome, way.Summary, way.Problems, way.NotEvaluated)
 					}
 				}
