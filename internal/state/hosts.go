@@ -55,15 +55,21 @@ func specHosts(o *intent.KubernetesObject) []string {
 // inboundsRoutedBy returns the inbounds whose calls a VirtualService in a namespace may
 // route, and nothing for other kinds.
 func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
+	if o.Kind == "VirtualService" {
+		s.meter.Charge(300 + 4*len(o.Spec))
+	}
 	var out []intent.Path
+	hasServiceName := false
 	for _, host := range routedHosts(o, namespace) {
 		out = slices.AppendSeq(out, s.lookup(byHost, host))
 		if name, rest, _ := strings.Cut(strings.TrimSuffix(host, ".svc"), "."); strings.HasSuffix(host, ".svc") {
 			out = slices.AppendSeq(out, s.lookup(byService, rest+"/"+name))
-			// A global name may also be a Kubernetes name with any cluster's domain.
-			for _, h := range specHosts(o) {
-				out = slices.AppendSeq(out, s.lookup(byHost, h))
-			}
+			hasServiceName = true
+		}
+	}
+	if hasServiceName { // a global name may also be a Kubernetes name with any cluster's domain
+		for _, h := range specHosts(o) {
+			out = slices.AppendSeq(out, s.lookup(byHost, h))
 		}
 	}
 	return out

@@ -63,6 +63,7 @@ func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Obj
 	return func(yield func(*intent.Object) bool) {
 		for p := range s.lookup(bySelecting, "") {
 			o := s.Get(p)
+			s.meter.ChargeRead(10 * len(labels))
 			if slices.ContainsFunc(labels, func(l map[string]string) bool { return selectsLabels(o, l) }) && !yield(o) {
 				return
 			}

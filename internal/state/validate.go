@@ -152,6 +152,9 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 // cause.
 func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
+		if earlier, ok := resources[o.Path]; ok && earlier.Kind() == intent.KindCluster && cause.Kind() == intent.KindCluster {
+			return // each of many new clusters would decode it again
+		}
 		resources.add(o.Path, cause)
 		for _, in := range tx.next.InboundsRoutedBy(o) {
 			inbounds.add(in, cause)
