@@ -92,9 +92,11 @@ func (r *request) validateChanges(command state.Command, next *state.Set, change
 // warningsOf returns the warnings of a write. It leaves enough steps to generate the objects once more, for
 // the snapshots or for a preview.
 func (r *request) warningsOf(valid *admission.ValidWrite) (warnings []string, err error) {
-	err = r.spend(warningsShare, r.meter.Spent(), func(meter *budget.Meter) error {
-		warnings = valid.Warnings(meter)
-		return nil
+	err = admission.WithinBudget(r.Set, func() error { // finding the affected clusters still charges the write
+		return r.spend(warningsShare, r.meter.Spent(), func(meter *budget.Meter) error {
+			warnings = valid.Warnings(meter)
+			return nil
+		})
 	})
 	return warnings, err
 }

@@ -16,6 +16,7 @@ type peerFinder struct {
 	units    []intent.Path // that are affected
 	patterns []intent.Path // the inbounds whose patterns of trust domains change
 
+	ofInbounds      sync.Map // a function for each inbound, which finds its peers once
 	findCallers     sync.Once
 	callers         []intent.Path // of the affected inbounds, on the changed clusters
 	areCallersKnown bool
@@ -26,7 +27,8 @@ type peerFinder struct {
 func (p *peerFinder) peersOf(unit *intent.Object) (peers []intent.Path, areKnown bool) {
 	switch spec := unit.Spec.(type) {
 	case *intent.InboundSpec:
-		return p.peersOfInbounds(false, unit.Path)
+		find, _ := p.ofInbounds.LoadOrStore(unit.Path, sync.OnceValues(func() ([]intent.Path, bool) { return p.peersOfInbounds(false, unit.Path) }))
+		return find.(func() ([]intent.Path, bool))()
 	case *intent.RetentionSpec: // it has few clusters
 		return nil, false
 	case *intent.GroupSpec:

@@ -57,10 +57,11 @@ type finder struct {
 func newFinder(old, next *state.Set, changes []state.Change) finder {
 	f := finder{units: map[intent.Path]bool{}, groups: map[intent.Path]bool{}, clusters: map[intent.Path]bool{}, touched: map[intent.Path]bool{}}
 	f.owned = map[string]map[intent.Path]bool{}
+	var labels []map[string]string
 	for _, c := range changes {
 		switch c.Path.Kind() {
 		case intent.KindCluster:
-			f.addCluster(old, next, c)
+			labels = append(labels, f.addCluster(old, next, c)...)
 		case intent.KindGroup:
 			if c.Old == nil || c.New == nil || !reflect.DeepEqual(c.Old.Spec, c.New.Spec) {
 				f.groups[c.Path] = true
@@ -76,6 +77,10 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 				f.units[in] = true
 			}
 		}
+	}
+	if len(labels) > 0 {
+		f.addChoosers(old.SelectingByLabel(labels...))
+		f.addChoosers(next.SelectingByLabel(labels...))
 	}
 	f.add(inboundsWithChangedPatterns(old, next, changes)...)
 	for group := range f.groups {
@@ -96,9 +101,10 @@ func (f *finder) add(units ...intent.Path) {
 	}
 }
 
-func (f *finder) addCluster(old, next *state.Set, c state.Change) {
+// addCluster adds the units that depend on a cluster's record, except those that select it by its labels. If
+// these have changed, it returns the old and the new ones, so that all selectors are read only once.
+func (f *finder) addCluster(old, next *state.Set, c state.Change) (labels []map[string]string) {
 	f.touched[c.Path] = true
-	var labels []map[string]string
 	for _, o := range []*intent.Object{c.Old, c.New} {
 		if o != nil {
 			labels = append(labels, o.Metadata.Labels)
@@ -113,13 +119,12 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) {
 			f.addChoosers(next.SelectingCluster(c.Path))
 		}
 		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
-			return
+			return nil
 		}
 		f.addScopedInbounds(next, c.Old, c.New)
 		f.addScopedInbounds(next, c.New, c.Old)
 	}
-	f.addChoosers(old.SelectingByLabel(labels...))
-	f.addChoosers(next.SelectingByLabel(labels...))
+	return labels
 }
 
 // addChoosers adds groups and Istio resources whose clusters may have changed.
