@@ -336,7 +336,11 @@ func (w *world) restoreBackup(b backup) {
 	h := w.hub()
 	w.notef("restore the backup of %s to %s", w.age(b.at), h.name)
 	id := h.send("HEAD", "/v2/backup", nil).require().header.Get("Meshwright-Store")
-	h.send("POST", "/v2/backup?confirm=true&store="+id, b.data).require()
+	var done response.Restore
+	h.send("POST", "/v2/backup?confirm=true&store="+id, b.data).decode(&done)
+	if done.Created+done.Replaced+done.Deleted == 0 && h.now.follows(b.now) {
+		return // the later writes have undone each other, and the store goes on with them
+	}
 	b.authorities, b.served = b.authorities|h.authorities, b.served.union(h.served)
 	h.store = b.store
 	h.branch()

@@ -27,6 +27,9 @@ const (
 	patience = 5 * time.Minute
 	// keepaliveLimit is how long a connection survives a cut. Its bytes still arrive if the cut ends earlier.
 	keepaliveLimit = time.Minute
+	// reportDelay is how long the hub may take to learn of a hold that concerns no object of an istiod. The
+	// cluster is in sync meanwhile, although its agent has not followed the store.
+	reportDelay = 10 * time.Second
 )
 
 // status is the hub's opinion of a cluster.
@@ -185,6 +188,8 @@ func (w *world) settle() {
 		var failure string
 		for i, status := range w.observe() {
 			switch e := w.edges[i]; {
+			case status.State == response.StateInSync && e.mayBeAhead(&w.hub().store) && time.Since(start) < reportDelay:
+				failure = "the agent may not have reported yet"
 			case status.State == response.StateInSync && !e.isCut():
 				e.confirm(&w.hub().store)
 			case w.mustFollow(e):
