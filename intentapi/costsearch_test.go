@@ -235,7 +235,7 @@ var moreCostlyShapes = []shape{
 	{"tenant": 1, "resources": 645, "resourceKind": 2, "services": 461, "serverClusters": 45, "clients": 2, "last": 3},
 	{"tenant": 1, "resources": 861, "resourceKind": 2, "services": 400, "clients": 1, "last": 4},
 	{"resources": 990, "resourceKind": 1, "newClusters": 100, "serverClusters": 100, "services": 16, "text": 452, "last": 1},
-	{"resources": 990, "resourceKind": 5, "newClusters": 100, "serverClusters": 100, "services": 829, "last": 7},
+	{"resources": 990, "resourceKind": 5, "newClusters": 50, "serverClusters": 100, "services": 829, "last": 7},
 	{"tenant": 1, "resources": 10, "resourceKind": 1, "resourceEntries": 300},
 	{"groups": 1000, "apps": 1000, "ambient": 1, "serverClusters": 100, "clientClusters": 100},
 	{"groups": 990, "sidecarScope": 1, "serverClusters": 100},

@@ -33,7 +33,11 @@ func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(
 
 func validateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages []*Usage) (*ValidWrite, error) {
 	var paths []intent.Path
+	newClusters := 0
 	for _, c := range changes {
+		if c.Path.Kind() == intent.KindCluster && c.Old == nil {
+			newClusters++
+		}
 		if c.Path.Kind() != intent.KindRetention && !c.IsEviction { // the units of an evicted tenant are only affected
 			paths = append(paths, c.Path)
 		}
@@ -67,7 +71,9 @@ func validateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		}
 		notices, err := accounts.spend(path, func(a *account) (err error) {
 			unitWarnings := warnings.fleet.warnings(a.set, unit, clustersOf)
-			generated[path], err = warnings.validateUnit(a, unit, clustersOf(a.set, unit), unitWarnings, isWritten(path))
+			clusters := clustersOf(a.set, unit)
+			a.set.Meter().Charge(1000 * min(newClusters, len(clusters))) // each gets a snapshot of its own after the write
+			generated[path], err = warnings.validateUnit(a, unit, clusters, unitWarnings, isWritten(path))
 			warnings.add(unitWarnings)
 			return err
 		})
