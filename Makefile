@@ -287,7 +287,7 @@ soak-edges: build ## Push a change a second to 10,000 edges, and check that none
 
 # Each process checks a thousand, because the virtual clock ends after 260 years.
 .PHONY: soak-simulation
-soak-simulation: ## Check 100,000 new histories like those of test-simulation (6 CPU hours). `make -j` uses more cores.
+soak-simulation: ## Check 100,000 new histories like those of test-simulation (5 CPU hours). `make -j` uses more cores.
 soak-simulation: $(addprefix soak-simulation-,$(shell seq 100))
 
 soak-simulation-%:

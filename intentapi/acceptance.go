@@ -33,7 +33,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 			}
 			command := state.Command{Kind: state.Transact}
 			for _, cluster := range batch {
-				command.Ops = append(command.Ops, set.Accept(cluster))
+				command.Ops = append(command.Ops, set.Accept(cluster, r.Now()))
 			}
 			r.SetAuthor(&command)
 			done, err := r.Propose(command)

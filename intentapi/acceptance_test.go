@@ -40,11 +40,11 @@ func TestAccept(t *testing.T) {
 		"labelSelector=half%3D0&held=true": "[shop-0 shop-2]",
 		"labelSelector=half%3D2":           "[]",
 	} {
-		before := s.store.Set().Revision()
+		before := s.store.Set()
 		s.must(200, "POST", "/v2/accept?"+query, "")
 		var accepted []string
 		for o := range s.store.Set().List(intent.KindCluster, "") {
-			if s.store.Set().AcceptedAt(o.Path) > before {
+			if !s.store.Set().AcceptedAt(o.Path).Equal(before.AcceptedAt(o.Path)) {
 				accepted = append(accepted, o.Path.Name())
 			}
 		}

@@ -1,5 +1,7 @@
 package intent
 
+import "time"
+
 // Hold describes an update that an agent holds back until an admin accepts it.
 type Hold struct {
 	Timeline string       `json:"timeline"` // of the store that has sent the update
@@ -32,8 +34,8 @@ func (h *Hold) truncated() *Hold {
 }
 
 // Acceptance is an admin's decision that a cluster takes the configuration of this store, whatever
-// it loses. It ends with the store's timeline, so that it does not cover a later restore.
+// it loses. It covers neither a later restore, nor what the cluster gets from another store afterwards.
 type Acceptance struct {
-	Timeline string   `json:"timeline"`
-	Revision Revision `json:"revision"` // tells it from earlier acceptances of the timeline
+	Timeline string    `json:"timeline"`
+	At       time.Time `json:"at"`
 }

@@ -476,8 +476,8 @@ type Checkpoint struct {
 	Timeline *Timeline `protobuf:"bytes,10,opt,name=timeline,proto3" json:"timeline,omitempty"`
 	// No write after this revision has changed the resources.
 	ChangedRevision uint64 `protobuf:"varint,11,opt,name=changed_revision,json=changedRevision,proto3" json:"changed_revision,omitempty"`
-	// The revision at which an admin accepted the timeline for the cluster, 0 if none has.
-	AcceptedRevision uint64 `protobuf:"varint,12,opt,name=accepted_revision,json=acceptedRevision,proto3" json:"accepted_revision,omitempty"`
+	// When an admin accepted the timeline for the cluster. It is absent if none has.
+	AcceptedAt *timestamppb.Timestamp `protobuf:"bytes,12,opt,name=accepted_at,json=acceptedAt,proto3" json:"accepted_at,omitempty"`
 	// These two decide which types go to istiod, and which to the Kubernetes API server.
 	Delivery       string `protobuf:"bytes,20,opt,name=delivery,proto3" json:"delivery,omitempty"` // of the cluster's record
 	HasAmbientPods bool   `protobuf:"varint,21,opt,name=has_ambient_pods,json=hasAmbientPods,proto3" json:"has_ambient_pods,omitempty"`
@@ -582,11 +582,11 @@ func (x *Checkpoint) GetChangedRevision() uint64 {
 	return 0
 }
 
-func (x *Checkpoint) GetAcceptedRevision() uint64 {
+func (x *Checkpoint) GetAcceptedAt() *timestamppb.Timestamp {
 	if x != nil {
-		return x.AcceptedRevision
+		return x.AcceptedAt
 	}
-	return 0
+	return nil
 }
 
 func (x *Checkpoint) GetDelivery() string {
@@ -1806,7 +1806,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12 \n" +
 	"\vauthorities\x18\x03 \x03(\fR\vauthorities\x121\n" +
 	"\x14authority_signatures\x18\x04 \x03(\fR\x13authoritySignatures\x125\n" +
-	"\x16alternate_certificates\x18\x05 \x03(\fR\x15alternateCertificates\"\xc7\x04\n" +
+	"\x16alternate_certificates\x18\x05 \x03(\fR\x15alternateCertificates\"\xd7\x04\n" +
 	"\n" +
 	"Checkpoint\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x1a\n" +
@@ -1818,8 +1818,9 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x17certificates_valid_from\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x15certificatesValidFrom\x129\n" +
 	"\btimeline\x18\n" +
 	" \x01(\v2\x1d.meshwright.agent.v1.TimelineR\btimeline\x12)\n" +
-	"\x10changed_revision\x18\v \x01(\x04R\x0fchangedRevision\x12+\n" +
-	"\x11accepted_revision\x18\f \x01(\x04R\x10acceptedRevision\x12\x1a\n" +
+	"\x10changed_revision\x18\v \x01(\x04R\x0fchangedRevision\x12;\n" +
+	"\vaccepted_at\x18\f \x01(\v2\x1a.google.protobuf.TimestampR\n" +
+	"acceptedAt\x12\x1a\n" +
 	"\bdelivery\x18\x14 \x01(\tR\bdelivery\x12(\n" +
 	"\x10has_ambient_pods\x18\x15 \x01(\bR\x0ehasAmbientPods\x12\x12\n" +
 	"\x04hash\x18\x16 \x01(\fR\x04hash\x12'\n" +
@@ -1985,35 +1986,36 @@ var file_internal_agentpb_agent_proto_depIdxs = []int32{
 	23, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
 	23, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
 	8,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
-	22, // 3: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
-	9,  // 4: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
-	11, // 5: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
-	18, // 6: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	20, // 7: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
-	13, // 8: meshwright.agent.v1.ReportRequest.installation:type_name -> meshwright.agent.v1.Installation
-	19, // 9: meshwright.agent.v1.ReportRequest.surplus_resources:type_name -> meshwright.agent.v1.SurplusResource
-	15, // 10: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
-	14, // 11: meshwright.agent.v1.Installation.failures:type_name -> meshwright.agent.v1.ObjectResult
-	14, // 12: meshwright.agent.v1.Installation.repairs:type_name -> meshwright.agent.v1.ObjectResult
-	23, // 13: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
-	16, // 14: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
-	0,  // 15: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
-	1,  // 16: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
-	2,  // 17: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
-	3,  // 18: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
-	4,  // 19: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
-	12, // 20: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	9,  // 21: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
-	6,  // 22: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	6,  // 23: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	5,  // 24: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
-	21, // 25: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	17, // 26: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
-	22, // [22:27] is the sub-list for method output_type
-	17, // [17:22] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	23, // 3: meshwright.agent.v1.Checkpoint.accepted_at:type_name -> google.protobuf.Timestamp
+	22, // 4: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
+	9,  // 5: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
+	11, // 6: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
+	18, // 7: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
+	20, // 8: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	13, // 9: meshwright.agent.v1.ReportRequest.installation:type_name -> meshwright.agent.v1.Installation
+	19, // 10: meshwright.agent.v1.ReportRequest.surplus_resources:type_name -> meshwright.agent.v1.SurplusResource
+	15, // 11: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
+	14, // 12: meshwright.agent.v1.Installation.failures:type_name -> meshwright.agent.v1.ObjectResult
+	14, // 13: meshwright.agent.v1.Installation.repairs:type_name -> meshwright.agent.v1.ObjectResult
+	23, // 14: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
+	16, // 15: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
+	0,  // 16: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
+	1,  // 17: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
+	2,  // 18: meshwright.agent.v1.Enrollment.Join:input_type -> meshwright.agent.v1.JoinRequest
+	3,  // 19: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
+	4,  // 20: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
+	12, // 21: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
+	9,  // 22: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
+	6,  // 23: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	6,  // 24: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	5,  // 25: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
+	21, // 26: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	17, // 27: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
+	23, // [23:28] is the sub-list for method output_type
+	18, // [18:23] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_internal_agentpb_agent_proto_init() }

@@ -34,7 +34,7 @@ import (
 //	RESTORE            encodes the set and decodes it again
 //	BACKUP [STORE]     makes a backup, as if of the store with this id
 //	PART N             restores one part of the last backup; PARTS restores all of them
-//	PERMIT CLUSTER     permits its agents deletions
+//	ACCEPT CLUSTER     accepts the timeline for it
 //	LIST, VIPS, AGENT CLUSTER, OWNERS CLUSTER (of its objects from generators), CALLERS PATH, ACKNOWLEDGED PATH, CLUSTER-OF NAME, LEASES, EDITS, HISTORY PATH, VERSION PATH RESOURCEVERSION
 //
 // The indented lines below a command are its result.
@@ -110,7 +110,7 @@ func (s *scenario) line(line string) string {
 		}
 		return s.apply(Command{Kind: Transact, ID: id, Ops: []intent.Op{op}})
 	case "ACCEPT":
-		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.Accept(lengthen(rest))}})
+		return s.apply(Command{Kind: Transact, Ops: []intent.Op{s.set.Accept(lengthen(rest), s.at)}})
 	case "CONFIGURE":
 		c := Command{Kind: Configure, Settings: &intent.Settings{}}
 		if id, body, ok := strings.Cut(rest, " {"); ok {

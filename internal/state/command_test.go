@@ -50,7 +50,7 @@ func examples() map[string]Command {
 			{Method: intent.Put, Path: intent.AgentAuthorityPath, Object: &intent.Object{Path: intent.AgentAuthorityPath, Metadata: intent.Metadata{Name: "agent-authority"}, Spec: &intent.AgentAuthoritySpec{Certificate: "c", PrivateKey: "k"}}},
 			NewSet().PutAgent(cluster.Path, intent.AgentSpec{
 				JoinTokens:            []intent.JoinToken{{Hash: "0f1e", ExpiresAt: at, UsedAt: at, UsedBy: "2d3c"}},
-				CertificatesValidFrom: at, Accepted: intent.Acceptance{Timeline: "0f1e", Revision: 7},
+				CertificatesValidFrom: at, Accepted: intent.Acceptance{Timeline: "0f1e", At: at},
 			}),
 		}},
 		"post":       {Kind: Transact, At: at, By: "ann", Ops: []intent.Op{{Method: intent.Create, Path: cluster.Path, Object: cluster}}},

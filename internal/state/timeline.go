@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/timeline"
@@ -26,19 +27,18 @@ func (tx *txn) forkTimeline(backup *Set, c Command) {
 }
 
 // Accept returns the operation by which an admin accepts the store's timeline for a cluster.
-func (s *Set) Accept(cluster intent.Path) intent.Op {
+func (s *Set) Accept(cluster intent.Path, now time.Time) intent.Op {
 	agent := s.Agent(cluster)
-	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, Revision: s.revision + 1}
+	agent.Accepted = intent.Acceptance{Timeline: s.Timeline().ID, At: now.UTC()}
 	return s.PutAgent(cluster, agent)
 }
 
-// AcceptedAt returns the revision at which an admin accepted the store's timeline for a cluster,
-// or 0 if none has.
-func (s *Set) AcceptedAt(cluster intent.Path) intent.Revision {
+// AcceptedAt returns when an admin accepted the store's timeline for a cluster. It is zero if none has.
+func (s *Set) AcceptedAt(cluster intent.Path) time.Time {
 	if a := s.Agent(cluster).Accepted; a.Timeline == s.Timeline().ID {
-		return a.Revision
+		return a.At
 	}
-	return 0
+	return time.Time{}
 }
 
 // fence returns s with a successor, at the same revision. It returns s itself unless the command's

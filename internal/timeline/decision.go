@@ -49,11 +49,9 @@ func Decide(have, next Position, effect Effect) error {
 		return ErrReplaced
 	case effect == ChangesNothing || next.Timeline.Includes(Point{have.Timeline.ID, have.Changed}):
 		return nil
-	}
-	if spent, _ := find(have.Spent, next.Timeline.ID); next.Accepted > spent {
+	case next.Accepted.After(have.At): // an admin can't give up what the edge gets later
 		return nil
-	}
-	if next.Timeline.IsRelated(have.Timeline) {
+	case next.Timeline.IsRelated(have.Timeline):
 		return ErrLostWrites
 	}
 	return ErrUnrelated

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -16,13 +17,20 @@ func TestDecide(t *testing.T) {
 	at := func(t Timeline, revision intent.Revision) Position {
 		return Position{Timeline: t, Revision: revision, Changed: revision}
 	}
-	accepted := func(p Position, revision intent.Revision) Position {
-		p.Accepted = revision
+	offered := func(p Position, second int64) Position {
+		p.At = time.Unix(second, 0)
 		return p
 	}
-	edge := Position{Timeline: first, Revision: 20, Changed: 10}
+	accepted := func(p Position, second int64) Position {
+		p.Accepted = time.Unix(second, 0)
+		return offered(p, second)
+	}
+	edge := offered(Position{Timeline: first, Revision: 20, Changed: 10}, 1)
 	restored := fork(first, 9, "restored")
-	returned := accepted(at(other, 5), 4).MoveTo(accepted(edge, 19))
+	returned := edge.MoveTo(accepted(at(other, 5), 4)).MoveTo(accepted(edge, 2)) // the second hub's clock is behind
+	reconnected := edge.MoveTo(offered(Position{Timeline: first, Revision: 25, Changed: 10}, 5))
+	written := edge.MoveTo(offered(at(first, 21), 5))
+	recovered := edge.MoveTo(offered(Position{Timeline: fork(first, 20, "recovered"), Revision: 100, Changed: 10}, 5))
 	for name, test := range map[string]struct {
 		have, next Position
 		effect     Effect
@@ -45,6 +53,9 @@ func TestDecide(t *testing.T) {
 		"predecessor":                     {at(restored, 100), accepted(at(first, 500), 400), ChangesNothing, ErrReplaced},
 		"acceptance that was used before": {returned, accepted(at(other, 9), 4), Changes, ErrUnrelated},
 		"accepted once more":              {returned, accepted(at(other, 9), 9), Changes, nil},
+		"accepted before a reconnect":     {reconnected, accepted(at(restored, 101), 3), Changes, nil},
+		"accepted before a write":         {written, accepted(at(other, 3), 3), Empties, ErrUnrelated},
+		"accepted before a recovery":      {recovered, accepted(at(restored, 101), 3), Changes, ErrLostWrites},
 	} {
 		if err := Decide(test.have, test.next, test.effect); !errors.Is(err, test.want) {
 			t.Errorf("%s: %v, want %v", name, err, test.want)
@@ -52,21 +63,21 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// TestManyForks checks that a position stays small, and keeps the newest ancestors.
+// TestManyForks checks that a timeline stays small, and keeps the newest ancestors.
 func TestManyForks(t *testing.T) {
-	p := Position{Timeline: Timeline{ID: "0"}}
+	line := Timeline{ID: "0"}
 	for i := range intent.Revision(20) {
-		p = p.MoveTo(Position{Timeline: p.Timeline.Fork(i, fmt.Sprint(i+1), i+1, p.Timeline), Accepted: i + 1})
+		line = line.Fork(i, fmt.Sprint(i+1), i+1, line)
 	}
 	want := []Point{{"19", 19}, {"18", 18}, {"17", 17}, {"16", 16}, {"15", 15}, {"14", 14}, {"13", 13}, {"12", 12}}
-	if diff := cmp.Diff([][]Point{want, want}, [][]Point{p.Timeline.Ancestors, p.Spent}); diff != "" {
-		t.Errorf("ancestors and spent acceptances (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, line.Ancestors); diff != "" {
+		t.Errorf("the ancestors (-want +got):\n%s", diff)
 	}
 }
 
 // FuzzParsePosition checks that a text is refused, or read as a position that is written again.
 func FuzzParsePosition(f *testing.F) {
-	f.Add(`{"timeline":{"id":"b","start":9,"ancestors":[{"timeline":"a","revision":7}]},"revision":10,"changed":9,"spent":[{"timeline":"a","revision":2}]}`)
+	f.Add(`{"timeline":{"id":"b","start":9,"ancestors":[{"timeline":"a","revision":7}]},"revision":10,"changed":9,"at":"2026-01-01T10:00:00Z"}`)
 	f.Add("7 0f1e")
 	f.Fuzz(func(t *testing.T, text string) {
 		p, err := ParsePosition(text)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
 )
@@ -13,19 +14,19 @@ import (
 type Position struct {
 	Timeline Timeline        `json:"timeline"`
 	Revision intent.Revision `json:"revision"`
-	Changed  intent.Revision `json:"changed"`            // no later write has changed the configuration
-	Accepted intent.Revision `json:"accepted,omitempty"` // at which an admin accepted the timeline for the cluster
+	Changed  intent.Revision `json:"changed"` // no later write has changed the configuration
 
-	// Spent are the acceptances of timelines that the edge has left, the newest first. Without
-	// them, an edge would alternate between two stores that were both accepted once.
-	Spent []Point `json:"spent,omitempty"`
+	// Accepted is when an admin accepted the timeline for the cluster, or zero. At is when the hub
+	// offered the position, and is never before Accepted. Both are times of hubs, and not of the edge.
+	Accepted time.Time `json:"-"`
+	At       time.Time `json:"at,omitzero"`
 }
 
-// MoveTo returns the position of an edge after it has applied an update.
+// MoveTo returns the position of an edge after it has applied an update. At advances only with another
+// timeline or a write for the cluster. It never goes back, so no acceptance counts twice.
 func (p Position) MoveTo(next Position) Position {
-	next.Spent = p.Spent
-	if next.Timeline.ID != p.Timeline.ID && p.Accepted != 0 {
-		next.Spent = append([]Point{{p.Timeline.ID, p.Accepted}}, p.Spent[:min(len(p.Spent), maxPoints-1)]...)
+	if isSame := next.Timeline.ID == p.Timeline.ID && next.Changed <= p.Revision; isSame || next.At.Before(p.At) {
+		next.At = p.At
 	}
 	return next
 }
@@ -42,7 +43,7 @@ func ParsePosition(text string) (Position, error) {
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
 		return Position{}, fmt.Errorf("read a position: %w", err)
 	}
-	if p.Timeline.ID == "" || len(p.Timeline.Ancestors) > maxPoints || len(p.Spent) > maxPoints {
+	if p.Timeline.ID == "" || len(p.Timeline.Ancestors) > maxPoints {
 		return Position{}, errors.New("read a position: it has no timeline, or too many")
 	}
 	return p, nil

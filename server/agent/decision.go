@@ -19,7 +19,7 @@ import (
 type heldUpdate struct {
 	reason   timeline.HoldError
 	hold     *agentpb.Hold
-	timeline timeline.Timeline
+	position timeline.Position
 	signed   *agentpb.SignedCheckpoint
 }
 
@@ -60,8 +60,12 @@ func (c *configuration) decide(next *version) error {
 	case next.snap.Len() == 0:
 		effect = timeline.Empties
 	}
-	if held != nil && held.timeline.Replaces(offered.Timeline.ID) {
+	if held != nil && held.position.Timeline.Replaces(offered.Timeline.ID) {
 		return replacedHubError{held.signed}
+	}
+	next.position = have.MoveTo(offered)
+	if held != nil && held.position.Timeline.ID == offered.Timeline.ID && held.position.At.Before(have.At) {
+		have.At = held.position.At // an acceptance during a hold counts, even if an earlier hub's clock was ahead
 	}
 	err := timeline.Decide(have, offered, effect)
 	reason, isHold := errors.AsType[timeline.HoldError](err)
@@ -71,11 +75,10 @@ func (c *configuration) decide(next *version) error {
 	case isHold && c.cluster == c.identity.current.Load().cluster:
 		hold := describeHold(old.snap, next.snap)
 		hold.Timeline = offered.Timeline.ID
-		return &heldUpdate{reason: reason, hold: hold, timeline: offered.Timeline, signed: next.signed}
+		return &heldUpdate{reason: reason, hold: hold, position: offered, signed: next.signed}
 	case err != nil && !isHold: // the agent of another cluster holds by itself: only it knows what that cluster has
 		return err
 	}
-	next.position = have.MoveTo(offered)
 	return nil
 }
 

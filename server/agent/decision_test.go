@@ -57,6 +57,11 @@ func (f *fleet) waitOnTimeline(r *Agent, h *hub) {
 	})
 }
 
+// accept accepts the store's timeline for a cluster.
+func (f *fleet) accept(cluster intent.Path) {
+	f.store.MustApply(f.t, f.store.Set().Accept(cluster, time.Now()))
+}
+
 // withStore returns a fleet with another store and the same credentials.
 func (f *fleet) withStore(store *fleettest.MemoryStore) *fleet {
 	return &fleet{t: f.t, store: testStore{store}, authority: f.authority, servers: f.servers}
@@ -153,8 +158,8 @@ func TestNewStore(t *testing.T) {
 	if testutil.ToFloat64(gauge) != 1 {
 		t.Error("the metrics do not say that an update is held back")
 	}
-	empty.store.MustApply(t, empty.store.Set().Accept(fleettest.ClusterPath(0)))
-	empty.store.MustApply(t, empty.store.Set().Accept(cluster))
+	empty.accept(fleettest.ClusterPath(0))
+	empty.accept(cluster)
 	empty.waitOnTimeline(r, h)
 	istiod.Next() // although the new store has lower revisions
 	wait.True(t, "the metrics say that no update is held back", func() bool { return testutil.ToFloat64(gauge) == 0 })
@@ -230,9 +235,46 @@ func TestOlderBackup(t *testing.T) {
 	revoked := servedVersions(r)
 	f.store.Restore(t, backup)
 	f.waitHeld(r, timeline.ErrLostWrites, revoked)
-	f.store.MustApply(t, f.store.Set().Accept(cluster))
+	f.accept(cluster)
 	f.waitOnTimeline(r, h)
 	revokeAndRestore()
+}
+
+// TestOutdatedAcceptance accepts a restored backup, and loses that hub before the agent has heard of it.
+// The agent follows a store that was recovered from before the restore, and then the lost hub returns.
+func TestOutdatedAcceptance(t *testing.T) {
+	lost, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
+	backup := lost.store.Set()
+	lost.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
+	h := lost.startHub("")
+	r := lost.startInSync(lost.config(cluster, h), h)
+	revoked, recovered := servedVersions(r), lost.withStore(lost.store.Recovered())
+	h.stop()
+	lost.store.Restore(t, backup)
+	lost.accept(cluster)
+
+	h = recovered.startHub(h.addr)
+	recovered.waitOnTimeline(r, h)
+	h.stop()
+	h = lost.startHub(h.addr)
+	lost.waitHeld(r, timeline.ErrLostWrites, revoked)
+	lost.accept(cluster)
+	lost.waitOnTimeline(r, h)
+}
+
+// TestAcceptanceAfterWrongClock checks that an admin can end a hold, although the agent has had an
+// acceptance from a clock that was a year ahead.
+func TestAcceptanceAfterWrongClock(t *testing.T) {
+	f, cluster := newFleet(t, fleettest.Fleet(t, 2)), fleettest.ClusterPath(0)
+	backup, h := f.store.Set(), f.startHub("")
+	f.store.MustApply(t, fleettest.RemoveOp(clientPath(0)))
+	f.store.MustApply(t, f.store.Set().Accept(cluster, time.Now().AddDate(1, 0, 0)))
+	r := f.startInSync(f.config(cluster, h), h)
+	revoked := servedVersions(r)
+	f.store.Restore(t, backup)
+	f.waitHeld(r, timeline.ErrLostWrites, revoked)
+	f.accept(cluster)
+	f.waitOnTimeline(r, h)
 }
 
 // TestBackupWithLastChange checks that lost writes for other clusters hold nothing back, even if the
@@ -268,7 +310,7 @@ func TestHoldBehindAgent(t *testing.T) {
 			return a.Cluster == fleettest.ClusterPath(1) && a.Agent != nil && a.Agent.Hold != nil
 		})
 	})
-	f.store.MustApply(t, f.store.Set().Accept(fleettest.ClusterPath(1)))
+	f.accept(fleettest.ClusterPath(1))
 	f.waitOnTimeline(r, h)
 }
 

@@ -23,7 +23,7 @@ import (
 type Terms struct {
 	Timeline              string          // the ID of the store's timeline
 	TimelineStart         intent.Revision // snapshots of earlier revisions are not of that timeline; 0 in an agent
-	Accepted              intent.Revision // see agentpb.Checkpoint
+	Accepted              time.Time       // see agentpb.Checkpoint
 	CertificatesValidFrom time.Time       // zero: none are revoked
 	Authority             *intent.Object  // that signs the checkpoints; nil in an agent
 }
@@ -33,7 +33,10 @@ type Terms struct {
 func New(snap *snapshot.Snapshot, types resource.TypeMask, line timeline.Timeline, revision intent.Revision, terms Terms, now time.Time) *agentpb.Checkpoint {
 	c := &agentpb.Checkpoint{
 		Cluster: snap.Cluster.ClusterName(), Revision: uint64(revision), IssuedAt: timestamppb.New(now),
-		Timeline: encodeTimeline(line), ChangedRevision: uint64(snap.Revision), AcceptedRevision: uint64(terms.Accepted),
+		Timeline: encodeTimeline(line), ChangedRevision: uint64(snap.Revision),
+	}
+	if !terms.Accepted.IsZero() {
+		c.AcceptedAt = timestamppb.New(terms.Accepted)
 	}
 	if !terms.CertificatesValidFrom.IsZero() {
 		c.CertificatesValidFrom = timestamppb.New(terms.CertificatesValidFrom)
@@ -64,7 +67,10 @@ func hashLine(snap *snapshot.Snapshot, t *resource.Type) []byte {
 
 // TermsOf returns the terms in a checkpoint.
 func TermsOf(c *agentpb.Checkpoint) Terms {
-	terms := Terms{Timeline: c.GetTimeline().GetId(), Accepted: intent.Revision(c.AcceptedRevision)}
+	terms := Terms{Timeline: c.GetTimeline().GetId()}
+	if c.AcceptedAt != nil {
+		terms.Accepted = c.AcceptedAt.AsTime()
+	}
 	if c.CertificatesValidFrom != nil {
 		terms.CertificatesValidFrom = c.CertificatesValidFrom.AsTime()
 	}

@@ -10,7 +10,11 @@ import (
 func PositionOf(c *agentpb.Checkpoint) timeline.Position {
 	p := timeline.Position{
 		Timeline: timeline.Timeline{ID: c.GetTimeline().GetId()},
-		Revision: intent.Revision(c.Revision), Changed: intent.Revision(c.ChangedRevision), Accepted: intent.Revision(c.AcceptedRevision),
+		Revision: intent.Revision(c.Revision), Changed: intent.Revision(c.ChangedRevision),
+		Accepted: TermsOf(c).Accepted, At: c.IssuedAt.AsTime(),
+	}
+	if p.At.Before(p.Accepted) { // the two may be from the clocks of different nodes
+		p.At = p.Accepted
 	}
 	for _, a := range c.GetTimeline().GetAncestors() {
 		p.Timeline.Ancestors = append(p.Timeline.Ancestors, timeline.Point{Timeline: a.Id, Revision: intent.Revision(a.Revision)})

@@ -15,7 +15,8 @@ const acceptLong = `Let the agents of some clusters take the configuration of th
 the updates of another store than its last one, and of a restored or recovered store that lacks writes which the
 cluster has. ` + "`meshwright status CLUSTER`" + ` lists the objects that would change.
 
-The acceptance also counts for an agent that connects later. It does not cover a later restore or recovery.`
+The acceptance also counts for an agent that connects later. It does not cover a later restore or recovery, and it
+lapses if the agent gets an update from another store first.`
 
 func newAccept(conn *cli.Connection) *cobra.Command {
 	var choice client.AcceptOptions
