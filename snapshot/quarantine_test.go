@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -44,6 +45,57 @@ func TestQuarantineReachesAllClusters(t *testing.T) {
 					t.Fatalf("fleet-seed=%d: the quarantined %s has %d objects", seed, cluster.Path, n)
 				}
 			}
+		}
+	}
+}
+
+// TestQuarantineReachesSplits checks that a caller reports the share of a quarantined cluster that is outside its scope.
+func TestQuarantineReachesSplits(t *testing.T) {
+	m := fleettest.Clusters(t, 2)
+	for i, region := range []string{"north", "south"} {
+		spec := fleettest.ClusterSpec(i)
+		spec.Region = region
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
+	}
+	group, inbound := fleettest.GroupSpec("shop", 0, 0), fleettest.InboundSpec(0)
+	group.Placements[0].Clusters, inbound.Scope = fleettest.ClusterRefs(0, 1), intent.ScopeRegion
+	rule := &intent.RoutingRuleSpec{Split: []routing.Split{{Weight: 50, Cluster: "edge/c0"}, {Weight: 50, Cluster: "edge/c1"}}}
+	m.MustApply(t, append(fleettest.GroupOps(t, 0, group), fleettest.ServiceOps(t, 0, 0)...)...)
+	m.MustApply(t, fleettest.PutOp(t, fleettest.InboundPath(0, 0), inbound), fleettest.PutOp(t, fleettest.InboundPath(0, 0)+"/routing-rules/r", rule))
+	cache := newBuiltCache(m)
+	for _, want := range []int{1, 0} {
+		toggleQuarantine(t, m, fleettest.ClusterPath(1))
+		cache.buildAll(m.Set())
+		if got := cache.Snapshot(fleettest.ClusterPath(0)).Problems(""); len(got) != want {
+			t.Errorf("the problems are %v, want %d", got, want)
+		}
+	}
+}
+
+// TestQuarantineReachesSharedName checks that a cluster's DNS record says whether another cluster publishes the
+// same name, also for another service.
+func TestQuarantineReachesSharedName(t *testing.T) {
+	m := fleettest.Clusters(t, 3)
+	for i, prefix := range []string{"/cart", "/search"} {
+		spec, inbound := fleettest.ClusterSpec(i), fleettest.InboundSpec(i)
+		spec.DNS = &intent.DNSZone{Provider: "external-dns", Zone: "shop.example"}
+		spec.Gateways = append(spec.Gateways, intent.Gateway{Name: "ingressgateway", Role: intent.Ingress, Addresses: []string{"203.0.113.1"}})
+		inbound.ExternalSupport, inbound.ExternalName, inbound.External = true, "www.shop.example", &intent.External{PathPrefix: prefix}
+		m.MustApply(t, fleettest.PutOp(t, fleettest.ClusterPath(i), spec))
+		group := fleettest.GroupSpec("shop", i, i)
+		group.Placements[0].Clusters = fleettest.ClusterRefs(i, 2) // an app that loses its last cluster is built again everywhere
+		m.MustApply(t, append(fleettest.GroupOps(t, i, group), fleettest.PutOp(t, fleettest.InboundPath(i, i), inbound))...)
+	}
+	cache := newBuiltCache(m)
+	for _, want := range []bool{false, true} {
+		toggleQuarantine(t, m, fleettest.ClusterPath(1))
+		cache.buildAll(m.Set())
+		got := false
+		for o := range cache.Snapshot(fleettest.ClusterPath(0)).Objects() {
+			got = got || strings.Contains(string(o.Encoded), "setIdentifier")
+		}
+		if got != want {
+			t.Errorf("the record has a setIdentifier: %t, want %t", got, want)
 		}
 	}
 }

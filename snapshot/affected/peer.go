@@ -62,12 +62,22 @@ func (p *peerFinder) peersOfInbounds(wantsCallersOnly bool, units ...intent.Path
 	return found.union(), true
 }
 
-// changesEverywhere reports whether a pattern of an inbound changes, or whether its app or that of a client
-// gets its first cluster or loses its last. All clusters report an app that runs nowhere.
+// changesEverywhere reports whether a pattern of an inbound changes, whether its app or that of a client gets its
+// first cluster or loses its last, or whether it comes to a cluster that a split names or leaves it. All clusters
+// report an app that runs nowhere, and all callers a share without an instance, in their scope or not.
 func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
 	old, next := p.sets[0], p.sets[1]
-	if slices.Contains(p.patterns, inbound.Path) || (len(old.ServerClusters(inbound)) == 0) != (len(next.ServerClusters(inbound)) == 0) {
+	before, after := old.ServerClusters(inbound), next.ServerClusters(inbound)
+	if slices.Contains(p.patterns, inbound.Path) || (len(before) == 0) != (len(after) == 0) {
 		return true
+	}
+	for rule := range next.List(intent.KindRoutingRule, inbound.Path) {
+		for _, split := range rule.Spec.(*intent.RoutingRuleSpec).Split {
+			_, ran := slices.BinarySearch(before, intent.ParseClusterName(split.Cluster))
+			if _, runs := slices.BinarySearch(after, intent.ParseClusterName(split.Cluster)); ran != runs {
+				return true
+			}
+		}
 	}
 	for client := range next.List(intent.KindClient, inbound.Path) {
 		if (len(old.ClientClusters(client)) == 0) != (len(next.ClientClusters(client)) == 0) {
@@ -79,7 +89,7 @@ func (p *peerFinder) changesEverywhere(inbound *intent.Object) bool {
 
 // addPeers adds the clusters that call an inbound on a changed cluster, and those that it calls.
 func (p *peerFinder) addPeers(found peerLists, set *state.Set, inbound *intent.Object, wantsCallersOnly bool) {
-	reach, servers := set.Reach(inbound), set.ServerClusters(inbound)
+	reach, hasZone := set.Reach(inbound), false
 	clients := slices.Collect(set.List(intent.KindClient, inbound.Path))
 	for _, o := range set.Retentions(inbound) {
 		if r := o.Spec.(*intent.RetentionSpec); !wantsCallersOnly && state.HaveCommonCluster(r.Callers, p.touched) {
@@ -95,8 +105,11 @@ func (p *peerFinder) addPeers(found peerLists, set *state.Set, inbound *intent.O
 			continue
 		}
 		found.add(reach.ServersFor(cluster))
-		if set.ExternalHost(inbound) != "" && record.Spec.(*intent.ClusterSpec).DNS != nil {
-			found.add(servers) // they may publish the name in the same zone
+		hasZone = hasZone || record.Spec.(*intent.ClusterSpec).DNS != nil
+	}
+	if host := set.ExternalHost(inbound); host != "" && hasZone {
+		for other := range set.InboundsWithExternalHost(host) {
+			found.add(set.ServerClusters(other)) // they may publish the name in the same zone
 		}
 	}
 }
