@@ -52,6 +52,9 @@ func TestAccept(t *testing.T) {
 	}
 	got := s.must(200, "POST", "/v2/accept?cluster=acme/shop-0", "").decoded(t)
 	diff(t, "the answer", parse(t, fmt.Sprintf(`{"timeline":%q,"revision":%d,"clusters":["acme/shop-0"]}`, line, s.store.Set().Revision())), got)
+	record := s.must(200, "GET", clustersPath+"/shop-0/agent", "").decoded(t).(map[string]any)
+	at := s.store.Set().AcceptedAt(intent.ClusterPath("acme", "shop-0")).Format(time.RFC3339Nano)
+	diff(t, "the record", parse(t, fmt.Sprintf(`{"accepted":{"timeline":%q,"at":%q}}`, line, at)), record["spec"])
 	for _, query := range []string{"", "held=false", "cluster=shop-0", "cluster=acme/shop-0&held=true", "labelSelector=%3D"} {
 		s.must(400, "POST", "/v2/accept?"+query, "")
 	}

@@ -2126,11 +2126,11 @@ components:
             accepted:
               type: object
               description: 'The last acceptance. It counts while the store is on this timeline.'
-              required: [timeline, revision]
+              required: [timeline, at]
               additionalProperties: false
               properties:
                 timeline: { type: string }
-                revision: { type: integer }
+                at: { type: string, format: date-time, description: 'When an admin accepted. It does not cover what the cluster gets from another store afterwards.' }
     Quarantine:
       type: object
       required: [cluster, since, keys, hasAllKeys, warnings]
