@@ -12,7 +12,8 @@ import (
 // not safe for concurrent use.
 type Backoff struct{ pauses backoff.ExponentialBackOff }
 
-// New returns a series that starts with first and grows to limit.
+// New returns a series that starts with first and grows to limit. Both are means: a pause can be
+// one and a half times the limit.
 func New(first, limit time.Duration) *Backoff {
 	return &Backoff{backoff.ExponentialBackOff{InitialInterval: first, MaxInterval: limit, Multiplier: 2, RandomizationFactor: 0.5}}
 }
