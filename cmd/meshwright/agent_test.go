@@ -180,6 +180,9 @@ func TestJoinTokenFileIsReadAgain(t *testing.T) {
 
 	file := filepath.Join(dir, "token")
 	replaceFile(t, file, "no token")
+	r.waitForLog("the new join token is unusable: the agent goes on with its old certificate", "copy the whole token")
+	_, pin, _ := strings.Cut(h.newToken("edge/shop-1"), ":")
+	replaceFile(t, file, "unknown:"+pin)
 	r.waitForLog("the hub refuses the join token: the agent goes on with its old certificate")
 	replaceFile(t, file, h.newToken("edge/shop-2"))
 	r.waitForLog("the new join token is for another cluster")

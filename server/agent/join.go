@@ -33,6 +33,7 @@ type joiner struct {
 
 	unusableToken string // is not tried again
 	readFailure   string // why the token file could not be read the last time
+	failures      int    // since the agent last joined
 
 	mu      sync.Mutex // guards failure
 	failure error      // of the last attempt
@@ -75,6 +76,9 @@ func (j *joiner) run(ctx context.Context) error {
 		case !j.canKeepCluster(token):
 			j.unusableToken = token
 			j.log.Error("the new join token is for another cluster: restart the agent to use it", "cluster", j.identity.current.Load().cluster.ClusterName())
+		case access.PinOf(token) == "":
+			j.unusableToken = token
+			j.log.Error("the new join token is unusable: the agent goes on with its old certificate", "error", errNoPin)
 		case !j.tryToken(ctx, token):
 			pause = pauses.Next()
 		}
@@ -109,12 +113,12 @@ func (j *joiner) canKeepCluster(token string) bool {
 // tryToken makes one attempt to join. It returns true if a hub has accepted or refused the
 // token, and false if another attempt is needed.
 func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
-	j.upstream.trust.pin.Store(access.PinOf(token))
 	err := j.exchangeToken(ctx, token)
+	j.failures++
 	var failure error
 	switch {
 	case err == nil:
-		isDecided = true
+		isDecided, j.failures = true, 0
 	case isFinalRefusal(err):
 		isDecided, j.unusableToken = true, token
 		failure = fmt.Errorf("the hub refuses the join token: %s", reasonOf(err))
@@ -126,9 +130,6 @@ func (j *joiner) tryToken(ctx context.Context, token string) (isDecided bool) {
 		if ctx.Err() == nil {
 			j.log.Warn("the agent can't join yet, and tries again", "error", reasonOf(err))
 		}
-	}
-	if isDecided { // the token stays in its file, and its authority may be retired one day
-		j.upstream.trust.pin.Store("")
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -151,21 +152,20 @@ func (j *joiner) exchangeToken(ctx context.Context, token string) error {
 	if err != nil {
 		return err
 	}
-	return j.upstream.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
-		defer j.upstream.abandon(conn) // has no effect after reconnect
+	pin := access.PinOf(token)
+	return j.upstream.join(ctx, pin, j.failures, func(ctx context.Context, conn *grpc.ClientConn) error {
 		credentials, err := agentpb.NewEnrollmentClient(conn).Join(ctx, enrollment.NewJoinRequest(token, request))
 		if err != nil {
 			return err
 		}
 		cluster, _ := access.ParseJoinToken(token)
-		id, err := newIdentity(credentials, cluster, key, hashToken(token), j.upstream.trust.fingerprints())
+		id, err := newIdentity(credentials, cluster, key, hashToken(token), []string{pin})
 		if err != nil {
 			return err
 		}
 		if err := j.identity.store(id); err != nil {
 			return err
 		}
-		j.upstream.reconnect(conn)
 		j.log.Info("the agent has joined", "cluster", id.cluster.ClusterName(), "certificateNotAfter", id.certificate.NotAfter)
 		return nil
 	})

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
@@ -21,18 +20,18 @@ type hubTrust struct {
 	identity *identityFile
 	clusters []string // whose agents may be hubs
 	clock    *hubClock
-	pin      atomic.Value // string: of the join token, until a hub has accepted or refused that
+	pin      string // of a join token; if it is set, the authorities of the certificate do not count
 }
 
 // fingerprints returns those of the keys by which a node may identify itself.
-func (t *hubTrust) fingerprints() (out []string) {
+func (t *hubTrust) fingerprints() []string {
+	if t.pin != "" {
+		return []string{t.pin}
+	}
 	if id := t.identity.current.Load(); id != nil {
-		out = access.KeyFingerprints(id.authorities)
+		return access.KeyFingerprints(id.authorities)
 	}
-	if pin, _ := t.pin.Load().(string); pin != "" && !slices.Contains(out, pin) {
-		out = append(out, pin)
-	}
-	return out
+	return nil
 }
 
 // tlsConfig returns the configuration for a connection to a hub.

@@ -29,7 +29,7 @@ const (
 	maxMessageSize = 256 << 20
 )
 
-// upstream is the connection to a hub. All links and calls share it. Agents begin with a
+// upstream is the connection to a hub. All links and calls but joins share it. Agents begin with a
 // random one of several hubs, which spreads them, and go on to the next when one fails.
 //
 // The timeouts are short at first, so that a silent hub costs little time. Each failure doubles
@@ -66,9 +66,28 @@ func newUpstream(c Config, identity *identityFile, traffic stats.Handler) *upstr
 	return u
 }
 
-// connectTimeout returns the time that a new connection may take. The caller holds mu.
-func (u *upstream) connectTimeout() time.Duration {
-	return u.initialTimeout << min(u.failures, maxDoublings)
+// connectTimeout returns the time that a new connection may take after some failures.
+func (u *upstream) connectTimeout(failures int) time.Duration {
+	return u.initialTimeout << min(failures, maxDoublings)
+}
+
+// callTimeout returns the time that a unary call may take after some failures, with that to connect.
+func (u *upstream) callTimeout(failures int) time.Duration {
+	return u.connectTimeout(failures) + 3*u.initialTimeout
+}
+
+// dial returns a new connection to the hub with an index.
+func (u *upstream) dial(hub int, trust *hubTrust, failures int) (*grpc.ClientConn, error) {
+	timeout := u.connectTimeout(failures)
+	conn, err := grpc.NewClient("passthrough:///"+u.hubs[hub], append([]grpc.DialOption{
+		grpc.WithTransportCredentials(credentials.NewTLS(trust.tlsConfig())),
+		grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: timeout, Backoff: grpcbackoff.DefaultConfig}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: max(10*time.Second, timeout)}),
+	}, u.options...)...)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the hub %s: %w", u.hubs[hub], err)
+	}
+	return conn, nil
 }
 
 // resetTimeouts records that a hub serves the agent.
@@ -83,13 +102,9 @@ func (u *upstream) connection() (*grpc.ClientConn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.conn == nil {
-		conn, err := grpc.NewClient("passthrough:///"+u.hubs[u.next], append([]grpc.DialOption{
-			grpc.WithTransportCredentials(credentials.NewTLS(u.trust.tlsConfig())),
-			grpc.WithConnectParams(grpc.ConnectParams{MinConnectTimeout: u.connectTimeout(), Backoff: grpcbackoff.DefaultConfig}),
-			grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: max(10*time.Second, u.connectTimeout())}),
-		}, u.options...)...)
+		conn, err := u.dial(u.next, u.trust, u.failures)
 		if err != nil {
-			return nil, fmt.Errorf("connect to the hub %s: %w", u.hubs[u.next], err)
+			return nil, err
 		}
 		u.conn = conn
 	}
@@ -123,8 +138,8 @@ func (u *upstream) call(ctx context.Context, invoke func(context.Context, *grpc.
 	return u.callHubOf(ctx, "", invoke)
 }
 
-// callHubOf is like call, but prefers the hub that serves a cluster. A link stays with its hub when a
-// join or another link goes on to the next one, and that hub may be down or have another store.
+// callHubOf is like call, but prefers the hub that serves a cluster. A link stays with its hub when
+// another link goes on to the next one, and that hub may be down or have another store.
 func (u *upstream) callHubOf(ctx context.Context, cluster string, invoke func(context.Context, *grpc.ClientConn) error) error {
 	conn, err := u.connectionOf(cluster)
 	if err != nil {
@@ -132,7 +147,7 @@ func (u *upstream) callHubOf(ctx context.Context, cluster string, invoke func(co
 	}
 	defer u.release(conn)
 	u.mu.Lock()
-	timeout := u.connectTimeout() + 3*u.initialTimeout
+	timeout := u.callTimeout(u.failures)
 	u.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -143,6 +158,36 @@ func (u *upstream) callHubOf(ctx context.Context, cluster string, invoke func(co
 		u.mu.Unlock()
 	}
 	return err
+}
+
+// join runs the call that exchanges a token with a pin. The number of earlier failures chooses the hub.
+//
+// A join has a connection of its own, to a hub that has the pinned key. The hub of the agent's old
+// certificate may have another store, and would refuse the token for good. If the call succeeds, all
+// other connections end, because they have the old certificate, and the next one is to this hub.
+func (u *upstream) join(ctx context.Context, pin string, failures int, invoke func(context.Context, *grpc.ClientConn) error) error {
+	hub, trust := failures%len(u.hubs), *u.trust
+	trust.pin = pin
+	conn, err := u.dial(hub, &trust, failures)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	ctx, cancel := context.WithTimeout(ctx, u.callTimeout(failures))
+	defer cancel()
+	if err := invoke(ctx, conn); err != nil {
+		return err
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.conn, u.next = nil, hub
+	for old, users := range u.users {
+		_ = old.Close() // its users get an error, and release it
+		if users == 0 {
+			delete(u.users, old)
+		}
+	}
+	return nil
 }
 
 // release ends the use of a connection.

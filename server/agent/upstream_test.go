@@ -14,6 +14,7 @@ import (
 	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // TestFailover checks that an agent goes on with another hub, and that a hub that comes back
@@ -56,8 +57,22 @@ func TestJoinKeepsHub(t *testing.T) {
 	}
 }
 
-// TestReportAfterRefusedJoin checks that reports go to the hub that serves the agent, although a refused
-// join goes on to the next hub, which is down.
+// TestJoinPassesOtherStore gives an agent the token of a new store while the hub of the old one still
+// serves it. That hub does not know the token, and must not decide on it.
+func TestJoinPassesOtherStore(t *testing.T) {
+	t.Parallel()
+	old, next := newFleet(t, fleettest.Fleet(t, 2)), newFleet(t, fleettest.Clusters(t, 2))
+	cluster, h := fleettest.ClusterPath(1), old.startHub("")
+	c := old.config(cluster, h, next.startHub(""))
+	c.TokenFile = filepath.Join(t.TempDir(), "token")
+	a := old.startInSync(c, h)
+	before := servedVersions(a)
+	testfile.Write(t, c.TokenFile, next.newToken(cluster))
+	next.waitHeld(a, timeline.ErrUnrelated, before)
+}
+
+// TestReportAfterRefusedJoin checks that reports go to the hub that serves the agent, although a join
+// fails at both hubs.
 func TestReportAfterRefusedJoin(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, fleettest.Fleet(t, 2))
@@ -65,8 +80,8 @@ func TestReportAfterRefusedJoin(t *testing.T) {
 	c := f.config(cluster, h)
 	c.Hubs, c.TokenFile = append(c.Hubs, process.FreeAddr(t)), filepath.Join(t.TempDir(), "token")
 	a := f.startInSync(c, h)
-	testfile.Write(t, c.TokenFile, "no-token")
-	wait.True(t, "the hub has refused the token", func() bool { return a.joiner.lastFailure() != nil })
+	testfile.Write(t, c.TokenFile, f.authority.Pin("no-token"))
+	wait.True(t, "the join has failed", func() bool { return a.joiner.lastFailure() != nil })
 	putRoutes(t, f, "after", 1, 1)
 	hash := h.snapshots.Build(f.store.Set(), cluster).Summary().XDSHash()
 	wait.True(t, "the hub has a report on the change", func() bool {
@@ -213,6 +228,6 @@ func TestSlowLink(t *testing.T) {
 	wait.True(t, "the timeouts are short again", func() bool {
 		r.upstream.mu.Lock()
 		defer r.upstream.mu.Unlock()
-		return r.upstream.connectTimeout() == c.connectTimeout
+		return r.upstream.connectTimeout(r.upstream.failures) == c.connectTimeout
 	})
 }
