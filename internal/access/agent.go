@@ -79,6 +79,9 @@ func (i *Identity) IsRevoked(set *state.Set, authority *Authority) bool {
 // "".
 func (i *Identity) EdgeCluster() intent.Path { return intent.ParseClusterName(i.edgeCluster) }
 
+// IssuedAt returns the start of the certificate's validity.
+func (i *Identity) IssuedAt() time.Time { return i.issuedAt }
+
 // IsAgentOf reports whether the identity is that of a cluster's own agent. The role edge is not
 // enough for that, and neither is a certificate of another authority.
 func (i *Identity) IsAgentOf(cluster intent.Path) bool {

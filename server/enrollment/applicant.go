@@ -16,6 +16,7 @@ type applicant struct {
 	address     string
 	now         time.Time
 	cluster     intent.Path // that its credential names
+	validSince  time.Time   // the start of the certificate that it renews, or zero
 }
 
 // isAdmitted reports whether an admin has approved the agent's key, or a token was used up for

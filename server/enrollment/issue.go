@@ -9,7 +9,6 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/access"
 	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/state"
@@ -46,8 +45,9 @@ func (s *Server) authority(set *state.Set) (*access.Authority, error) {
 	return authority, err
 }
 
-// issue issues a certificate for a cluster's agent, as of a Set.
-func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey) (*agentpb.Credentials, error) {
+// issue issues a certificate for an agent, as of a Set.
+func (s *Server) issue(set *state.Set, a *applicant) (*agentpb.Credentials, error) {
+	cluster, key := a.cluster, a.key
 	if err := set.CheckFence(); err != nil { // the successor may have revoked the agent
 		return nil, err
 	}
@@ -60,8 +60,13 @@ func (s *Server) issue(set *state.Set, cluster intent.Path, key *ecdsa.PublicKey
 	}
 	// The certificate begins a little earlier than now, so that a hub whose clock is behind
 	// accepts it, and one whose clock is ahead can revoke it. It must not begin before the
-	// last revocation.
-	start := s.config.Now().Add(-access.MaxAgentClockSkew)
+	// last revocation, nor before the certificate that it replaces: a restore may bring back a
+	// revocation between the two.
+	now := s.config.Now()
+	start := now.Add(-access.MaxAgentClockSkew)
+	if a.validSince.After(start) && !a.validSince.After(now) {
+		start = a.validSince
+	}
 	if from := set.AgentCertificatesValidFrom(cluster); from.After(start) {
 		start = from
 	}

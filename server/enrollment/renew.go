@@ -25,7 +25,7 @@ func (s *Server) Renew(ctx context.Context, r *agentpb.RenewRequest) (*agentpb.C
 		if err != nil {
 			return err
 		}
-		a.cluster = agent.EdgeCluster()
+		a.cluster, a.validSince = agent.EdgeCluster(), agent.IssuedAt()
 		switch {
 		case set.Get(a.cluster) == nil:
 			return refusef(codes.Unauthenticated, "%v", access.ErrRevoked)

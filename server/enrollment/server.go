@@ -138,7 +138,7 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 	if err != nil {
 		return nil, err
 	}
-	return s.issue(checked, a.cluster, a.key)
+	return s.issue(checked, a)
 }
 
 // propose writes in the name of an agent.

@@ -292,6 +292,25 @@ func TestRenew(t *testing.T) {
 	}
 }
 
+// TestRenewalKeepsStart renews a certificate while the store lacks a revocation from before it, as between
+// two restores. The revocation must not hit the new certificate when it returns.
+func TestRenewalKeepsStart(t *testing.T) {
+	h, r, asIs := newHub(t), newAgent(t), func(*agentpb.RenewRequest) {}
+	h.now = h.now.Add(time.Hour)
+	h.revoke()
+	revoked := h.store.Set().Agent(shop)
+	h.now = h.now.Add(time.Minute)
+	if refusal := r.join(h, h.token()); refusal != "" {
+		t.Fatal(refusal)
+	}
+	for _, record := range []intent.AgentSpec{{}, revoked} {
+		h.apply(h.store.Set().PutAgent(shop, record))
+		if refusal := r.renew(h, asIs); refusal != "" {
+			t.Fatal(refusal)
+		}
+	}
+}
+
 // TestRefusalLimit checks that a peer which is refused often has to wait, and that it stops no agent at its address.
 func TestRefusalLimit(t *testing.T) {
 	h := newHub(t)
