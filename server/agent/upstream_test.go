@@ -71,17 +71,22 @@ func TestJoinPassesOtherStore(t *testing.T) {
 	next.waitHeld(a, timeline.ErrUnrelated, before)
 }
 
-// TestReportAfterRefusedJoin checks that reports go to the hub that serves the agent, although a join
-// fails at both hubs.
-func TestReportAfterRefusedJoin(t *testing.T) {
+// TestReportFollowsLink checks that a cluster's reports go to the hub that serves it, although the
+// agent's next connection is to a hub that is down.
+func TestReportFollowsLink(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, fleettest.Fleet(t, 2))
 	cluster, h := fleettest.ClusterPath(1), f.startHub("")
 	c := f.config(cluster, h)
-	c.Hubs, c.TokenFile = append(c.Hubs, process.FreeAddr(t)), filepath.Join(t.TempDir(), "token")
+	c.Hubs = append(c.Hubs, process.FreeAddr(t))
 	a := f.startInSync(c, h)
-	testfile.Write(t, c.TokenFile, f.authority.Pin("no-token"))
-	wait.True(t, "the join has failed", func() bool { return a.joiner.lastFailure() != nil })
+	// The link of a refused cluster does the same, but soon returns, and a report could pass by chance.
+	conn, err := a.upstream.connectionOf(cluster.ClusterName())
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.upstream.abandon(conn)
+	a.upstream.release(conn)
 	putRoutes(t, f, "after", 1, 1)
 	hash := h.snapshots.Build(f.store.Set(), cluster).Summary().XDSHash()
 	wait.True(t, "the hub has a report on the change", func() bool {
