@@ -38,8 +38,8 @@ func TestScheduledBackups(t *testing.T) {
 
 	mustPropose(t, s, cluster("b"))
 	wait.True(t, "a backup of the write", func() bool {
-		newest := files()[len(files())-1]
-		data, err := os.ReadFile(filepath.Join(dir, newest))
+		names := files() // The next listing may have one more or one less.
+		data, err := os.ReadFile(filepath.Join(dir, names[len(names)-1]))
 		return err == nil && mustRead(t, s, data).Get(clusterPath("b")) != nil
 	})
 
