@@ -84,8 +84,8 @@ func (s *Store) backupName(at time.Time) string {
 // time in the future, from a clock that was ahead, count as the oldest.
 func (s *Store) listBackups(dir string) []string {
 	names, _ := fs.Glob(os.DirFS(dir), s.backupPrefix()+backupTimePattern+backupSuffix) // sorted
-	now, _ := slices.BinarySearch(names, s.backupName(time.Now()))
-	return slices.Concat(names[now:], names[:now])
+	future, _ := slices.BinarySearch(names, s.backupName(time.Now().Add(time.Millisecond)))
+	return slices.Concat(names[future:], names[:future])
 }
 
 // createBackup writes a backup and verifies it before it removes old ones.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -112,4 +113,20 @@ func TestBackupsWithFutureTime(t *testing.T) {
 			t.Errorf("backups %v; want the later one of %v, and a new one", files, ahead)
 		}
 	}
+}
+
+// TestBackupOfThisMillisecond makes backups while the clock stands still. The new one must
+// not count as one from the future, which would be the first to be removed.
+func TestBackupOfThisMillisecond(t *testing.T) {
+	s := mustBeReady(t, testConfig(t.TempDir()))
+	plan := BackupSchedule{Dir: t.TempDir(), Interval: time.Hour, Keep: 1}
+	synctest.Test(t, func(t *testing.T) {
+		testfile.Write(t, filepath.Join(plan.Dir, s.backupName(time.Now().Add(-plan.Interval))), "")
+		if _, err := s.backupIfDue(t.Context(), plan); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff([]string{s.backupName(time.Now())}, s.listBackups(plan.Dir)); diff != "" {
+			t.Errorf("backups (-want +got):\n%s", diff)
+		}
+	})
 }
