@@ -168,6 +168,8 @@ func TestSecretsAreAudited(t *testing.T) {
 	addKey("second")
 	f.waitForBundle(a, h)
 	mustStop(t, a)
+	// Until the hub notices, it sends new keys on the old stream too, and rightly logs them.
+	wait.True(t, "the hub has ended the stream", func() bool { return len(h.tracker.Status(fleettest.ClusterPath(1)).Connections) == 0 })
 	addKey("third")
 	f.waitForBundle(startAgent(t, c), h)
 	var got []event
