@@ -33,7 +33,6 @@ func TestProposerWithWrongClock(t *testing.T) {
 	if diff := cmp.Diff(records(t, a.Set()), records(t, b.Set())); diff != "" {
 		t.Errorf("two members differ (-leader +follower):\n%s", diff)
 	}
-	config.Addr = b.Address() // one that changes makes raft race with itself: see DESIGN.md
 	checkRestart(t, b, config)
 }
 

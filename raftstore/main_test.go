@@ -240,6 +240,7 @@ func isolate(w *memorynetwork.Network, hosts ...string) {
 func peerConfig(t testing.TB, join ...*Store) Config {
 	t.Helper()
 	c := testConfig(t.TempDir())
+	c.Addr = process.FreeAddr(t) // One that changes at a restart makes raft race with itself: see DESIGN.md.
 	c.ElectionTimeout = 500 * time.Millisecond
 	for _, s := range join {
 		c.Join = append(c.Join, s.Address())

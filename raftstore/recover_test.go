@@ -51,7 +51,7 @@ func TestRecover(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	configs[2].Join = nil
+	configs[2].Join, configs[2].Addr = nil, "127.0.0.1:0" // The node moves, too.
 	c = mustBeReady(t, configs[2])
 	if id := c.Set().StoreID(); id != done.NewStoreID || id == want.StoreID {
 		t.Errorf("store %s, want %s", id, done.NewStoreID)
@@ -96,8 +96,7 @@ func TestRecoveredStoreFencesPredecessor(t *testing.T) {
 	wait.True(t, "all vote", func() bool { return a.isRegistered() && b.isRegistered() && c.isRegistered() })
 	mustPropose(t, a, cluster("a"))
 	mustCatchUp(t, c)
-	for i, s := range []*Store{a, b, c} {
-		configs[i].Addr = s.Address()
+	for _, s := range []*Store{a, b, c} {
 		mustClose(t, s)
 	}
 	if _, err := Recover(configs[2], false); err != nil {

@@ -61,7 +61,6 @@ func TestRollingUpgrade(t *testing.T) {
 	wait.True(t, "all vote", func() bool { return nodes[0].isRegistered() && nodes[1].isRegistered() && nodes[2].isRegistered() })
 	for i := range nodes {
 		mustClose(t, nodes[i])
-		configs[i].Addr = nodes[i].Address() // one that changes makes raft race with itself: see DESIGN.md
 		configs[i].newestFormat = nextFormat
 		nodes[i] = mustOpen(t, configs[i])
 		waitReady(t, nodes[i])

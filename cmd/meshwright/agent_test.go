@@ -9,6 +9,7 @@ import (
 	"github.com/meshwright/meshwright/cmd/meshwright/node"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/atomicfile"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -23,7 +24,7 @@ type testHub struct {
 
 func startHub(t *testing.T) *testHub {
 	t.Helper()
-	h := &testHub{t: t, dataDir: t.TempDir(), addr: "127.0.0.1:0", authority: accesstest.NewAuthority(t)}
+	h := &testHub{t: t, dataDir: t.TempDir(), addr: process.FreeAddr(t), authority: accesstest.NewAuthority(t)}
 	h.start()
 	t.Cleanup(h.stop)
 	h.mustRun("", "apply", "-f", "../../deploy/example/fleet.yaml")
@@ -40,7 +41,7 @@ func (h *testHub) start() {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	h.node, h.addr = n, n.XDSTLSAddr()
+	h.node = n
 }
 
 func (h *testHub) stop() {

@@ -22,6 +22,7 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/internal/testing/background"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 	"github.com/meshwright/meshwright/internal/testing/xdstest"
 	"github.com/meshwright/meshwright/server"
@@ -81,7 +82,9 @@ type hub struct {
 // startHub starts a hub. Without an address it chooses one.
 func (f *fleet) startHub(addr string) *hub {
 	f.t.Helper()
-	addr = cmp.Or(addr, "127.0.0.1:0")
+	if addr == "" {
+		addr = process.FreeAddr(f.t) // A test may start another hub there later.
+	}
 	log := cmp.Or(f.hubLogger, slog.New(slog.DiscardHandler))
 	cache := snapshot.DefaultConfig()
 	cache.Source, cache.Logger = f.store, log

@@ -21,6 +21,7 @@ import (
 	"github.com/meshwright/meshwright/api/generatorpb"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
+	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
 )
@@ -49,7 +50,11 @@ func (g *testGenerator) Generate(ctx context.Context, q question) (*generatorpb.
 // startGenerator starts a generator at a port, 0 for any.
 func startGenerator(t *testing.T, port int, answer answerer, options ...grpc.ServerOption) *testGenerator {
 	t.Helper()
-	listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+	addr := fmt.Sprint("127.0.0.1:", port)
+	if port == 0 {
+		addr = process.FreeAddr(t) // A test may start another generator there later.
+	}
+	listener, err := net.Listen("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
