@@ -302,10 +302,6 @@ bench: bench-packages bench-restart bench-peers bench-capacity bench-agent bench
 bench-fairness: build ## Measure the latency of an honest tenant while another one floods the node (one minute).
 	$(TEST_SYSTEM) $(MANUAL) -count=1 -v ./fairness
 
-.PHONY: search-costs
-search-costs: ## Search for a request that takes more than 2 CPU seconds or 256 MiB on a fleet of 100, for SEARCH_TIME of CPU.
-	$(GOTEST) $(MANUAL) -v -count=1 -timeout=0 -run '^Test(CostSearch|BudgetFitsLargeFleets)$$' ./intentapi -search-time $(or $(SEARCH_TIME),10m)
-
 .PHONY: bench-packages
 bench-packages: ## Run the benchmarks of the packages. Compare the results with benchstat.
 	go test -run '^$$' -bench . -skip Restart -benchtime $(BENCHTIME) -benchmem ./...

@@ -8,9 +8,7 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
-	"github.com/meshwright/meshwright/snapshot/check/analysis"
 )
 
 // maxAnalyzed bounds how many objects are analyzed for one request. That takes a second or two.
@@ -37,14 +35,11 @@ func getFleetAnalysis(r *request) (*rest.Response, error) {
 // analyze lists the findings on some clusters that the caller may see.
 func (r *request) analyze(clusters ...intent.Path) (*rest.Response, error) {
 	out := response.Analysis{Revision: r.Set.Revision(), FindingList: response.FindingList{Findings: []response.Finding{}}}
-	var found map[intent.Path][]analysis.Finding
-	err := r.readWithBudget(r.Set, func(set *state.Set) error {
-		found, out.LeftOut = admission.Findings(set, clusters, maxAnalyzed)
-		return nil
-	})
+	found, leftOut, err := admission.Findings(r.Context, r.Set, clusters, maxAnalyzed)
 	if err != nil {
 		return nil, err
 	}
+	out.LeftOut = leftOut
 	indexes := map[[7]string]int{} // equal findings on several clusters are listed once
 	var having [][]intent.Path     // the clusters of each finding
 	for _, cluster := range clusters {

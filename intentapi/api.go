@@ -103,7 +103,6 @@ type API struct {
 	merger       *codec.Merger
 	engine       *gin.Engine
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
-	usages       *lru.Cache[intent.Path, *projectUsage]      // by project
 	restoring    atomic.Bool                                 // a restore is running
 	fleet        fleetFeed
 	writing      sync.RWMutex // see [request.commitJudged]
@@ -127,11 +126,7 @@ func newAPI(config Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	usages, err := lru.New[intent.Path, *projectUsage](maxUsages)
-	if err != nil {
-		return nil, err
-	}
-	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, merger: codec.NewMerger(doc), repositories: repositories, usages: usages}
+	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, merger: codec.NewMerger(doc), repositories: repositories}
 	a.engine = a.newEngine()
 	return a, nil
 }

@@ -112,11 +112,15 @@ func postBackup(r *request) (*rest.Response, error) {
 	}
 	var held, reverted []intent.Path
 	if r.Set.Timeline().IsRelated(backup.Timeline()) {
-		held, reverted = clustersAhead(r.Set, next, done.Changes)
+		if held, reverted, err = clustersAhead(r.Context, r.Set, next, done.Changes); err != nil {
+			return nil, err
+		}
 	}
 	var losses []string
 	if !isConfirmed {
-		losses = traffic.Losses(r.Set, next, done.Changes, r.CanSee)
+		if losses, err = traffic.Losses(r.Context, r.Set, next, done.Changes, r.CanSee); err != nil {
+			return nil, err
+		}
 	}
 	if !dryRun {
 		if len(losses) > 0 {
@@ -149,12 +153,13 @@ func postBackup(r *request) (*rest.Response, error) {
 
 // clustersAhead returns the clusters whose objects a restore takes back: those that hold the update,
 // and those that can't.
-func clustersAhead(old, next *state.Set, changes []state.Change) (held, reverted []intent.Path) {
+func clustersAhead(ctx context.Context, old, next *state.Set, changes []state.Change) (held, reverted []intent.Path, err error) {
 	losesWrites := !next.Timeline().Includes(timeline.Point{Timeline: old.Timeline().ID, Revision: old.Revision()})
 	if !losesWrites {
-		return nil, nil
+		return nil, nil, nil
 	}
-	for _, cluster := range snapshot.ChangedClusters(old, next, changes) {
+	changed, err := snapshot.ChangedClusters(ctx, old, next, changes)
+	for _, cluster := range changed {
 		switch acknowledged := old.Acknowledged(cluster); {
 		case old.Get(cluster) == nil:
 		case old.HasAgent(cluster) || acknowledged[intent.BundleType].Type != "":
@@ -163,7 +168,7 @@ func clustersAhead(old, next *state.Set, changes []state.Change) (held, reverted
 			reverted = append(reverted, cluster)
 		}
 	}
-	return held, reverted
+	return held, reverted, err
 }
 
 // readBackup reads the request's body, which may be larger and take longer than that of

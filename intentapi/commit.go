@@ -2,7 +2,7 @@ package intentapi
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"net/http"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -25,14 +25,9 @@ import (
 // else changes the object meanwhile.
 func (r *request) commit(command state.Command) (commitResult, error) {
 	command.Kind = state.Transact
-	unlock, err := r.lockUsages(command.Ops)
-	defer unlock()
-	if err != nil {
-		return commitResult{}, err
-	}
 	var done commitResult
 	var refusal error // of the caller's own conditions, which another attempt would not meet either
-	err = conflict.Retry(r.Store, func(set *state.Set) error {
+	err := conflict.Retry(r.Store, func(set *state.Set) error {
 		r.Set = set
 		managed, isConditional, err := r.setManagers(command)
 		if err != nil {
@@ -78,13 +73,15 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err != nil {
 		return done, err
 	}
-	findWarnings := func() ([]string, error) {
-		return admission.CurrentWarnings(next, r.CanRead, pathsOf(command.Ops)...), nil
+	findWarnings := func(ctx context.Context) ([]string, error) {
+		return admission.CurrentWarnings(ctx, next, r.CanRead, pathsOf(command.Ops)...)
 	}
 	if !result.Repeated && len(result.Changes) > 0 {
-		if findWarnings, err = r.validateChanges(command, next, result.Changes); err != nil {
+		valid, err := admission.ValidateChanges(r.Context, r.Set, next, result.Changes, r.CanRead)
+		if err != nil {
 			return done, err
 		}
+		findWarnings = valid.Warnings
 	}
 	if err := r.checkGeneratedObjects(&command, next, result); err != nil {
 		return done, err
@@ -105,7 +102,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		return done, problem.Unconfirmed(losses)
 	}
 	if !r.isOffline {
-		found, err := findWarnings()
+		found, err := findWarnings(r.Context)
 		if err != nil {
 			return done, err
 		}
@@ -133,10 +130,6 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	done.warnings = append(describeEvictions(done.Changes), done.warnings...)
 	if command.Rollout != nil || done.Repeated {
 		done.rollout = r.startedRollout(done.Result)
-	} else if len(done.Changes) > 0 && len(result.Changes) > 0 && !result.Repeated {
-		for _, usage := range r.heldUsages {
-			usage.Commit(done.Revision)
-		}
 	}
 	r.noteRunningRollouts(r.Store.Set(), command.Ops, &done)
 	return done, nil
@@ -146,8 +139,8 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 // it returns a refusal, it tries again with everything that is committed: the client
 // may have written to another node just before.
 func (r *request) applyLocally(command state.Command) (*state.Set, state.Result, error) {
-	next, result, err := r.applyWithinBudget(command)
-	if _, isTooCostly := errors.AsType[*admission.BudgetError](err); err == nil || isTooCostly || r.Context.Err() != nil {
+	next, result, err := r.Set.Apply(command)
+	if err == nil {
 		return next, result, err
 	}
 	if err := r.Barrier(); err != nil {
@@ -155,7 +148,7 @@ func (r *request) applyLocally(command state.Command) (*state.Set, state.Result,
 	}
 	if current := r.Store.Set(); current != r.Set {
 		r.Set = current
-		next, result, err = r.applyWithinBudget(command)
+		next, result, err = r.Set.Apply(command)
 	}
 	return next, result, err
 }

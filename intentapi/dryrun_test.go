@@ -115,9 +115,9 @@ func TestViewerDryRunLimits(t *testing.T) {
 		diff(t, operation, name+" may not do all of this, so nothing was changed", detail(403, "POST", "/v2/transactions?dryRun=true", tx(operation)))
 	}
 
-	root.grant("shop", `"namespaces":["shop"],"quota":{"objects":1}`)
+	root.grant("shop", `"namespaces":["shop"],"quota":{"intents":1}`)
 	refusal := detail(422, "POST", inboundsPath+"?dryRun=true", strings.ReplaceAll(inboundBody, "basket", "web"))
-	if !strings.HasSuffix(refusal, "its quota.objects is 1: delete intents, or ask an admin for a larger quota") {
+	if !strings.HasSuffix(refusal, "its quota.intents is 1: delete some intents, or ask an admin for a larger quota") {
 		t.Errorf("a dry run beyond the quota: %s", refusal)
 	}
 }
@@ -141,14 +141,4 @@ func TestViewerDryRunAndKeys(t *testing.T) {
 		t.Errorf("the dry run with the stored key fails, or shows the key: %d %s", own.status, own.body)
 	}
 	diff(t, "the answers to a right and a wrong guess", send("viewer-elsewhere", wrong).problem(t), send("viewer-elsewhere", right).problem(t))
-}
-
-// TestViewerDryRunBudget checks that a viewer's dry run ends with the budget of a write.
-func TestViewerDryRunBudget(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	root := s.withToken(issuer.Token("root"))
-	root.must(200, "POST", "/v2/transactions", transactionOf(shapeCluster("site-0", 0)))
-	root.grant("shop", `"namespaces":["shop",`+numbered(64, `"n0-#"`)+`]`)
-	_, body := tenantsService.transactions()
-	s.withToken(issuer.Token("viewer")).refuses("?dryRun=true", body, tooLargeService)
 }

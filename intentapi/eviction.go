@@ -26,9 +26,9 @@ func (r *request) addEviction(command *state.Command) error {
 		if err != nil {
 			return err
 		}
-		_, err = r.validateChanges(*command, next, result.Changes)
+		_, err = admission.ValidateChanges(r.Context, r.Set, next, result.Changes, r.CanRead)
 		invalid, ok := errors.AsType[*admission.UnitError](err)
-		if _, isTooCostly := errors.AsType[*admission.BudgetError](err); !ok || isTooCostly || !r.Set.CanEvict(invalid.Unit, command.Ops) {
+		if !ok || !r.Set.CanEvict(invalid.Unit, command.Ops) {
 			break
 		}
 		command.Eviction.Invalid = append(command.Eviction.Invalid, invalid.Unit)

@@ -7,9 +7,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
@@ -22,7 +20,7 @@ func (r *request) applyGranted(command state.Command) (*state.Set, state.Result,
 	}
 	var missing error
 	if err == nil {
-		missing = cmp.Or(r.checkGrants(grant.CheckIntents, next, changingOps(command.Ops, result)), checkAmendedRollouts(next, command.Ops, result.Changes))
+		missing = cmp.Or(grant.CheckIntents(next, changingOps(command.Ops, result)), checkAmendedRollouts(next, command.Ops, result.Changes))
 	} else if refusal, ok := errors.AsType[*intent.Error](err); ok && refusal.Kind != intent.Precondition && refusal.Kind != intent.Forbidden {
 		missing = grant.CheckOperations(r.Set, command.Ops)
 	}
@@ -69,15 +67,7 @@ func (r *request) checkGeneratedObjects(command *state.Command, next *state.Set,
 		return nil
 	}
 	*command.GrantsAt = r.Set.Revision()
-	return r.checkGrants(grant.CheckObjects, next, changingOps(command.Ops, result))
-}
-
-// checkGrants runs a check of package grant within its budget. It covers all intents of a written
-// group, even those that the write does not affect.
-func (r *request) checkGrants(check func(*state.Set, []intent.Op) error, next *state.Set, ops []intent.Op) error {
-	return admission.WithinBudget(next, func() error {
-		return r.spend(grantsShare, 0, func(meter *budget.Meter) error { return check(next.WithMeter(meter), ops) })
-	})
+	return grant.CheckObjects(r.Context, next, changingOps(command.Ops, result))
 }
 
 // changingOps returns the operations of a command, without the objects of those that change nothing. So a

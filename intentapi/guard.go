@@ -7,7 +7,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/problem"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -23,13 +22,8 @@ func (r *request) guardCommand(command *state.Command, next *state.Set, done *co
 	if err != nil || isConfirmed || done.Repeated {
 		return nil, err
 	}
-	err = r.withBudget(guardShare, r.Set, next, func(old, next *state.Set) error {
-		losses = traffic.Losses(old, next, done.Changes, r.CanSee)
-		return nil
-	})
-	if errors.Is(err, budget.ErrExhausted) {
-		losses = []string{"the write affects too many policies to find out whether it takes protection from pods"}
-	} else if err != nil {
+	losses, err = traffic.Losses(r.Context, r.Set, next, done.Changes, r.CanSee)
+	if err != nil {
 		return nil, err
 	}
 	if r.isExempt {

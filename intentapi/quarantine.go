@@ -67,11 +67,11 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if len(trial.Changes) == 0 {
 		return nil, intent.Errorf(intent.NotFound, "the cluster %s is not quarantined", cluster.ClusterName())
 	}
-	valid, err := admission.ValidateChanges(r.Set, next, trial.Changes, r.CanRead)
+	valid, err := admission.ValidateChanges(r.Context, r.Set, next, trial.Changes, r.CanRead)
 	if err != nil {
 		return nil, err
 	}
-	warnings, err := r.warningsOf(valid)
+	warnings, err := valid.Warnings(r.Context)
 	if err != nil {
 		return nil, err
 	}

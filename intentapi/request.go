@@ -9,8 +9,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
-	"github.com/meshwright/meshwright/snapshot/admission"
 )
 
 // request is one request, together with the parts of the API that handlers need.
@@ -23,10 +21,6 @@ type request struct {
 	isAlone       bool // see [request.commitAlone]
 
 	children childLists // of a transaction
-
-	meter      *budget.Meter      // of the write, see budget.go
-	otherSteps int64              // those that the attempt has taken besides, see [request.spend]
-	heldUsages []*admission.Usage // of the projects whose quotas apply to the write, see usage.go
 }
 
 // handler answers one request. Its error becomes a problem.

@@ -3,7 +3,6 @@ package intentapi
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -18,10 +17,8 @@ import (
 	"github.com/meshwright/meshwright/clusters/rollout"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/manifest"
 	"github.com/meshwright/meshwright/internal/state"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/grant"
 )
 
@@ -146,15 +143,7 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 			return err
 		}
 	}
-	var steps []waves.Step
-	var warnings []string
-	err = r.withBudget(rolloutShare, r.Set, next, func(old, next *state.Set) (err error) {
-		steps, warnings, err = rollout.Plan(old, next, done.Changes, strategy)
-		return err
-	})
-	if errors.Is(err, budget.ErrExhausted) {
-		return intent.Errorf(intent.Invalid, "the order of the clusters exceeds its budget, which is at most %d steps of work: roll out fewer services at a time", admission.WriteSteps(r.Set))
-	}
+	steps, warnings, err := rollout.Plan(r.Context, r.Set, next, done.Changes, strategy)
 	if err != nil {
 		return err
 	}
@@ -170,10 +159,8 @@ func (r *request) planRollout(command *state.Command, next *state.Set, done *com
 	}
 	done.warnings = append(done.warnings, warnings...)
 	command.Rollout = &state.RolloutPlan{Strategy: *strategy, Steps: steps}
-	return admission.WithinBudget(r.Set, func() error {
-		_, _, err := r.Set.WithMeter(r.meter).Apply(*command) // a dry run is refused like the write
-		return err
-	})
+	_, _, err = r.Set.Apply(*command) // a dry run is refused like the write
+	return err
 }
 
 // startedRollout returns the rollout that a command has started, or nil.
@@ -307,8 +294,8 @@ func (r *request) checkRolloutGrants(p intent.Path, action waves.Action) (*inten
 	if o == nil || !rollout.NeedsGrants(o.Spec.(*intent.RolloutSpec), action) {
 		return nil, nil
 	}
-	if reason := rollout.LostGrant(set, o); reason != "" {
-		return nil, intent.Errorf(intent.Conflict, "rollout %s can only be rolled back, because %s", p.Name(), reason)
+	if reason := rollout.LostGrant(r.Context, set, o); reason != "" {
+		return nil, cmp.Or[error](r.Context.Err(), intent.Errorf(intent.Conflict, "rollout %s can only be rolled back, because %s", p.Name(), reason))
 	}
 	return new(set.Revision()), nil
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/api/natural"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -21,19 +20,18 @@ import (
 // A rowBuilder writes the rows of one page of a table. All objects of a kind get the same columns.
 type rowBuilder struct {
 	*request
-	set    *state.Set       // charges the budget of the request
 	states *delivery.States // nil until a row has a state
 
 	columns []response.Column
 	row     response.Row
 }
 
-// steps returns the work for the states of the rows so far.
-func (b *rowBuilder) steps() int64 {
+// deliveries returns [delivery.States.Deliveries] for the rows so far.
+func (b *rowBuilder) deliveries() int {
 	if b.states == nil {
 		return 0
 	}
-	return b.states.Steps
+	return b.states.Deliveries
 }
 
 func (b *rowBuilder) deliveryStates() *delivery.States {
@@ -73,11 +71,11 @@ func (b *rowBuilder) build(o *intent.Object) ([]response.Column, response.Row) {
 		b.add("Host", spec.ExternalServiceName)
 		b.add("Port", describePort(spec.Port, spec.Protocol))
 		b.add("App", spec.App)
-		b.add("Clusters", b.describeClusters(b.set.OutboundClusters(o))...)
+		b.add("Clusters", b.describeClusters(b.Set.OutboundClusters(o))...)
 	case *intent.IstioResourceSpec:
 		b.add("Kind", spec.Resource.Kind)
-		b.add("Resource", strings.TrimPrefix(b.set.ResourceNamespace(o)+"/"+spec.Resource.Metadata.Name, "/"))
-		b.add("Clusters", b.describeClusters(b.set.SelectClusters(spec.Clusters))...)
+		b.add("Resource", strings.TrimPrefix(b.Set.ResourceNamespace(o)+"/"+spec.Resource.Metadata.Name, "/"))
+		b.add("Clusters", b.describeClusters(b.Set.SelectClusters(spec.Clusters))...)
 	case *intent.GroupSpec:
 		b.addGroup(o, spec)
 	case *intent.TrafficGroupSpec:
@@ -154,35 +152,35 @@ func (b *rowBuilder) addService(o *intent.Object, spec *intent.InboundSpec) {
 		ports = append(ports, describePort(p.Port, p.Protocol))
 	}
 	clients := b.names(intent.KindClient, o.Path)
-	if !b.set.RestrictsCallers(o) {
+	if !b.Set.RestrictsCallers(o) {
 		clients = []string{"anybody"}
 	}
-	b.add("Host", b.set.Host(o), b.set.ExternalHost(o))
+	b.add("Host", b.Set.Host(o), b.Set.ExternalHost(o))
 	b.add("Port", ports...)
-	b.add("Clusters", b.describeClusters(b.set.ServerClusters(o))...)
+	b.add("Clusters", b.describeClusters(b.Set.ServerClusters(o))...)
 	b.add("Clients", clients...)
 	b.addWide("Routes", b.names(intent.KindRoutingRule, o.Path)...)
 	b.addWide("App", spec.App)
-	b.addWide("Namespace", b.set.Namespace(o.Path))
+	b.addWide("Namespace", b.Set.Namespace(o.Path))
 	b.addWide("Pods", spec.AppLabel)
 }
 
 func (b *rowBuilder) addClient(o *intent.Object, spec *intent.ClientSpec) {
 	calls := map[intent.Action][]string{}
-	for point := range b.set.List(intent.KindAccessPoint, o.Path) {
+	for point := range b.Set.List(intent.KindAccessPoint, o.Path) {
 		p := point.Spec.(*intent.AccessPointSpec)
 		calls[p.Action] = append(calls[p.Action], describeAccessPoint(p))
 	}
-	if !b.set.RestrictsCallers(b.set.Get(o.Path.Inbound())) {
+	if !b.Set.RestrictsCallers(b.Set.Get(o.Path.Inbound())) {
 		calls[intent.Allow] = []string{"all calls (the service admits anybody)"}
-	} else if !b.set.RestrictsClient(o) {
+	} else if !b.Set.RestrictsClient(o) {
 		calls[intent.Allow] = []string{"all calls"}
 	} else if len(calls[intent.Allow]) == 0 {
 		calls[intent.Allow] = []string{"no calls"}
 	}
 	var clusters []string
 	if b.CanRead(intent.ClientGroup(o)) { // else they are the placements of another tenant
-		clusters = b.describeClusters(b.set.ClientClusters(o))
+		clusters = b.describeClusters(b.Set.ClientClusters(o))
 	}
 	b.add("App", spec.App)
 	b.add("Clusters", clusters...)
@@ -236,18 +234,18 @@ func (b *rowBuilder) addRoute(spec *intent.RoutingRuleSpec) {
 func (b *rowBuilder) addGroup(o *intent.Object, spec *intent.GroupSpec) {
 	var placements []string
 	for _, p := range spec.Placements {
-		placements = append(placements, p.App+" on "+strings.Join(b.describeClusters(b.set.SelectClusters(p.Choice())), " and "))
+		placements = append(placements, p.App+" on "+strings.Join(b.describeClusters(b.Set.SelectClusters(p.Choice())), " and "))
 	}
-	b.add("Namespace", b.set.Namespace(o.Path))
+	b.add("Namespace", b.Set.Namespace(o.Path))
 	b.add("Apps", fmt.Sprint(len(spec.Placements)))
 	b.add("Services", b.count(intent.KindInbound, o.Path))
-	b.add("Clusters", b.describeClusters(plan.GroupClusters(b.set, o))...)
+	b.add("Clusters", b.describeClusters(plan.GroupClusters(b.Set, o))...)
 	b.addWide("Placements", placements...)
 }
 
 func (b *rowBuilder) addProject(o *intent.Object) {
 	var grants intent.ProjectSpec
-	if spec := b.set.Project(o.Path); spec != nil {
+	if spec := b.Set.Project(o.Path); spec != nil {
 		grants = *spec
 	}
 	clusters := grants.Clusters
@@ -289,7 +287,7 @@ func (b *rowBuilder) addRoleBinding(spec *intent.RoleBindingSpec) {
 
 // names returns the names of the objects of a kind below a path, in natural order.
 func (b *rowBuilder) names(kind intent.Kind, below intent.Path) (names []string) {
-	for o := range b.set.List(kind, below) {
+	for o := range b.Set.List(kind, below) {
 		names = append(names, o.Path.Name())
 	}
 	slices.SortFunc(names, natural.Compare)
@@ -298,7 +296,7 @@ func (b *rowBuilder) names(kind intent.Kind, below intent.Path) (names []string)
 
 func (b *rowBuilder) count(kind intent.Kind, below intent.Path) string {
 	n := 0
-	for range b.set.List(kind, below) {
+	for range b.Set.List(kind, below) {
 		n++
 	}
 	return fmt.Sprint(n)
@@ -310,7 +308,7 @@ func (b *rowBuilder) describeClusters(clusters []intent.Path) (items []string) {
 		return []string{"no cluster"}
 	}
 	if len(clusters) > response.MaxNamedClusters {
-		return []string{b.set.DescribeClusters(clusters)}
+		return []string{b.Set.DescribeClusters(clusters)}
 	}
 	for _, p := range clusters {
 		items = append(items, document.Spellings(p)[0])

@@ -1,7 +1,7 @@
 package intentapi
 
 import (
-	"errors"
+	"fmt"
 	"iter"
 	"maps"
 	"net/http"
@@ -11,11 +11,8 @@ import (
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
-	"github.com/meshwright/meshwright/internal/state"
 )
 
 // searchObjects finds objects by the words in their paths, or by their kind and name. It returns the
@@ -29,30 +26,25 @@ func searchObjects(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := []response.FoundObject{}
-	err = r.readWithBudget(r.Set, func(set *state.Set) error {
-		s.Set = set
-		matches, err := s.nameFilter(r.Gin.Query("match"))
-		if err != nil {
-			return err
-		}
-		for o := range s.candidates(matches) {
-			if found = append(found, o); len(found) == limit {
-				break
-			}
-		}
-		return nil
-	})
-	if errors.Is(err, budget.ErrExhausted) {
-		return nil, problem.New(http.StatusUnprocessableEntity, "the search exceeds the budget of one request: give fewer words, a project, or the full name")
+	matches, err := s.nameFilter(r.Gin.Query("match"))
+	if err != nil {
+		return nil, err
 	}
-	return &rest.Response{Status: http.StatusOK, Body: found}, err
+	found := []response.FoundObject{}
+	for o := range s.candidates(matches) {
+		if found = append(found, o); len(found) == limit {
+			break
+		}
+	}
+	return &rest.Response{Status: http.StatusOK, Body: found}, nil
 }
+
+// maxSearchWords limits the words of a query, each of which is compared with every path.
+const maxSearchWords = 32
 
 // search is the query of searchObjects.
 type search struct {
 	*request
-	Set            *state.Set // hides that of the request, and has the meter
 	kinds          []intent.Kind
 	top            intent.Path
 	words          []string
@@ -62,6 +54,9 @@ type search struct {
 
 func (r *request) newSearch() (s *search, err error) {
 	s = &search{request: r, kinds: intent.Kinds, top: r.pathParameter(), words: strings.Fields(strings.ToLower(r.Gin.Query("search")))}
+	if len(s.words) > maxSearchWords {
+		return nil, rest.InvalidParameter("search", fmt.Sprintf("must have at most %d words", maxSearchWords))
+	}
 	s.reference = document.Reference{Kind: intent.Kind(r.Gin.Query("kind")), Name: r.Gin.Query("name"), Project: r.Gin.Query("project"), Group: r.Gin.Query("group")}
 	if kind := s.reference.Kind; slices.Contains(intent.Kinds, kind) {
 		s.kinds = []intent.Kind{kind}
@@ -91,7 +86,6 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 	case match == "similar":
 		last, isKnown := intent.Path(name).Name(), map[string]bool{}
 		isNear := func(p intent.Path) bool {
-			s.Set.Meter().Charge(min(len(last), len(p.Name())) * len(p.Name()))
 			return !isKnown[p.Name()] && len(document.FindSimilar(last, []string{p.Name()})) > 0
 		}
 		for o := range s.candidates(isNear) { // a name that the caller may not read must not displace one that it may
@@ -109,7 +103,6 @@ func (s *search) nameFilter(match string) (func(intent.Path) bool, error) {
 // candidates yields the objects that the caller may read and that match the query, each once.
 func (s *search) candidates(matchesName func(intent.Path) bool) iter.Seq[response.FoundObject] {
 	matches := func(p intent.Path) bool {
-		s.Set.Meter().Charge((1 + len(s.words)) * len(p) / 4)
 		lacksWord := func() bool {
 			lower := strings.ToLower(string(p))
 			return slices.ContainsFunc(s.words, func(word string) bool { return !strings.Contains(lower, word) })
@@ -133,7 +126,6 @@ func (s *search) candidates(matchesName func(intent.Path) bool) iter.Seq[respons
 		}
 		isListed := map[intent.Path]bool{}
 		for p, absence := range s.absentPaths {
-			s.Set.Meter().Charge(len(p) / 4)
 			if !slices.Contains(s.kinds, p.Kind()) || !p.IsWithin(s.top) || isListed[p] || !s.CanRead(p) || !matches(p) || s.Set.Get(p) != nil {
 				continue
 			}

@@ -1,7 +1,6 @@
 package intentapi_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 )
@@ -47,16 +46,8 @@ func TestSearchByName(t *testing.T) {
 	}
 }
 
-func TestSearchHasBudget(t *testing.T) {
-	s, issuer := startWithAccess(t)
-	var ops []string
-	for i := range 400 {
-		name := fmt.Sprintf("%060d", i)
-		ops = append(ops, `{"method":"PUT","path":"`+groupPath+`/traffic-group-intents/`+name+`","body":{"metadata":{"name":"`+name+`"},"spec":{}}}`)
-	}
-	root, costly := s.withToken(issuer.Token("root")), "/v2/objects?search="+strings.Repeat("z+", 12_000)
-	root.must(200, "POST", "/v2/transactions", transactionOf(strings.Join(ops, ",")))
-	s.withToken(issuer.Token("viewer")).must(422, "GET", costly, "")
-	s.withToken(issuer.Token("viewer-elsewhere")).must(200, "GET", costly, "")
-	root.must(200, "GET", costly, "")
+func TestSearchWordsAreLimited(t *testing.T) {
+	s := start(t)
+	s.must(200, "GET", "/v2/objects?search="+strings.Repeat("z+", 32), "")
+	diff(t, "problem", problemJSON(400, shapeDetail, "?search", "must have at most 32 words"), s.do("GET", "/v2/objects?search="+strings.Repeat("z+", 33), "").problem(t))
 }

@@ -2,7 +2,6 @@ package intentapi
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,8 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
-	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
@@ -118,12 +115,8 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 		return r.deletionStatus(p, since)
 	}
 	object := cmp.Or(r.Set.Get(p), &intent.Object{}) // a project has none
-	warnings := []plan.Problem{{Intent: p, Message: admission.TooManyForWarnings}}
-	err := r.readWithBudget(r.Set, func(set *state.Set) error {
-		warnings = admission.Warnings(set, p)
-		return nil
-	})
-	if err != nil && !errors.Is(err, budget.ErrExhausted) {
+	warnings, err := admission.Warnings(r.Context, r.Set, p)
+	if err != nil {
 		return nil, err
 	}
 	out := &response.IntentStatus{Path: p, Revision: r.Set.Revision(), Warnings: delivery.ReadableProblems(warnings, r.CanRead)}
@@ -133,9 +126,6 @@ func (r *request) intentStatus(p intent.Path, since intent.Revision) (*response.
 	}
 	out.Clusters, out.ClusterGroups, out.SilentMembers = r.Delivery.Intent(r.Context, r.Set, p, 0, since, r.CanRead)
 	out.DNSNames = r.dnsNames(r.inboundsAt(p))
-	if out.Usage, err = r.describeUsage(p); err != nil {
-		return nil, err
-	}
 	if p.Kind() == intent.KindInbound {
 		for _, other := range r.Set.InboundsOfService(object) {
 			if other.Path != p && r.CanRead(other.Path) {

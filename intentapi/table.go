@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"errors"
 	"iter"
 	"maps"
 	"net/http"
@@ -12,11 +11,9 @@ import (
 
 	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -55,50 +52,41 @@ func (r *request) tableQuery() (q tableQuery, err error) {
 	return q, err
 }
 
-// maxPageSteps ends a page whose states have taken about a quarter of a second. Unlike the budget of a
-// request it does not grow with the fleet, because the client can ask for the next page.
-const maxPageSteps = 50_000_000
+// A page ends early when its rows reach one of these limits, so that the client gets its first rows quickly.
+const (
+	maxPageDeliveries    = 25_000 // see [delivery.States.Deliveries]
+	maxPageDocumentBytes = 500_000
+)
 
-const stepsPerDocumentByte = 100
-
-// getTable returns a page of the objects of one kind from all projects that the caller may read. The page ends
-// early when its rows have used up maxPageSteps, or the budget of a request.
+// getTable returns a page of the objects of one kind from all projects that the caller may read.
 func getTable(r *request) (*rest.Response, error) {
 	q, err := r.tableQuery()
 	if err != nil {
 		return nil, err
 	}
 	table, builder := &response.Table{Columns: []response.Column{}, Rows: []response.Row{}}, &rowBuilder{request: r}
-	hasMore := false
-	err = r.readWithBudget(r.Set, func(set *state.Set) error {
-		builder.set = set
-		var documentSteps int64
-		for o := range r.tableObjects(&q) {
-			if hasMore = len(table.Rows) == q.limit || builder.steps()+documentSteps > maxPageSteps; hasMore {
-				break
-			}
-			row := response.Row{Path: o.Path, Cells: [][]string{}}
-			if !q.omitCells {
-				table.Columns, row = builder.build(o)
-			}
-			if q.hasDocuments && set.Get(o.Path) != nil {
-				text, err := document.Marshal(document.FromStored(documentObjects(set, o)...))
-				if err != nil {
-					return err
-				}
-				row.Document, documentSteps = string(text), documentSteps+stepsPerDocumentByte*int64(len(text))
-			}
-			table.Rows = append(table.Rows, row)
+	hasMore, documentBytes := false, 0
+	for o := range r.tableObjects(&q) {
+		hasMore = len(table.Rows) == q.limit || builder.deliveries() > maxPageDeliveries || documentBytes > maxPageDocumentBytes
+		if hasMore {
+			break
 		}
-		return nil
-	})
-	switch isExhausted := errors.Is(err, budget.ErrExhausted); {
-	case isExhausted && len(table.Rows) == 0:
-		return nil, problem.New(http.StatusUnprocessableEntity, "one row exceeds the budget of a request: ask for other objects by their group or their names")
-	case isExhausted:
-		hasMore = true
-	case err != nil:
-		return nil, err
+		if err := r.Context.Err(); err != nil {
+			return nil, err
+		}
+		row := response.Row{Path: o.Path, Cells: [][]string{}}
+		if !q.omitCells {
+			table.Columns, row = builder.build(o)
+		}
+		if q.hasDocuments && r.Set.Get(o.Path) != nil {
+			text, err := document.Marshal(document.FromStored(documentObjects(r.Set, o)...))
+			if err != nil {
+				return nil, err
+			}
+			row.Document = string(text)
+			documentBytes += len(text)
+		}
+		table.Rows = append(table.Rows, row)
 	}
 	if builder.states != nil {
 		table.SilentMembers = builder.states.SilentMembers()

@@ -63,8 +63,8 @@ func TestTablePages(t *testing.T) {
 	}
 }
 
-// TestTablePageHasBudget lists more pairs of clients and clusters than one request may examine.
-func TestTablePageHasBudget(t *testing.T) {
+// TestTablePageEndsEarly lists more pairs of clients and clusters than one request may examine.
+func TestTablePageEndsEarly(t *testing.T) {
 	s := startChain(t, fleettest.Chain{Shops: 600})
 	pages, rows := s.tablePages("kind=Client"), 0
 	for _, page := range pages {

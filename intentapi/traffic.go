@@ -13,7 +13,6 @@ import (
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/diagram"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
@@ -27,11 +26,7 @@ func getTraffic(r *request) (*rest.Response, error) {
 	}
 	q := traffic.Query{Path: r.pathParameter(), Cluster: cluster, CanSee: r.CanSee}
 	set, note := r.trafficSource(cluster)
-	var graph *response.Traffic
-	err = r.readWithBudget(set, func(set *state.Set) (err error) {
-		graph, err = traffic.NewGraph(set, q)
-		return err
-	})
+	graph, err := traffic.NewGraph(r.Context, set, q)
 	if err == nil {
 		graph.Columns, graph.Note = diagram.Columns(graph), note
 	}
@@ -76,18 +71,10 @@ func getOutage(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	var outage *response.Outage
-	err = r.readWithBudget(r.Set, func(set *state.Set) (err error) {
-		outage, err = traffic.NewOutage(set, cluster, r.CanSee)
-		return err
-	})
-	return trafficResponse(outage, err)
+	return trafficResponse(traffic.NewOutage(r.Context, r.Set, cluster, r.CanSee))
 }
 
 func trafficResponse(body any, err error) (*rest.Response, error) {
-	if errors.Is(err, budget.ErrExhausted) {
-		return nil, problem.New(http.StatusUnprocessableEntity, "the calls exceed the budget of one request: ask for one group or one cluster")
-	}
 	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, problem.New(http.StatusUnprocessableEntity, err.Error())
 	}

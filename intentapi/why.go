@@ -11,8 +11,6 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 	"github.com/meshwright/meshwright/clusters/delivery"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/budget"
-	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/traffic"
 )
 
@@ -39,7 +37,7 @@ func getExplanation(r *request) (*rest.Response, error) {
 	}
 	return r.inquire(func(in traffic.Inquiry) (any, error) {
 		in.Examine = r.Delivery.NewCallExaminer(r.Context, r.Set, r.CanSee).Examine
-		return traffic.Explain(in, q)
+		return traffic.Explain(r.Context, in, q)
 	})
 }
 
@@ -49,7 +47,7 @@ func getCallers(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.inquire(func(in traffic.Inquiry) (any, error) { return traffic.ListCallers(in, q) })
+	return r.inquire(func(in traffic.Inquiry) (any, error) { return traffic.ListCallers(r.Context, in, q) })
 }
 
 // serviceQuestion reads the service, the port and the callers' cluster from the query.
@@ -69,24 +67,19 @@ func (r *request) serviceQuestion() (q traffic.Question, err error) {
 	return q, err
 }
 
-// inquire answers a question about calls, within the budget of a read.
+// inquire answers a question about calls.
 func (r *request) inquire(ask func(traffic.Inquiry) (any, error)) (*rest.Response, error) {
-	var body any
-	set := r.Set.WithMeter(budget.New(r.Context, admission.WriteSteps(r.Set))) // even an admin asks about one service
-	err := budget.Run(func() (err error) {
-		body, err = ask(traffic.Inquiry{
-			Set: set, CanSee: r.CanSee,
-			Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
-				return r.Delivery.Confirmed(r.Context, r.Set, clusters...)
-			},
-			ExplainUnknown: func(cluster intent.Path, confirmed intent.Revision) string {
-				return delivery.ExplainUnknownRevision(r.Set, cluster, confirmed)
-			},
-		})
-		return err
+	body, err := ask(traffic.Inquiry{
+		Set: r.Set, CanSee: r.CanSee,
+		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
+			return r.Delivery.Confirmed(r.Context, r.Set, clusters...)
+		},
+		ExplainUnknown: func(cluster intent.Path, confirmed intent.Revision) string {
+			return delivery.ExplainUnknownRevision(r.Set, cluster, confirmed)
+		},
 	})
-	if errors.Is(err, budget.ErrExhausted) || errors.Is(err, traffic.ErrTooLarge) {
-		return nil, problem.New(http.StatusUnprocessableEntity, "the calls exceed the budget of one request: ask for one client, cluster and port")
+	if errors.Is(err, traffic.ErrTooLarge) {
+		return nil, problem.New(http.StatusUnprocessableEntity, "the service has too many callers to list: ask for one client, cluster and port")
 	}
 	return &rest.Response{Status: http.StatusOK, Body: body}, err
 }

@@ -142,18 +142,3 @@ func TestWhyHidesOtherProjects(t *testing.T) {
 		}
 	}
 }
-
-// TestWhyHasBudget asks about a long path, which thousands of templates must be matched with.
-func TestWhyHasBudget(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	for i := range 12 {
-		var urls []string
-		for j := range 250 {
-			urls = append(urls, fmt.Sprintf("/{**}/%d-%d", i, j))
-		}
-		s.must(201, "PUT", fmt.Sprint(accessPath, i), fmt.Sprintf(`{"metadata":{"name":"read%d"},"spec":{"action":"ALLOW","access":["GET"],"url":%s}}`, i, encode(t, urls)))
-	}
-	s.must(200, "GET", whyBasket+"&method=GET&path=/basket/1", "")
-	s.must(422, "GET", whyBasket+"&method=GET&path=/"+strings.Repeat("a", 2000), "")
-}

@@ -233,7 +233,7 @@ func TestObjectMovesToAnotherIntent(t *testing.T) {
 			t.Errorf("from %s to %s: the object is %v", path[0].Name(), path[1].Name(), o)
 		}
 
-		diff, err := Preview(old, next, changes, nil)
+		diff, err := Preview(t.Context(), old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -69,7 +69,7 @@ func chainCosts(t *testing.T, chain fleettest.Chain) map[string]chainCost {
 		if err != nil {
 			t.Fatal(err)
 		}
-		preview, err := Preview(old, next, changes, nil)
+		preview, err := Preview(t.Context(), old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -110,7 +110,7 @@ func TestPreviewGroupsEqualClusters(t *testing.T) {
 		{3, names[:3], nil},
 		{0, nil, nil},
 	} {
-		preview, err := Preview(old, next, changes, func(cluster intent.Path, _ ...intent.Path) bool {
+		preview, err := Preview(t.Context(), old, next, changes, func(cluster intent.Path, _ ...intent.Path) bool {
 			return slices.Contains(shops[:test.visible], cluster)
 		})
 		if err != nil {

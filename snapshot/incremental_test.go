@@ -40,7 +40,7 @@ func TestIncrementalBuildEqualsFullBuild(t *testing.T) {
 			if _, err := validateWrite(old, m.Set(), changes); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
-			if _, err := Preview(old, m.Set(), changes, nil); err != nil {
+			if _, err := Preview(t.Context(), old, m.Set(), changes, nil); err != nil {
 				rt.Fatalf("%v: %v", ops[0].Path, err)
 			}
 			if rapid.IntRange(0, 9).Draw(rt, "forget") == 0 {

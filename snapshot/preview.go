@@ -3,6 +3,7 @@ package snapshot
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -30,14 +31,18 @@ const maxPreviewBytes = 512 << 10
 // another. It leaves out an object unless canShow returns true for the intents that it comes from and
 // for its cluster, or for the cluster "", which stands for all. A nil canShow means all objects.
 // Once it has [maxPreviewBytes], it only names the objects of further clusters, and warns of that.
-func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
+func Preview(ctx context.Context, old, next *state.Set, changes []state.Change, canShow func(cluster intent.Path, made ...intent.Path) bool) (*response.Preview, error) {
 	type effect struct {
 		diff     response.ClusterDiff
 		clusters []intent.Path
 	}
 	effects := map[string]*effect{} // by the encoded diff
+	shared, err := sharedChanges(ctx, transitions(old, next, changes))
+	if err != nil {
+		return nil, err
+	}
 	var parts []*sharedChange
-	for _, c := range sharedChanges(transitions(old, next, changes)) {
+	for _, c := range shared {
 		slices.Sort(c.clusters)
 		parts = append(parts, c.visibleParts(canShow)...)
 	}
@@ -87,13 +92,14 @@ func Preview(old, next *state.Set, changes []state.Change, canShow func(cluster 
 }
 
 // ChangedClusters lists the clusters whose objects differ between two Sets, in path order. It takes
-// the Sets as they are, whatever rollouts they have.
-func ChangedClusters(old, next *state.Set, changes []state.Change) (clusters []intent.Path) {
-	for _, c := range sharedChanges([]*transition{{old: old, next: next, changes: changes, isDefault: true}}) {
+// the Sets as they are, whatever rollouts they have. It fails only if ctx ends.
+func ChangedClusters(ctx context.Context, old, next *state.Set, changes []state.Change) (clusters []intent.Path, err error) {
+	shared, err := sharedChanges(ctx, []*transition{{old: old, next: next, changes: changes, isDefault: true}})
+	for _, c := range shared {
 		clusters = append(clusters, c.clusters...)
 	}
 	slices.Sort(clusters)
-	return clusters
+	return clusters, err
 }
 
 // A sharedChange has the objects that change alike on some clusters.
@@ -113,15 +119,18 @@ func (c sharedChange) size() (n int) {
 }
 
 // sharedChanges generates the units that transitions affect, once for each variant, and compares their objects.
-func sharedChanges(all []*transition) (out []sharedChange) {
-	pool, meter := newResourcePool(), all[0].old.Meter()
+func sharedChanges(ctx context.Context, all []*transition) (out []sharedChange, err error) {
+	pool := newResourcePool()
 	for _, t := range all {
-		from, to := t.old.WithMeter(meter), t.next.WithMeter(meter) // the Sets of rollouts come without it
+		from, to := t.old, t.next
 		old, next := newBuilder(from, pool, nil), newBuilder(to, pool, nil)
 		next.shared = old.shared
 		units, _, clustersOf := affected.ChangedClusters(from, to, t.changes)
 		deltas := map[intent.Path]clusterDelta{}
 		for _, unit := range units {
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
 			before, after := old.unitBuild(from, unit, clustersOf), next.unitBuild(to, unit, clustersOf)
 			for _, cluster := range clustersOfBoth(before, after) {
 				if !t.includes(cluster) {
@@ -145,7 +154,7 @@ func sharedChanges(all []*transition) (out []sharedChange) {
 			}
 		}
 	}
-	return out
+	return out, nil
 }
 
 // visibleParts divides the clusters by the objects that canShow accepts there. See [Preview].

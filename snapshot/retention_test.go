@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -157,11 +158,11 @@ func describeServers(m *fleettest.MemoryStore) (out []string) {
 
 // validateWrite does all that precedes the proposal of a write, and returns its warnings.
 func validateWrite(old, next *state.Set, changes []state.Change) ([]string, error) {
-	valid, err := admission.ValidateChanges(old, next, changes, nil)
+	valid, err := admission.ValidateChanges(context.Background(), old, next, changes, nil)
 	if err != nil {
 		return nil, err
 	}
-	return valid.Warnings(nil), nil
+	return valid.Warnings(context.Background())
 }
 
 // retentionWarnings returns those warnings of the last write that are about retained or lost routes.

@@ -236,7 +236,7 @@ func TestMirrorFollowsReachability(t *testing.T) {
 		if isMirrored() != step.want {
 			t.Errorf("after %s, calls are mirrored: %v", step.ops[0].Path, !step.want)
 		}
-		diff, err := Preview(old, next, changes, nil)
+		diff, err := Preview(t.Context(), old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

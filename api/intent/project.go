@@ -29,17 +29,13 @@ type ProjectSpec struct {
 
 // Quota limits a project's share of the store. Zero stands for the default.
 type Quota struct {
-	Objects        int `json:"objects,omitempty"`
-	Bytes          int `json:"bytes,omitempty"`
-	ClusterObjects int `json:"clusterObjects,omitempty"`
-	ClusterBytes   int `json:"clusterBytes,omitempty"`
-	Rollouts       int `json:"rollouts,omitempty"`
-	Watches        int `json:"watches,omitempty"`
-	Addresses      int `json:"addresses,omitempty"`
-	HistoryBytes   int `json:"historyBytes,omitempty"`
-	Intents        int `json:"intents,omitempty"`
-	IntentBytes    int `json:"intentBytes,omitempty"`
-	KeySets        int `json:"keySets,omitempty"`
+	Rollouts     int `json:"rollouts,omitempty"`
+	Watches      int `json:"watches,omitempty"`
+	Addresses    int `json:"addresses,omitempty"`
+	HistoryBytes int `json:"historyBytes,omitempty"`
+	Intents      int `json:"intents,omitempty"`
+	IntentBytes  int `json:"intentBytes,omitempty"`
+	KeySets      int `json:"keySets,omitempty"`
 }
 
 // ProjectPath returns the path of a project.
@@ -87,10 +83,6 @@ func (q Quota) validate(v *field.Violations) {
 			v.In(name).Add("must not be negative: leave it out for the default")
 		}
 	}
-	check("objects", q.Objects)
-	check("bytes", q.Bytes)
-	check("clusterObjects", q.ClusterObjects)
-	check("clusterBytes", q.ClusterBytes)
 	check("rollouts", q.Rollouts)
 	check("watches", q.Watches)
 	check("addresses", q.Addresses)

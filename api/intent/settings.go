@@ -15,12 +15,7 @@ type Settings struct {
 	HostSuffix string       `json:"hostSuffix"` // of default global names
 	VIPv4      netip.Prefix `json:"vipv4"`
 	VIPv6      netip.Prefix `json:"vipv6"`
-
-	// WriteBudget multiplies the budget of one write. Zero stands for 1.
-	WriteBudget int `json:"writeBudget,omitempty"`
 }
-
-const maxWriteBudget = 1000
 
 // DefaultSettings returns the settings of a new store.
 func DefaultSettings() Settings {
@@ -34,7 +29,6 @@ func DefaultSettings() Settings {
 // WithDefaults returns s with its empty fields filled in from other.
 func (s Settings) WithDefaults(other Settings) Settings {
 	s.HostSuffix = cmp.Or(s.HostSuffix, other.HostSuffix)
-	s.WriteBudget = cmp.Or(s.WriteBudget, other.WriteBudget)
 	if !s.VIPv4.IsValid() {
 		s.VIPv4 = other.VIPv4
 	}
@@ -57,9 +51,6 @@ func (s Settings) Validate() error {
 		v.In("vipv6").Add("must be an IPv6 range of /104 or wider")
 	} else {
 		v.In("vipv6").Check(checkRange(s.VIPv6))
-	}
-	if s.WriteBudget < 0 || s.WriteBudget > maxWriteBudget {
-		v.In("writeBudget").Add("must be from 1 to %d, is %d", maxWriteBudget, s.WriteBudget)
 	}
 	return ErrorOf(Invalid, &v, "the settings are invalid")
 }

@@ -18,7 +18,6 @@ type IntentStatus struct {
 	Warnings      []IntentProblem  `json:"warnings"` // about intents that are legal but unwise
 	SilentMembers []string         `json:"silentMembers,omitempty"`
 	DNSNames      []DNSName        `json:"dnsNames,omitempty"`    // of services at or below the path
-	Usage         *Usage           `json:"usage,omitempty"`       // of a stored project
 	SameService   []intent.Path    `json:"sameService,omitempty"` // other inbound intents that describe the same service
 }
 

@@ -24,12 +24,9 @@ type States struct {
 	behind      []intent.Path // clusters that may have objects which no intent generates any more
 	knowsBehind bool
 
-	// Steps is the work so far, in the unit of package budget.
-	Steps int64
+	// Deliveries counts the pairs of an intent and an out-of-sync cluster that were examined so far.
+	Deliveries int
 }
-
-// The steps for a cluster that is in sync, and for another one.
-const inSyncSteps, deliverySteps = 40, 2000
 
 // NewStates waits for the snapshot cache like [Observer.Fleet]. Only the problems of intents that canRead allows count.
 func (o *Observer) NewStates(ctx context.Context, set *state.Set, canRead func(intent.Path) bool) *States {
@@ -80,26 +77,27 @@ func (s *States) Intent(ctx context.Context, p intent.Path) (out IntentState) {
 		for _, d := range deliveries {
 			out.add(d.State, len(response.ExpandClusters([]string{d.Cluster}, groups)))
 		}
-		s.Steps += int64(out.Total) * deliverySteps
+		s.Deliveries += out.Total
 		return out
 	}
 	contents, removal := v.newIntentContents(p, s.canRead), v.newRemoval(v.set, p, 0, s.stored.isBuilt)
 	removal.storedProgress, removal.history.sets = s.stored, s.history.sets // neither depends on the intent
 	affected := plan.ClustersOf(v.set, p)
 	for _, cluster := range affected {
-		if s.Steps += inSyncSteps; s.isClusterInSync(cluster) {
+		if s.isClusterInSync(cluster) {
 			out.add(response.StateInSync, 1)
 			continue
 		}
 		d, _ := contents.deliveryWithRemoval(removal, cluster, true, revision)
 		out.add(d.State, 1)
-		s.Steps += deliverySteps
+		s.Deliveries++
 	}
 	for _, cluster := range s.clustersBehind() {
 		if _, isAffected := slices.BinarySearch(affected, cluster); isAffected {
 			continue
 		}
-		if s.Steps += deliverySteps; !removal.mayHaveIntent(cluster) {
+		s.Deliveries++
+		if !removal.mayHaveIntent(cluster) {
 			continue
 		}
 		if d, _ := contents.deliveryWithRemoval(removal, cluster, false, revision); d.State != response.StateInSync {

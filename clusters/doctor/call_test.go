@@ -23,7 +23,7 @@ func explainCall(t *testing.T, set *state.Set, canSeeFacts func(intent.Path, ...
 		Set: set, CanSee: canSeeFacts,
 		HasCurrentFacts: func(cluster intent.Path) bool { return set.AgentReport(cluster).At.Equal(fleettest.Epoch) },
 	}
-	e, err := traffic.Explain(traffic.Inquiry{
+	e, err := traffic.Explain(t.Context(), traffic.Inquiry{
 		Set: set, CanSee: readAllOn, Examine: examiner.Examine,
 		Confirmed: func(clusters ...intent.Path) map[intent.Path]intent.Revision {
 			revisions := map[intent.Path]intent.Revision{}

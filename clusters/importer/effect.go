@@ -77,12 +77,12 @@ func (c *Cluster) findMissingHosts(objects []unstructured.Unstructured) map[obje
 	add(objects)
 	add(c.Bundle)
 	isTold := map[string]bool{}
-	for _, f := range analysis.Analyze(known, false, nil) {
+	for _, f := range analysis.Analyze(known, false) {
 		isTold[f.Kind+f.Namespace+f.Name+f.Message] = true
 	}
 	add(c.Services)
 	out := map[objectID]string{}
-	for _, f := range analysis.Analyze(known, true, nil) {
+	for _, f := range analysis.Analyze(known, true) {
 		if id := (objectID{f.Kind, f.Namespace, f.Name}); f.Code == missingReference && !isTold[f.Kind+f.Namespace+f.Name+f.Message] && out[id] == "" {
 			out[id] = f.Code + ": " + f.Message
 		}

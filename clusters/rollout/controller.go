@@ -99,7 +99,7 @@ func (c *Controller) check(ctx context.Context) {
 func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Object, w *watch) Decision {
 	r := o.Spec.(*intent.RolloutSpec)
 	if NeedsGrants(r, waves.Resume) {
-		if reason := w.grants.lostGrant(set, o); reason != "" {
+		if reason := w.grants.lostGrant(ctx, set, o); reason != "" {
 			return Decision{waves.Abort, reason}
 		}
 	}
@@ -108,7 +108,7 @@ func (c *Controller) decide(ctx context.Context, set *state.Set, o *intent.Objec
 		return Decision{}
 	}
 	if r.Progress.Phase != waves.RollingBack && c.isAffected(w.verified, set, o) {
-		if err := Verify(set, o); err != nil {
+		if err := Verify(ctx, set, o); err != nil {
 			return Decision{waves.Abort, "a later write contradicts it: " + err.Error()}
 		}
 	}
@@ -172,11 +172,14 @@ func (c *Controller) applyMetric(ctx context.Context, r *intent.RolloutSpec, w *
 func (c *Controller) act(ctx context.Context, set *state.Set, o *intent.Object, d Decision) {
 	command := state.Command{Kind: state.ControlRollout, At: time.Now().Truncate(time.Millisecond), By: Author}
 	if NeedsGrants(o.Spec.(*intent.RolloutSpec), d.Action) { // they also depend on clusters
-		if reason := LostGrant(set, o); reason != "" {
+		if reason := LostGrant(ctx, set, o); reason != "" {
 			d = Decision{waves.Abort, reason}
 		} else {
 			command.GrantsAt = new(set.Revision())
 		}
+	}
+	if ctx.Err() != nil { // an interrupted check must not abort the rollout
+		return
 	}
 	command.Control = &state.RolloutControl{Rollout: o.Path, Action: d.Action, Reason: d.Reason, IfMatch: []string{o.Metadata.ResourceVersion}}
 	_, err := c.config.Store.Propose(ctx, command)

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"context"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -17,12 +18,13 @@ func NeedsGrants(r *intent.RolloutSpec, action waves.Action) bool {
 }
 
 // LostGrant returns why a tenant could no longer make the change of an active rollout, or "".
-func LostGrant(set *state.Set, rollout *intent.Object) string {
+// The result is meaningless if ctx has ended.
+func LostGrant(ctx context.Context, set *state.Set, rollout *intent.Object) string {
 	staged := set.WithRollout(rollout)
 	ops := slices.DeleteFunc(slices.Clone(rollout.Spec.(*intent.RolloutSpec).Ops), func(op intent.Op) bool { return staged.Get(op.Path) == set.Get(op.Path) })
 	err := grant.CheckIntents(staged, ops)
 	if err == nil {
-		err = grant.CheckObjects(staged, ops)
+		err = grant.CheckObjects(ctx, staged, ops)
 	}
 	if err == nil {
 		return ""
@@ -34,7 +36,7 @@ func LostGrant(set *state.Set, rollout *intent.Object) string {
 type grantWatch map[intent.Path]*intent.Object
 
 // lostGrant is [LostGrant], if one of the projects has changed since the last call.
-func (g *grantWatch) lostGrant(set *state.Set, rollout *intent.Object) string {
+func (g *grantWatch) lostGrant(ctx context.Context, set *state.Set, rollout *intent.Object) string {
 	isCurrent := *g != nil
 	for project, was := range *g {
 		isCurrent = isCurrent && set.Get(project) == was
@@ -42,7 +44,7 @@ func (g *grantWatch) lostGrant(set *state.Set, rollout *intent.Object) string {
 	if isCurrent {
 		return ""
 	}
-	if reason := LostGrant(set, rollout); reason != "" {
+	if reason := LostGrant(ctx, set, rollout); reason != "" {
 		return reason
 	}
 	*g = grantWatch{}

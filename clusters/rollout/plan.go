@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -32,12 +33,17 @@ func isOfOtherTenant(set *state.Set, projects []intent.Path, p intent.Path) bool
 }
 
 // newImpact returns the impact of changes on some of the units that they affect.
-func newImpact(old, next *state.Set, changes []state.Change, units []intent.Path) (*impact, error) {
-	out := impact{units: units}
-	out.clusters = snapshot.ChangedClusters(old, next, changes)
-	all, err := traffic.Dependencies(old, next, out.units)
+func newImpact(ctx context.Context, old, next *state.Set, changes []state.Change, units []intent.Path) (*impact, error) {
+	clusters, err := snapshot.ChangedClusters(ctx, old, next, changes)
 	if err != nil {
+		return nil, err
+	}
+	out := impact{units: units, clusters: clusters}
+	all, err := traffic.Dependencies(ctx, old, next, units)
+	if errors.Is(err, traffic.ErrTooLarge) {
 		return nil, intent.Errorf(intent.Invalid, "the change concerns too many pairs of a calling and a serving cluster to put them in order: roll out fewer services at a time")
+	} else if err != nil {
+		return nil, err
 	}
 	changed := map[intent.Path][]intent.Path{} // by the first cluster of their group
 	changedOf := func(group []intent.Path) []intent.Path {
@@ -62,9 +68,9 @@ func hasPath(sorted []intent.Path, p intent.Path) bool {
 // Plan returns the steps in which clusters get the changes between two Sets, and warnings about
 // where they differ from the strategy, which must be valid. There are no steps if no cluster's
 // objects change. A refusal is an [intent.Error].
-func Plan(old, next *state.Set, changes []state.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
+func Plan(ctx context.Context, old, next *state.Set, changes []state.Change, s *waves.Strategy) (steps []waves.Step, warnings []string, err error) {
 	units, _ := affected.Units(old, next, changes)
-	change, err := newImpact(old, next, changes, units)
+	change, err := newImpact(ctx, old, next, changes, units)
 	if err != nil || len(change.clusters) == 0 {
 		return nil, nil, err
 	}
@@ -196,16 +202,16 @@ func namedClusters(set *state.Set, w waves.Wave) ([]intent.Path, error) {
 
 // Verify returns why the steps of an active rollout are no longer safe after later writes, or nil.
 // Clusters that are in no step get the change at the end.
-func Verify(set *state.Set, rollout *intent.Object) error {
+func Verify(ctx context.Context, set *state.Set, rollout *intent.Object) error {
 	next, changes := stagedChange(set, rollout)
 	projects := rollout.Spec.(*intent.RolloutSpec).Projects
 	isIgnored := func(p intent.Path) bool { return isOfOtherTenant(set, projects, p) }
-	_, err := admission.ValidateChanges(set, next, changes, nil)
+	_, err := admission.ValidateChanges(ctx, set, next, changes, nil)
 	if refusal, ok := errors.AsType[*intent.Error](err); err != nil && (!ok || !isIgnored(refusal.Path)) {
 		return err
 	}
 	units, _ := affected.Units(set, next, changes)
-	change, err := newImpact(set, next, changes, slices.DeleteFunc(units, isIgnored))
+	change, err := newImpact(ctx, set, next, changes, slices.DeleteFunc(units, isIgnored))
 	if err != nil {
 		return err
 	}

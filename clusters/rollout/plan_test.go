@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -52,7 +53,7 @@ func startCommand(set *state.Set, s waves.Strategy, ops ...intent.Op) (c state.C
 		return c, nil, err
 	}
 	c.Rollout = &state.RolloutPlan{Strategy: s}
-	c.Rollout.Steps, warnings, err = Plan(set, next, result.Changes, &s)
+	c.Rollout.Steps, warnings, err = Plan(context.Background(), set, next, result.Changes, &s)
 	return c, warnings, err
 }
 
@@ -129,7 +130,7 @@ func TestVerify(t *testing.T) {
 		{place(t, []int{0, 3}, []int{1, 2}), "edge/c3 now has to get the change before edge/c1, because of calls to svc0.shop.mesh.internal"},
 	} {
 		store.MustApply(t, tc.write)
-		if got := fmt.Sprint(Verify(store.Set(), store.Set().Get(rollout))); got != tc.want {
+		if got := fmt.Sprint(Verify(t.Context(), store.Set(), store.Set().Get(rollout))); got != tc.want {
 			t.Errorf("got %s, want %s", got, tc.want)
 		}
 	}
@@ -191,7 +192,7 @@ func TestOtherTenantsHaveNoSay(t *testing.T) {
 		store.MustApply(t, fleettest.PutOp(t, group, fleettest.GroupSpec("games", 1, 1)), fleettest.PutOp(t, group+"/traffic-group-intents/tg", &intent.TrafficGroupSpec{}),
 			fleettest.PutOp(t, inbound, fleettest.InboundSpec(0)), fleettest.PutOp(t, inbound+"/clients/c", client))
 		_, _, err := startCommand(store.Set(), waves.Strategy{Waves: []waves.Wave{{Percent: 100}}}, fleettest.PutOp(t, inbound+"/clients/c/access-points/ap", fleettest.AccessPointSpec("GET")))
-		if got := fmt.Sprint(Verify(store.Set(), store.Set().Get(rollout)), ", ", err); got != want {
+		if got := fmt.Sprint(Verify(t.Context(), store.Set(), store.Set().Get(rollout)), ", ", err); got != want {
 			t.Errorf("with tenants %v: got %s, want %s", hasTenants, got, want)
 		}
 	}

@@ -103,7 +103,6 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.HostSuffix, "host-suffix", "The `suffix` of the global names of services that ask for no other name. A new store has mesh.internal.")
 	text(&c.VIPv4, "vip-v4", "The IPv4 `range` of the virtual addresses of global names and outside hosts. It must not overlap istiod's 240.240.0.0/16. A new store has 240.241.0.0/16.")
 	text(&c.VIPv6, "vip-v6", "The IPv6 `range` of the virtual addresses of global names and outside hosts. It must not overlap istiod's 2001:2::/48. A new store has fd6d:6573:6877::/64.")
-	flags.IntVar(&c.WriteBudget, "write-budget", c.WriteBudget, "The `factor` by which one write may take more time and memory than by default. A new store has 1.")
 
 	text(&c.OrchestratorURL, "orchestrator-url", "The `URLs` (http, https, grpc or grpcs) of orchestrators that are told when the node is ready and when it stops, separated by commas.")
 	text(&c.OrchestratorCA, "orchestrator-ca", "PEM `file` of the authorities of the orchestrators. By default the system's authorities count.")

@@ -89,9 +89,9 @@ func TestValidateAgreesWithServer(t *testing.T) {
 		compare("", "-f", filepath.Dir(file), "--values", file)
 	}
 
-	// This service exceeds the budget of one write.
+	// This service exceeds the service size limit.
 	large := "{apiVersion: meshwright.io/v1, kind: Service, metadata: {name: large, project: shop, group: prod}, spec: {app: catalog, port: 80, ports: ["
-	for i := range 60 {
+	for i := range 30 {
 		large += fmt.Sprintf("{port: %d, protocol: HTTP},", 1000+i)
 	}
 	large += "], clients: ["

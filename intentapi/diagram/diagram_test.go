@@ -15,7 +15,7 @@ import (
 
 // TestDiagrams draws the fleet of testdata/fleet.yaml in each language, and compares the files.
 func TestDiagrams(t *testing.T) {
-	g, err := traffic.NewGraph(fleettest.ReadFleet(t, "testdata/fleet.yaml"), traffic.Query{})
+	g, err := traffic.NewGraph(t.Context(), fleettest.ReadFleet(t, "testdata/fleet.yaml"), traffic.Query{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1918,10 +1918,6 @@ components:
               additionalProperties: false
               description: 'The project''s share of the store. A limit that is left out has its default.'
               properties:
-                objects: { type: integer, description: 'The objects that its intents generate. Those of equal clusters count once. The default is 50,000.' }
-                bytes: { type: integer, description: 'The size of these objects. The default is 64 MiB.' }
-                clusterObjects: { type: integer, description: 'The objects that it generates for any one cluster. The default is 10,000.' }
-                clusterBytes: { type: integer, description: 'The size of these objects. The default is 16 MiB.' }
                 rollouts: { type: integer, description: 'The rollouts of its tenants that have not ended. The default is 4.' }
                 watches: { type: integer, description: 'The watches and waiting requests of its viewers and editors on one node. The default is 256.' }
                 addresses: { type: integer, description: 'Its inbound and outbound intents that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
@@ -3236,14 +3232,6 @@ components:
           type: array
           items: { $ref: '#/components/schemas/DNSNameStatus' }
           description: 'The external names that lead to the cluster, if the server itself publishes them: at most one page.'
-    Amount:
-      type: object
-      required: [used, limit]
-      additionalProperties: false
-      description: 'The used part of a limit.'
-      properties:
-        used: { type: integer, description: 'It is above the limit if an admin has lowered that, or has added intents or clusters.' }
-        limit: { type: integer, description: 'The value in the quota, or its default.' }
     IntentStatus:
       type: object
       required: [path, revision, clusters, warnings]
@@ -3263,16 +3251,6 @@ components:
             revision: { type: integer }
             at: { type: string, format: date-time }
             by: { type: string }
-        usage:
-          type: object
-          required: [objects, bytes, clusterObjects, clusterBytes]
-          additionalProperties: false
-          description: 'For a stored project, the objects that it generates, by the fields of its quota. Those for a cluster are of the cluster that has the most.'
-          properties:
-            objects: { $ref: '#/components/schemas/Amount' }
-            bytes: { $ref: '#/components/schemas/Amount' }
-            clusterObjects: { $ref: '#/components/schemas/Amount' }
-            clusterBytes: { $ref: '#/components/schemas/Amount' }
         sameService:
           type: array
           items: { type: string }

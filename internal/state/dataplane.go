@@ -14,11 +14,9 @@ func (s *Set) DataPlane(group intent.Path, app string, cluster *intent.Object) i
 		spec := g.Spec.(*intent.GroupSpec)
 		for i := range spec.Placements {
 			if spec.Placements[i].App == app {
-				s.meter.ChargeRead(i)
 				return PlacementPlane(spec, i, cluster)
 			}
 		}
-		s.meter.ChargeRead(len(spec.Placements))
 	}
 	return cmp.Or(cluster.Spec.(*intent.ClusterSpec).DataPlane, intent.Sidecar)
 }

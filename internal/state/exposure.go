@@ -39,18 +39,11 @@ func (s *Set) InboundsWithExternalHost(host string) iter.Seq[*intent.Object] {
 func (s *Set) InboundsOfHost(inbound *intent.Object) (out []*intent.Object) {
 	canDivide := dividesHostWith(inbound)
 	for other := range s.InboundsWithExternalHost(s.ExternalHost(inbound)) {
-		s.chargeExposures(other)
 		if canDivide(other) {
 			out = append(out, other)
 		}
 	}
 	return out
-}
-
-// chargeExposures charges the meter for working out the exposures of an inbound. Hundreds of
-// inbounds may share a host, and each of them looks at all others.
-func (s *Set) chargeExposures(inbound *intent.Object) {
-	s.meter.ChargeRead(200 * (2 + len(inbound.Spec.(*intent.InboundSpec).Ports)))
 }
 
 // dividesHostWith returns a function that reports whether an inbound and another with the same external host
@@ -165,7 +158,6 @@ func (tx *txn) checkExternalName(in *intent.Object, e *intent.Exposure, clusters
 		if other.Path == in.Path {
 			continue
 		}
-		tx.next.chargeExposures(other)
 		theirs, isSameService := other.Spec.(*intent.InboundSpec), intent.IsSameService(in, other)
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()

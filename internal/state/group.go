@@ -30,7 +30,7 @@ func (s *Set) GroupsInNamespace(namespace string, cluster intent.Path) []*intent
 		paths = append(paths, p)
 	}
 	for p := range s.lookup(byNamespace, namespace) {
-		if s.groupChoosesByLabel(p, c) {
+		if choosesByLabel(s.Get(p), c) {
 			paths = append(paths, p)
 		}
 	}
@@ -56,18 +56,11 @@ func (s *Set) NamespaceOwner(namespace string, cluster intent.Path) (owner inten
 		if owner != "" && p >= owner {
 			break
 		}
-		if s.groupChoosesByLabel(p, c) {
+		if choosesByLabel(s.Get(p), c) {
 			return p
 		}
 	}
 	return owner
-}
-
-// groupChoosesByLabel is [choosesByLabel] for a stored group, whose placements it charges.
-func (s *Set) groupChoosesByLabel(group intent.Path, cluster *intent.Object) bool {
-	o := s.Get(group)
-	s.meter.ChargeRead(20 * len(o.Spec.(*intent.GroupSpec).Placements))
-	return choosesByLabel(o, cluster)
 }
 
 // GroupsWithNamespace yields the groups with a namespace that choose any cluster, each once.

@@ -55,9 +55,6 @@ func specHosts(o *intent.KubernetesObject) []string {
 // inboundsRoutedBy returns the inbounds whose calls a VirtualService in a namespace may
 // route, and nothing for other kinds.
 func (s *Set) inboundsRoutedBy(o *intent.KubernetesObject, namespace string) []intent.Path {
-	if o.Kind == "VirtualService" {
-		s.meter.Charge(300 + 4*len(o.Spec))
-	}
 	var out []intent.Path
 	hasServiceName := false
 	for _, host := range routedHosts(o, namespace) {

@@ -75,14 +75,7 @@ func (s *Set) InboundsOfService(inbound *intent.Object) []*intent.Object {
 			out = append(out, other)
 		}
 	}
-	if len(out) > 1 {
-		ports := 0
-		for _, in := range out {
-			ports += 1 + len(in.Spec.(*intent.InboundSpec).Ports)
-		}
-		s.meter.ChargeRead(400*len(out) + 10*min(ports, 1<<12)*ports) // callers merge them, and compare each port with all others
-		slices.SortFunc(out, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
-	}
+	slices.SortFunc(out, func(a, b *intent.Object) int { return cmp.Compare(a.Path, b.Path) })
 	return out
 }
 
@@ -99,6 +92,9 @@ func (tx *txn) checkService(in *intent.Object, v *field.Violations) {
 // no other inbound of the service contradicts it, and that no other group or
 // app has a Kubernetes service of that name on any of its clusters.
 func (tx *txn) checkInbound(in *intent.Object) error {
+	if err := tx.checkServiceSize(in); err != nil {
+		return err
+	}
 	spec := in.Spec.(*intent.InboundSpec)
 	host := tx.next.Host(in)
 	var v field.Violations
@@ -153,6 +149,36 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 		return err
 	}
 	return tx.checkRoutingRules(in)
+}
+
+// maxServiceSize limits the product of a service's lists. Each client namespace receives a copy of
+// each route for each port, so a small request could otherwise generate gigabytes.
+const maxServiceSize = 50_000
+
+// checkServiceSize rejects a service that exceeds [maxServiceSize]. The size does not depend on
+// clusters, so a service that was accepted once stays valid as the fleet grows.
+func (tx *txn) checkServiceSize(in *intent.Object) error {
+	var clients, routes int
+	ports := map[int]bool{}
+	for _, inbound := range tx.next.InboundsOfService(in) {
+		for _, port := range inbound.Spec.(*intent.InboundSpec).AllPorts() {
+			ports[port.Port] = true
+		}
+		for client := range tx.next.List(intent.KindClient, inbound.Path) {
+			clients += max(1, len(client.Spec.(*intent.ClientSpec).Namespaces))
+		}
+		for rule := range tx.next.RoutingRules(inbound.Path) {
+			routes += max(1, len(rule.Spec.(*intent.RoutingRuleSpec).Match))
+		}
+	}
+
+	clients, routes = max(1, clients), max(1, routes)
+	size := int64(clients) * int64(len(ports)) * int64(routes)
+	if size <= maxServiceSize {
+		return nil
+	}
+	return intent.Errorf(intent.Invalid, "the service exceeds the service size limit of %d: clients (%d, counted once per namespace) x ports (%d) x route matches (%d) = %d: shorten one of these lists, or split the service",
+		maxServiceSize, clients, len(ports), routes, size)
 }
 
 // checkKubernetesName refuses a global name that is the Kubernetes name of

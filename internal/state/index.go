@@ -79,9 +79,7 @@ func (s *Set) lookupPrefix(c indexClass, prefix string) iter.Seq[intent.Path] {
 
 //go:noinline
 func (s *Set) scanIndex(prefix string, yield func(intent.Path) bool) {
-	s.meter.ChargeRead(getSteps)
 	openPrefix(s.index, prefix).Ascend(prefix, func(key string, p intent.Path) bool {
-		s.meter.ChargeRead(yieldSteps)
 		return strings.HasPrefix(key, prefix) && yield(p)
 	})
 }
@@ -269,7 +267,6 @@ func (s *Set) keysOfAll(objects []*intent.Object) map[string]intent.Path {
 			continue
 		}
 		for _, key := range s.keysOf(o) {
-			s.meter.ChargeRead(keySteps)
 			keys[key] = o.Path
 		}
 	}

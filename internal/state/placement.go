@@ -24,9 +24,7 @@ func (s *Set) IsAppOnCluster(group intent.Path, app string, cluster *intent.Obje
 // if the app has no placement.
 func (s *Set) Placement(group intent.Path, app string) intent.ClusterChoice {
 	if g := s.Get(group); g != nil {
-		placements := g.Spec.(*intent.GroupSpec).Placements
-		s.meter.ChargeRead(len(placements))
-		for _, p := range placements {
+		for _, p := range g.Spec.(*intent.GroupSpec).Placements {
 			if p.App == app {
 				return p.Choice()
 			}
@@ -63,7 +61,6 @@ func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Obj
 	return func(yield func(*intent.Object) bool) {
 		for p := range s.lookup(bySelecting, "") {
 			o := s.Get(p)
-			s.meter.ChargeRead(10 * len(labels))
 			if slices.ContainsFunc(labels, func(l map[string]string) bool { return selectsLabels(o, l) }) && !yield(o) {
 				return
 			}

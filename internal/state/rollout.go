@@ -112,7 +112,6 @@ func (s *Set) ForCluster(cluster intent.Path) *Set {
 // It returns s if the change does not fit, which [txn.carryRollouts] rules out unless s has the
 // changes of some other rollouts but not of all.
 func (s *Set) WithRollout(o *intent.Object) *Set {
-	s = s.WithMeter(nil) // other requests share the result
 	s.staged.mu.Lock()
 	defer s.staged.mu.Unlock()
 	if known := s.staged.byRollout[o.Path]; known != nil {
@@ -145,7 +144,7 @@ func (s *Set) ChangesTo(next *Set, paths []intent.Path) []Change {
 
 // stage applies the change of a rollout to a copy of s.
 func stage(s *Set, r *intent.RolloutSpec) (*txn, error) {
-	tx := begin(s.WithMeter(nil), s.at) // a write does not pay for the rollouts of others
+	tx := begin(s, s.at)
 	return tx, tx.applyRollout(r)
 }
 

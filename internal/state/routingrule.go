@@ -130,7 +130,6 @@ func (tx *txn) matchKeys(rule *intent.Object) []string {
 		m.Headers = headers
 		text, _ := json.Marshal(m) // cannot fail: the value has only strings and maps of strings
 		keys[i] = string(text)
-		tx.next.meter.Charge(300 + 3*len(text))
 	}
 	slices.Sort(keys)
 	if tx.knownMatchKeys == nil {

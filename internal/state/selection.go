@@ -171,7 +171,6 @@ func (s *Set) selectionOf(choice intent.ClusterChoice) *selection {
 	if reads != nil {
 		reads.addChoice(choice, key)
 	}
-	s.meter.ChargeRead(3*yieldSteps + 2*len(key.labels))
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	selected := cache.byKey[key]

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/timeline"
 )
 
@@ -42,8 +41,7 @@ type Set struct {
 	gaps         tree[intent.Path, intent.Revision]    // the last change that the history lacks, by cluster; "" for all clusters
 	leases       tree[string, intent.Lease]            // by name
 
-	selections *selections   // of the clusters in objects
-	meter      *budget.Meter // see meter.go
+	selections *selections // of the clusters in objects
 
 	history        history         // the newest changes
 	pendingRestore *PendingRestore // nil unless a restore is in progress
@@ -101,7 +99,6 @@ func (s *Set) tree(k intent.Kind) tree[intent.Path, *intent.Object] {
 
 // Get returns the object at a canonical path, or nil.
 func (s *Set) Get(p intent.Path) *intent.Object {
-	s.meter.ChargeRead(getSteps)
 	k := p.Kind()
 	if k == "" {
 		return nil
@@ -123,10 +120,8 @@ func (s *Set) ListAfter(k intent.Kind, prefix, after intent.Path) iter.Seq[*inte
 
 //go:noinline
 func (s *Set) listAfter(k intent.Kind, prefix, after intent.Path, yield func(*intent.Object) bool) {
-	s.meter.ChargeRead(getSteps)
 	start := strings.TrimSuffix(string(prefix), "/") + "/"
 	openPrefix(s.tree(k), start).Ascend(max(intent.Path(start), after), func(p intent.Path, o *intent.Object) bool {
-		s.meter.ChargeRead(yieldSteps)
 		return strings.HasPrefix(string(p), start) && (p == after || yield(o))
 	})
 }

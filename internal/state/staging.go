@@ -48,7 +48,7 @@ type staging struct {
 // The trees of s must not change any more.
 func (s *Set) stageRollout(o *intent.Object) (*Set, error) {
 	input := *s
-	input.staged, input.meter = nil, nil // other requests share the result
+	input.staged = nil
 	next := &staging{spec: o.Spec.(*intent.RolloutSpec), input: &input}
 	cache := s.journal.stagings
 	if !next.reuse(cache.find(s.patches, o.Path)) {

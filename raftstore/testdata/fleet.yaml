@@ -137,7 +137,7 @@ anchor: /v2/projects/games/logical-clouds/arcade
 spec: {namespace: games}
 ---
 anchor: /v2/projects/games
-spec: {clusters: [edge/b], namespaces: [games], hostSuffixes: [games.example], quota: {objects: 100}}
+spec: {clusters: [edge/b], namespaces: [games], hostSuffixes: [games.example], quota: {intents: 100}}
 ---
 anchor: /v2/role-bindings/games
 spec: {role: editor, project: games, subjects: [{user: bob}, {group: players}]}

@@ -53,7 +53,6 @@ type accessPointWarner struct {
 }
 
 func (w *accessPointWarner) warn(p intent.Path, format string, args ...any) {
-	w.set.Meter().Charge(1000)
 	w.warnings = append(w.warnings, plan.NewProblem(p, format, args...))
 }
 
@@ -145,7 +144,6 @@ func (w *accessPointWarner) coversAccess(a, b *intent.AccessPointSpec) bool {
 	if len(a.Users)+len(a.When) > 0 {
 		return false
 	}
-	w.chargeComparison(a, b)
 	aMethods, aPaths := plan.HTTPLimits(a)
 	bMethods, bPaths := plan.HTTPLimits(b)
 	return allWithin(w.allPorts(b), w.allPorts(a), equal) && allWithin(bMethods, aMethods, equal) && allWithin(bPaths, aPaths, pathWithin)
@@ -154,18 +152,10 @@ func (w *accessPointWarner) coversAccess(a, b *intent.AccessPointSpec) bool {
 // overlapsAccess reports whether some call may match both access points, apart from users and
 // conditions.
 func (w *accessPointWarner) overlapsAccess(a, b *intent.AccessPointSpec) bool {
-	w.chargeComparison(a, b)
 	aMethods, aPaths := plan.HTTPLimits(a)
 	bMethods, bPaths := plan.HTTPLimits(b)
 	return anyWithin(w.allPorts(a), w.allPorts(b), equal) && anyWithin(aMethods, bMethods, equal) &&
 		(anyWithin(aPaths, bPaths, pathWithin) || anyWithin(bPaths, aPaths, pathWithin))
-}
-
-func (w *accessPointWarner) chargeComparison(a, b *intent.AccessPointSpec) {
-	size := func(ap *intent.AccessPointSpec) int {
-		return len(ap.URL) + len(ap.Access) + len(ap.Ports)*(1+len(w.spec.Ports))
-	}
-	w.set.Meter().Charge(100*(size(a)+size(b)) + 10*len(a.URL)*len(b.URL))
 }
 
 // allPorts returns the workload's ports that an access point names; none means all

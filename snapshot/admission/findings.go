@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -16,40 +17,37 @@ import (
 
 // Findings returns the findings of Istio's analyzers in all objects that each cluster gets. They judge
 // the objects that people and external generators wrote, so clusters without such objects have no
-// findings. When most objects have been analyzed, or the Set's meter is exhausted, the other clusters are
-// left out, and counted.
-func Findings(set *state.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int) {
+// findings. Once it has analyzed most objects, it only counts the remaining clusters. It fails only if ctx ends.
+func Findings(ctx context.Context, set *state.Set, clusters []intent.Path, most int) (found map[intent.Path][]analysis.Finding, leftOut int, err error) {
 	found = map[intent.Path][]analysis.Finding{}
 	if set.Len(intent.KindIstioResource)+set.Len(intent.KindGeneratorResult) == 0 {
-		return found, 0
+		return found, 0, nil
 	}
 	fleet := newFleet(set)
 	keys, known := newChangeKeys(), map[int][]analysis.Finding{} // clusters with the same objects share the work
 	analyzed := 0
-	analyze := func(cluster intent.Path) {
+	for _, cluster := range clusters {
+		if err := ctx.Err(); err != nil {
+			return nil, 0, err
+		}
 		c := clusterChange{old: set, next: set, cluster: cluster, unchanged: fleet.unitsOf(cluster)}
 		if !slices.ContainsFunc(c.unchanged, isWritten) {
-			return
+			continue
 		}
 		key := keys.of(&c)
 		findings, isKnown := known[key]
 		if !isKnown && analyzed >= most {
 			leftOut++
-			return
+			continue
 		}
 		if !isKnown {
 			objects := configsOf(set, c.unchanged, cluster)
-			findings = analysis.Analyze(objects, false, set.Meter())
+			findings = analysis.Analyze(objects, false)
 			known[key], analyzed = findings, analyzed+len(objects)
 		}
 		found[cluster] = findings
 	}
-	for i, cluster := range clusters {
-		if !set.Meter().Try(func() { analyze(cluster) }) {
-			return found, leftOut + len(clusters) - i
-		}
-	}
-	return found, leftOut
+	return found, leftOut, nil
 }
 
 // configsOf returns the objects of several units for one cluster.
@@ -69,7 +67,8 @@ const maxAnalyzed = 5000
 // addFindings adds the findings of Istio's analyzers that are new after a change of some
 // units. They judge the objects that people and external generators wrote, so only clusters
 // with such objects are analyzed. It returns how many were left out because of [maxAnalyzed].
-func (w *writeWarnings) addFindings(old, next *state.Set, changed []intent.Path, clustersOf affected.ClusterLister) (skipped int) {
+// It stops early if ctx ends.
+func (w *writeWarnings) addFindings(ctx context.Context, old, next *state.Set, changed []intent.Path, clustersOf affected.ClusterLister) (skipped int) {
 	if next.Len(intent.KindIstioResource)+next.Len(intent.KindGeneratorResult) == 0 {
 		return 0
 	}
@@ -84,6 +83,9 @@ func (w *writeWarnings) addFindings(old, next *state.Set, changed []intent.Path,
 	}
 	changes := clusterChanges(old, next, changed, related, clustersOf)
 	for _, cluster := range slices.Sorted(maps.Keys(changes)) {
+		if ctx.Err() != nil {
+			break
+		}
 		c := changes[cluster]
 		if next.Get(cluster) == nil || !c.findUnchanged(w.fleet, areKnown) {
 			continue
@@ -242,7 +244,7 @@ func (c *clusterChange) newProblems(canRead func(intent.Path) bool) (problems []
 		return canRead == nil || !slices.ContainsFunc(origins, func(p intent.Path) bool { return !canRead(p) })
 	}
 	places := map[string]int{} // the place of each message in problems
-	for _, f := range analysis.AnalyzeChange(before, after, c.next.Meter()) {
+	for _, f := range analysis.AnalyzeChange(before, after) {
 		if len(f.Origins) == 0 { // something was not analyzed
 			f.Origins = c.after
 		}

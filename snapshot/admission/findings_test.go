@@ -135,7 +135,7 @@ func TestRelatedUnitsAreEnough(t *testing.T) {
 				continue // the host is taken
 			}
 			codes := func(units []intent.Path) (out []string) {
-				for _, f := range analysis.Analyze(configsOf(next, sorted.Unique(units), cluster), false, nil) {
+				for _, f := range analysis.Analyze(configsOf(next, sorted.Unique(units), cluster), false) {
 					if slices.Contains(f.Origins, op.Path) {
 						out = append(out, f.Code)
 					}
@@ -171,7 +171,7 @@ func BenchmarkNewFindings(b *testing.B) {
 			before, next, _ := m.MustChange(b, op)
 			b.Run(fmt.Sprint(name, "/", services), func(b *testing.B) {
 				for b.Loop() {
-					newWriteWarnings(next, []intent.Path{op.Path}, nil).addFindings(before, next, []intent.Path{plan.UnitOf(op.Path)}, plan.UnitClusters)
+					newWriteWarnings(next, []intent.Path{op.Path}, nil).addFindings(b.Context(), before, next, []intent.Path{plan.UnitOf(op.Path)}, plan.UnitClusters)
 				}
 			})
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -19,38 +18,22 @@ type Warning struct {
 }
 
 // FirstWriteWarnings returns all of [ValidWrite.Warnings] for a write that creates some objects of a Set in an
-// empty store, in the order of their intents. The objects may be more than one transaction takes. The gaps are
-// sentences about warnings that the budget has left out.
-func FirstWriteWarnings(ctx context.Context, set *state.Set, paths []intent.Path) (warnings []Warning, gaps []string) {
-	all := map[plan.Problem][]intent.Path{}
-	for chunk := range slices.Chunk(paths, intent.MaxOps) {
-		var changes []state.Change
-		for _, p := range chunk {
-			if o := set.Get(p); o != nil {
-				changes = append(changes, state.Change{Path: p, New: o})
-			}
-		}
-		meter := budget.New(ctx, WriteSteps(set))
-		err := WithinBudget(set, func() error {
-			valid, err := validateChanges(state.NewSet().WithMeter(meter), set.WithMeter(meter), changes, nil, nil)
-			if err != nil {
-				return err
-			}
-			valid.analyze(budget.New(ctx, WriteSteps(set)))
-			for p, clusters := range valid.warnings.clusters {
-				all[p] = append(all[p], clusters...)
-			}
-			gaps = append(gaps, valid.warnings.gaps...)
-			return nil
-		})
-		if err != nil { // the same objects were accepted in smaller transactions
-			gaps = append(gaps, TooManyForWarnings)
-		}
+// empty store, in the order of their intents. unanalyzed is the number of clusters that Istio's analyzers
+// skipped. The errors are those of [ValidateChanges].
+func FirstWriteWarnings(ctx context.Context, set *state.Set, paths []intent.Path) (warnings []Warning, unanalyzed int, err error) {
+	empty := state.NewSet()
+	valid, err := ValidateChanges(ctx, empty, set, empty.ChangesTo(set, paths), nil)
+	if err != nil {
+		return nil, 0, err
 	}
-	problems := slices.Collect(maps.Keys(all))
+	if err := valid.analyze(ctx); err != nil {
+		return nil, 0, err
+	}
+
+	problems := slices.Collect(maps.Keys(valid.warnings.clusters))
 	plan.SortProblems(problems)
 	for _, p := range problems {
-		warnings = append(warnings, Warning{p, sorted.Unique(all[p])})
+		warnings = append(warnings, Warning{p, sorted.Unique(valid.warnings.clusters[p])})
 	}
-	return warnings, sorted.Unique(gaps)
+	return warnings, valid.warnings.unanalyzed, nil
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/check"
 	"github.com/meshwright/meshwright/snapshot/generate"
@@ -22,7 +21,7 @@ import (
 // validation refuses it. The error is an [intent.Error] of kind Invalid whose violations
 // point into the intent.
 func validateIstioResource(set *state.Set, unit *intent.Object) error {
-	_, violation := decodeValid(plan.IstioResource(set, unit), set.Meter())
+	_, violation := decodeValid(plan.IstioResource(set, unit))
 	if violation == nil {
 		return nil
 	}
@@ -37,7 +36,7 @@ func validateIstioResource(set *state.Set, unit *intent.Object) error {
 // that can't be delivered to a cluster.
 func ValidateGeneratorResult(result, cluster *intent.Object) error {
 	for i, o := range plan.GeneratedObjects(result) {
-		r, violation := decodeValid(o, nil)
+		r, violation := decodeValid(o)
 		if violation == nil {
 			if err := check.ValidateRelease(r.Type, r.Spec, cluster); err != nil {
 				violation = &field.Violation{Message: err.Error()}
@@ -51,12 +50,11 @@ func ValidateGeneratorResult(result, cluster *intent.Object) error {
 }
 
 // decodeValid decodes and validates an object that somebody else wrote, or returns its fault.
-func decodeValid(o plan.RawObject, meter *budget.Meter) (*resource.Config, *field.Violation) {
+func decodeValid(o plan.RawObject) (*resource.Config, *field.Violation) {
 	r, violation := generate.Decode(o)
 	if violation != nil {
 		return nil, violation
 	}
-	check.ChargeValidation(meter, r)
 	if err := check.ValidateDeliverable(r); err != nil {
 		return nil, &field.Violation{Field: "/spec/resource/spec", Message: err.Error()}
 	}
@@ -71,7 +69,6 @@ func istioResourceWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
 		out = append(out, plan.Problem{Intent: unit.Path, Message: "its selector matches no registered cluster, so no cluster gets it"})
 	}
 	if r, violation := generate.Decode(plan.IstioResource(set, unit)); violation == nil {
-		check.ChargeValidation(set.Meter(), r)
 		if warning, err := check.ValidateWithWarning(r); err == nil && warning != "" {
 			out = append(out, plan.Problem{Intent: unit.Path, Message: "Istio warns: " + warning})
 		}

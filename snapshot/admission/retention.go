@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -37,7 +38,8 @@ func withAcknowledgments(set *state.Set, clusters []intent.Path) []intent.Path {
 
 // lostRouteWarnings says whose calls may fail because changes remove routes that no retention can keep. It
 // compares the routes that the gateways get, so it needs no list of the reasons. units are the affected ones.
-func lostRouteWarnings(old, next *state.Set, changes []state.Change, units []intent.Path, clustersOf affected.ClusterLister) (out []plan.Problem) {
+// It stops early if ctx ends.
+func lostRouteWarnings(ctx context.Context, old, next *state.Set, changes []state.Change, units []intent.Path, clustersOf affected.ClusterLister) (out []plan.Problem) {
 	if !old.HasAcknowledgments("") || !slices.ContainsFunc(changes, func(c state.Change) bool { return mayRemoveRoutes(old, c) }) {
 		return nil
 	}
@@ -49,6 +51,9 @@ func lostRouteWarnings(old, next *state.Set, changes []state.Change, units []int
 		}
 	}
 	for _, path := range sorted.Unique(units) {
+		if ctx.Err() != nil {
+			break
+		}
 		was := old.Get(path)
 		if was == nil || was.Kind() != intent.KindInbound || old.InboundsOfService(was)[0] != was {
 			continue

@@ -22,7 +22,7 @@ func routeWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 	for i, r := range rules {
 		for _, before := range rules[:i] {
 			divides := len(r.Spec.Match) == 0 && len(r.Spec.Split) > 0 && len(before.Spec.Split) == 0
-			if coversRule(set, before.Spec, r.Spec) && !(connections && divides) {
+			if coversRule(before.Spec, r.Spec) && !(connections && divides) {
 				out = append(out,
 					plan.NewProblem(r.Path, "no call reaches it: %s comes first and matches every call that it matches. Give this rule a higher priority, or make the other more specific", before.Path),
 					plan.NewProblem(before.Path, "no call reaches %s, because this rule comes first and matches every call that it matches", r.Path))
@@ -35,11 +35,8 @@ func routeWarnings(set *state.Set, inbound *intent.Object) []plan.Problem {
 
 // coversRule reports whether a rule certainly matches every call that another one
 // matches: each match block of the other is within one of its own.
-func coversRule(set *state.Set, wide, narrow *intent.RoutingRuleSpec) bool {
-	return allWithin(narrow.Match, wide.Match, func(a, b routing.Match) bool {
-		set.Meter().Charge((plan.MatchSteps(&a) + plan.MatchSteps(&b)) / 8)
-		return matchWithin(a, b)
-	})
+func coversRule(wide, narrow *intent.RoutingRuleSpec) bool {
+	return allWithin(narrow.Match, wide.Match, matchWithin)
 }
 
 // matchWithin reports whether one match block certainly matches every call that another one matches.

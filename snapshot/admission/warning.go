@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"context"
 	"slices"
 	"sync"
 
@@ -55,20 +56,12 @@ var clusterWarners = map[intent.Kind][]func(set *state.Set, unit *intent.Object)
 // UnitWarnings lists the warnings about a unit, in the order of the intents that they
 // are about. It is pure, like [plan.Build].
 func UnitWarnings(set *state.Set, unit *intent.Object) []plan.Problem {
-	return newFleet(set).warnings(set, unit, plan.UnitClusters)
+	return newFleet(set).warnings(unit, plan.UnitClusters)
 }
 
-// warnings is like [UnitWarnings], but asks the clusterWarners only about some clusters. set is that of
-// the fleet, with any meter. The warnings of a unit have a budget, because some compare each intent with all others.
-func (f *fleet) warnings(set *state.Set, unit *intent.Object, clustersOf affected.ClusterLister) (out []plan.Problem) {
-	meter := set.Meter().Part(WriteSteps(set) / 4)
-	if !meter.Try(func() { out = f.findWarnings(set.WithMeter(meter), unit, clustersOf) }) {
-		return []plan.Problem{{Intent: unit.Path, Message: "it is too large to be checked for unwise settings: split it, or give it fewer access points or routing rules"}}
-	}
-	return out
-}
-
-func (f *fleet) findWarnings(set *state.Set, unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
+// warnings is like [UnitWarnings], but runs the clusterWarners only for the listed clusters.
+func (f *fleet) warnings(unit *intent.Object, clustersOf affected.ClusterLister) []plan.Problem {
+	set := f.set
 	var out []plan.Problem
 	for _, warn := range warners[unit.Kind()] {
 		out = append(out, warn(set, unit)...)
@@ -94,8 +87,8 @@ func (f *fleet) findWarnings(set *state.Set, unit *intent.Object, clustersOf aff
 }
 
 // Warnings lists the warnings about some intents, about anything below them, and about the
-// intents above them.
-func Warnings(set *state.Set, paths ...intent.Path) []plan.Problem {
+// intents above them. It fails only if ctx ends.
+func Warnings(ctx context.Context, set *state.Set, paths ...intent.Path) ([]plan.Problem, error) {
 	byUnit := map[*intent.Object][]intent.Path{}
 	for _, p := range paths {
 		for _, unit := range plan.UnitsAt(set, p) {
@@ -105,14 +98,17 @@ func Warnings(set *state.Set, paths ...intent.Path) []plan.Problem {
 	var out []plan.Problem
 	f := newFleet(set)
 	for unit, paths := range byUnit {
-		for _, w := range f.warnings(set, unit, plan.UnitClusters) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		for _, w := range f.warnings(unit, plan.UnitClusters) {
 			if slices.ContainsFunc(paths, func(p intent.Path) bool { return w.Intent.IsWithin(p) || p.IsWithin(w.Intent) }) {
 				out = append(out, w)
 			}
 		}
 	}
 	plan.SortProblems(out)
-	return out
+	return out, nil
 }
 
 // warnWhere returns a warner with one message, for the clusters to which it applies.

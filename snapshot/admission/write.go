@@ -2,12 +2,12 @@ package admission
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
 	"github.com/meshwright/meshwright/snapshot/check"
@@ -21,23 +21,10 @@ import (
 // the result leave out the intents that the writer can't read; a nil canRead means that the writer can read
 // everything.
 //
-// It also refuses a change that exceeds the budget of a write, or the quota of one of some usages, which
-// must be those of the old Set. It ends with the request of the Sets' meter.
-func ValidateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages ...*Usage) (valid *ValidWrite, err error) {
-	err = WithinBudget(next, func() error {
-		valid, err = validateChanges(old, next, changes, canRead, usages)
-		return err
-	})
-	return valid, err
-}
-
-func validateChanges(old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool, usages []*Usage) (*ValidWrite, error) {
+// If ctx ends, the validation stops before the next service or cluster, and returns the error of ctx.
+func ValidateChanges(ctx context.Context, old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool) (*ValidWrite, error) {
 	var paths []intent.Path
-	newClusters := 0
 	for _, c := range changes {
-		if c.Path.Kind() == intent.KindCluster && c.Old == nil {
-			newClusters++
-		}
 		if c.Path.Kind() != intent.KindRetention && !c.IsEviction { // the units of an evicted tenant are only affected
 			paths = append(paths, c.Path)
 		}
@@ -53,8 +40,7 @@ func validateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		}
 		return unit != ""
 	}
-	accounts, generated := newAccounts(next, paths), map[intent.Path][]part{}
-	units, touched, clustersOf := affected.ChangedClusters(old, next, changes)
+	units, _, clustersOf := affected.ChangedClusters(old, next, changes)
 	rank := func(p intent.Path) int {
 		if p.Kind() == intent.KindIstioResource {
 			return 0
@@ -69,25 +55,13 @@ func validateChanges(old, next *state.Set, changes []state.Change, canRead func(
 		if unit == nil {
 			continue
 		}
-		notices, err := accounts.spend(path, func(a *account) (err error) {
-			unitWarnings := warnings.fleet.warnings(a.set, unit, clustersOf)
-			clusters := clustersOf(a.set, unit)
-			a.set.Meter().Charge(1000 * min(newClusters, len(clusters))) // each gets a snapshot of its own after the write
-			generated[path], err = warnings.validateUnit(a, unit, clusters, unitWarnings, isWritten(path))
-			warnings.add(unitWarnings)
-			return err
-		})
-		if err != nil {
-			return nil, &UnitError{path, err}
-		}
-		warnings.add(notices)
-	}
-	if len(touched) > 0 { // some units were not generated for all their clusters
-		clear(generated)
-	}
-	for _, u := range usages {
-		if err := u.checkWrite(old, accounts.own, changes, generated); err != nil {
+		if err := ctx.Err(); err != nil {
 			return nil, err
+		}
+		unitWarnings := warnings.fleet.warnings(unit, clustersOf)
+		warnings.add(unitWarnings)
+		if err := warnings.validateUnit(ctx, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
+			return nil, &UnitError{path, err}
 		}
 	}
 	warnings.add(unregisteredDomainWarnings(next, changes))
@@ -104,29 +78,20 @@ type ValidWrite struct {
 	warnings   *writeWarnings
 }
 
-// Warnings returns the warnings for the response to the write, and may be called once. It charges a meter, which
-// may be nil, for those about lost routes and for the new findings of Istio's analyzers. They depend on the intents
-// of others, whose size must not refuse the write, so the end of that meter only adds a warning.
-func (v *ValidWrite) Warnings(meter *budget.Meter) []string {
-	v.analyze(meter)
-	return v.warnings.lines()
+// Warnings returns the warnings for the response to the write, including lost routes and the new findings
+// of Istio's analyzers. Call it only once. It fails only if ctx ends.
+func (v *ValidWrite) Warnings(ctx context.Context) ([]string, error) {
+	if err := v.analyze(ctx); err != nil {
+		return nil, err
+	}
+	return v.warnings.lines(), nil
 }
 
-func (v *ValidWrite) analyze(meter *budget.Meter) {
-	old, next, w, skipped := v.old.WithMeter(meter), v.next.WithMeter(meter), v.warnings, 0
-	w.fleet = newFleet(next)
-	isComplete := meter.Try(func() {
-		w.add(lostRouteWarnings(old, next, v.changes, v.units, v.clustersOf))
-		slices.Sort(v.units)
-		skipped = w.addFindings(old, next, v.units, v.clustersOf)
-	})
-	w.fleet = newFleet(next.WithMeter(nil))
-	if !isComplete {
-		w.gaps = append(w.gaps, "so much changes that the warnings about lost routes and those of Istio's analyzers are incomplete: meshwright analyze shows all findings")
-	}
-	if skipped > 0 {
-		w.gaps = append(w.gaps, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", skipped))
-	}
+func (v *ValidWrite) analyze(ctx context.Context) error {
+	v.warnings.add(lostRouteWarnings(ctx, v.old, v.next, v.changes, v.units, v.clustersOf))
+	slices.Sort(v.units)
+	v.warnings.unanalyzed = v.warnings.addFindings(ctx, v.old, v.next, v.units, v.clustersOf)
+	return ctx.Err()
 }
 
 // A UnitError is the refusal of a write for the objects of one unit.
@@ -142,63 +107,57 @@ func (e *UnitError) Unwrap() error { return e.error }
 // have with the unit to the warnings, except those that unitWarnings already has. If the
 // write changes the unit itself (isWritten), a field that the Istio release of a cluster
 // does not know is an error. Otherwise it is only a warning, because the cause is a
-// cluster's record or a related intent. It returns the sizes of the objects.
-func (w *writeWarnings) validateUnit(a *account, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) (parts []part, err error) {
-	set := a.set
+// cluster's record or a related intent.
+func (w *writeWarnings) validateUnit(ctx context.Context, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) error {
+	set := w.fleet.set
 	isIstioResource := unit.Kind() == intent.KindIstioResource
 	isGeneratorResult := unit.Kind() == intent.KindGeneratorResult // a generator's objects must not prevent a write
 	if isIstioResource {
 		if err := validateIstioResource(set, unit); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	for _, equal := range plan.VariantsOf(set, unit).Partition(set, clusters) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		cluster := equal[0]
 		if err := plan.ValidateAmbient(set, unit, set.Get(cluster)); err != nil {
-			return nil, err
+			return err
 		}
 		resources, problems := generate.Configs(plan.Build(set, unit, set.Get(cluster)))
-		parts = append(parts, newPart(equal, resources, problems))
-		if err := a.add(unit.Path, parts[len(parts)-1]); err != nil {
-			return nil, err
-		}
 		for i := range resources {
 			config := &resources[i]
 			if isWritten && !isGeneratorResult {
 				if err := check.ValidateRelease(config.Type, config.Spec, set.Get(cluster)); err != nil {
-					return nil, check.NewRefusal(config, unit, cluster, err)
+					return check.NewRefusal(config, unit, cluster, err)
 				}
 			}
 			w.warnOfProposedReleases(set, unit, config, equal)
 			if isIstioResource || isGeneratorResult {
 				continue
 			}
-			check.ChargeValidation(set.Meter(), config)
 			if err := check.ValidateForCluster(config, unit, cluster); err != nil {
-				return nil, err
+				return err
 			}
 		}
-		set.Meter().Charge(len(problems) * (len(unitWarnings) + 4*len(equal)))
 		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(unitWarnings, p) }), equal...)
 	}
-	return parts, nil
+	return nil
 }
-
-// TooManyForWarnings replaces the warnings about some intents, if finding them exceeds the budget.
-const TooManyForWarnings = "the intents are too many to list their warnings: see the status of each"
 
 // CurrentWarnings returns the warnings for the response to a write that changes nothing:
 // those about the written intents and everything below them. It leaves out warnings about
 // intents that the writer can't read; a nil canRead means that the writer can read
 // everything.
-func CurrentWarnings(set *state.Set, canRead func(intent.Path) bool, paths ...intent.Path) []string {
-	w := newWriteWarnings(set, paths, canRead)
-	meter := set.Meter().Separate(WriteSteps(set))
-	isComplete := meter.Try(func() { w.add(Warnings(set.WithMeter(meter), paths...)) })
-	if !isComplete {
-		return []string{TooManyForWarnings}
+func CurrentWarnings(ctx context.Context, set *state.Set, canRead func(intent.Path) bool, paths ...intent.Path) ([]string, error) {
+	found, err := Warnings(ctx, set, paths...)
+	if err != nil {
+		return nil, err
 	}
-	return w.lines()
+	w := newWriteWarnings(set, paths, canRead)
+	w.add(found)
+	return w.lines(), nil
 }
 
 // maxWriteWarnings is the largest number of warnings in the response to one write.
@@ -211,7 +170,8 @@ type writeWarnings struct {
 	about    intent.Path                    // contains all written intents; names in messages are relative to it
 	canRead  func(intent.Path) bool         // nil: the writer can read everything
 	clusters map[plan.Problem][]intent.Path // the clusters that have a problem; none for a warning about the intent itself
-	gaps     []string                       // say which warnings may be missing
+
+	unanalyzed int // the number of clusters that Istio's analyzers skipped
 }
 
 // newWriteWarnings returns an empty collection for a write of some intents.
@@ -257,5 +217,8 @@ func (w *writeWarnings) lines() []string {
 		}
 		out = append(out, name+": "+p.Message)
 	}
-	return append(out, w.gaps...)
+	if w.unanalyzed > 0 {
+		out = append(out, fmt.Sprintf("so much changes that Istio's analyzers have left out %d clusters: meshwright analyze shows the findings for them", w.unanalyzed))
+	}
+	return out
 }

@@ -23,11 +23,11 @@ import (
 func validateWrite(t testing.TB, m *fleettest.MemoryStore, canRead func(intent.Path) bool, ops ...intent.Op) ([]string, error) {
 	t.Helper()
 	old, next, changes := m.MustChange(t, ops...)
-	valid, err := ValidateChanges(old, next, changes, canRead)
+	valid, err := ValidateChanges(t.Context(), old, next, changes, canRead)
 	if err != nil {
 		return nil, err
 	}
-	return valid.Warnings(nil), nil
+	return valid.Warnings(t.Context())
 }
 
 // TestLargeObjectsAreRefused checks that a small intent is refused if it would generate a

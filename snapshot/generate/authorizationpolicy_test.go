@@ -143,7 +143,7 @@ func TestDeletions(t *testing.T) {
 					if err == nil {
 						err = m.Apply(op)
 					}
-					losses = traffic.Losses(old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil)
+					losses, _ = traffic.Losses(t.Context(), old, m.Set(), old.ChangesTo(m.Set(), []intent.Path{op.Path}), nil)
 				}
 				var refusal *intent.Error
 				switch {

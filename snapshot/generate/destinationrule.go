@@ -54,7 +54,6 @@ func addDestinationRules(s *plan.Service, out output) {
 // addEntryRules adds the rules for the hosts of some entries.
 func addEntryRules(s *plan.Service, entries []plan.Entry, out output) {
 	for _, e := range entries {
-		out.meter.Charge(len(e.Subsets) * (500 + 100*len(s.Ports)))
 		spec := &networking.DestinationRule{Host: e.Host, TrafficPolicy: entryTrafficPolicy(s, &e, plan.Subset{}), ExportTo: []string{"."}}
 		addRule(s, e.VisibleTo, entryRole(&e), spec, entrySubsets(s, &e), e.Clients, out)
 		if s.Alias() != "" {

@@ -13,9 +13,7 @@ import (
 // that kept some from being generated.
 func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 	out := newOutput(u)
-	if !u.Meter.Try(func() { addUnit(u, out) }) {
-		return Configs(u.Closed())
-	}
+	addUnit(u, out)
 	for i := range out.configs {
 		r := &out.configs[i]
 		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {

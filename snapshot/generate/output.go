@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
@@ -29,7 +28,6 @@ type output struct {
 	*result
 	cluster *plan.Cluster
 	source  plan.Source
-	meter   *budget.Meter
 }
 
 type result struct {
@@ -38,7 +36,7 @@ type result struct {
 }
 
 func newOutput(u *plan.Unit) output {
-	return output{&result{problems: slices.Clone(u.Problems)}, &u.Cluster, u.Source, u.Meter}
+	return output{&result{problems: slices.Clone(u.Problems)}, &u.Cluster, u.Source}
 }
 
 // of returns an output that adds the objects of another intent to the same result.
@@ -72,9 +70,8 @@ func (o output) addNamed(id resource.TypeID, namespace, name string, spec proto.
 	})
 }
 
-// addConfig adds an object, and charges the work of encoding and validating it.
+// addConfig adds an object and returns the stored copy.
 func (o output) addConfig(c resource.Config) *resource.Config {
-	o.meter.Charge(3000 + 100*len(c.Origins) + 5*min(c.Size(), 1<<28))
 	o.configs = append(o.configs, c)
 	return &o.configs[len(o.configs)-1]
 }

@@ -9,7 +9,6 @@ import (
 	networking "istio.io/api/networking/v1alpha3"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/plan"
@@ -109,7 +108,7 @@ func addEntry(s *plan.Service, e *plan.Entry, namespace string, exportTo []strin
 		}
 		out.add(resource.ServiceEntry, namespace, role, spec, slices.Concat(e.Clients, s.RoutingRules)...)
 	}
-	if endpoints := workloadEntries(s, e, out.meter); len(endpoints) > 0 {
+	if endpoints := workloadEntries(s, e); len(endpoints) > 0 {
 		spec := newSpec()
 		spec.Endpoints = endpoints
 		out.add(resource.ServiceEntry, namespace, entryRole(e), spec, e.Clients...)
@@ -211,7 +210,7 @@ func spiffeIDs(identities []plan.Identity) []string {
 }
 
 // workloadEntries returns the addresses of an entry's endpoints, without the pods that it selects.
-func workloadEntries(s *plan.Service, e *plan.Entry, meter *budget.Meter) []*networking.WorkloadEntry {
+func workloadEntries(s *plan.Service, e *plan.Entry) []*networking.WorkloadEntry {
 	weights := e.AddressWeights()
 	var out []*networking.WorkloadEntry
 	for i, endpoint := range e.Endpoints {
@@ -225,9 +224,7 @@ func workloadEntries(s *plan.Service, e *plan.Entry, meter *budget.Meter) []*net
 				ports[port.Name] = uint32(endpoint.Port)
 			}
 		}
-		meter.Charge(300 + 50*len(s.Ports) + len(e.Subsets)*(500+10*min(len(e.Subsets), 1<<14)))
 		for _, labels := range endpointLabels(e, &endpoint) {
-			meter.Charge(len(endpoint.Addresses) * (500 + 30*(len(ports)+len(labels))))
 			for _, address := range endpoint.Addresses {
 				out = append(out, &networking.WorkloadEntry{Address: address, Ports: ports, Labels: labels, Network: endpoint.Network, Locality: endpoint.Locality, Weight: weights[i]})
 			}

@@ -76,7 +76,7 @@ func addWaypointRoutes(s *plan.Service, out output) {
 
 // HasHTTPRoutes reports whether the waypoint of a plan's service gets its routing rules as HTTPRoutes.
 func HasHTTPRoutes(u *plan.Unit) bool {
-	if u.Service == nil { // see [plan.Unit.Closed]
+	if u.Service == nil {
 		return false
 	}
 	_, ok := waypointRules(u.Service, &u.Cluster)

@@ -58,7 +58,6 @@ func (p *project) checkClaims(o *intent.Object, find finder) *intent.Error {
 	case *intent.IstioResourceSpec:
 		// A refused transaction may have no group, or one without its namespace. Any granted one stands in.
 		namespace := cmp.Or(spec.Resource.Metadata.Namespace, find.namespaceOf(o.Path), cmp.Or(p.Namespaces...))
-		p.set.Meter().Charge(plan.DecodeSteps(&spec.Resource))
 		config, violation := generate.Decode(plan.RawObject{Object: &spec.Resource, Namespace: namespace})
 		if violation != nil {
 			return &intent.Error{Kind: intent.Invalid, Path: o.Path, Detail: "the Istio resource can't be delivered", Violations: []field.Violation{*violation}}

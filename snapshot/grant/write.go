@@ -1,6 +1,8 @@
 package grant
 
 import (
+	"cmp"
+	"context"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -49,10 +51,14 @@ func CheckOperations(set *state.Set, ops []intent.Op) error {
 }
 
 // CheckObjects checks the objects that the written intents generate on each of their clusters.
-func CheckObjects(next *state.Set, ops []intent.Op) error {
+// If ctx ends, it stops before the next service and returns the error of ctx.
+func CheckObjects(ctx context.Context, next *state.Set, ops []intent.Op) error {
 	listed := map[intent.Path]bool{}
-	return checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
+	err := checkEach(next, ops, func(p *project, op intent.Op) *intent.Error {
 		for _, unit := range unitsOf(next, op.Path, listed) {
+			if ctx.Err() != nil {
+				break
+			}
 			var v field.Violations
 			for _, fault := range p.checkUnit(unit) {
 				v.Add("%s", fault)
@@ -63,6 +69,7 @@ func CheckObjects(next *state.Set, ops []intent.Op) error {
 		}
 		return nil
 	})
+	return cmp.Or(err, ctx.Err())
 }
 
 // CheckMetricQuery requires that each project which a rollout writes has the query of its metric. All

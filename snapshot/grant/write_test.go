@@ -111,7 +111,7 @@ func TestClaimsCoverObjects(t *testing.T) {
 			}
 		}
 		for _, ops := range writes {
-			if err := CheckObjects(a.set, ops); err != nil {
+			if err := CheckObjects(t.Context(), a.set, ops); err != nil {
 				t.Error(err)
 			}
 		}
@@ -124,7 +124,7 @@ func TestObjectsNeedGrants(t *testing.T) {
 	for _, name := range []string{"public-name", "external-credential", "external-tcp", "jwt", "outbound-static-tcp"} {
 		a, writes := newAdmin(t, fleettest.ReadFleet(t, "../generate/testdata/"+name+"/in.yaml"), added)
 		for _, ops := range writes {
-			for err := CheckObjects(a.set, ops); err != nil; err = CheckObjects(a.set, ops) {
+			for err := CheckObjects(t.Context(), a.set, ops); err != nil; err = CheckObjects(t.Context(), a.set, ops) {
 				if !a.follow(err) {
 					t.Fatalf("%s: no grant allows an object: %v", name, err)
 				}

@@ -69,7 +69,7 @@ type Addresses struct {
 // SidecarAccess returns a plan with only the access of an inbound, as sidecars would enforce it.
 // Other data planes enforce the same.
 func SidecarAccess(set *state.Set, inbound, cluster *intent.Object) *Unit {
-	u := &Unit{Source: sourceOf(inbound), Cluster: newCluster(cluster), Inbound: &Inbound{}, Meter: set.Meter()}
+	u := &Unit{Source: sourceOf(inbound), Cluster: newCluster(cluster), Inbound: &Inbound{}}
 	p := newService(set, inbound, cluster, nil)
 	if !p.IsLocal && IsRetainedOn(set, inbound, cluster) {
 		p = newFormerService(set, inbound, cluster)
@@ -127,7 +127,6 @@ func clientPolicies(p *service, out *report) (policies []Policy) {
 		callers := clientCallers(p, &c, out)
 		add := func(action intent.Action, scopes []Scope, origins []AccessPoint) {
 			scopes = restrictToOwnPorts(p, action, &c, scopes, out)
-			p.charge(len(scopes) * 4 * (len(callers.Identities) + len(callers.Excluded) + len(c.Spec.CIDRs)))
 			var rules []AccessRule
 			hasAddresses := callers.Addresses != nil && (action == intent.Deny || !p.isOutOfScope(&c))
 			if len(scopes) > 0 && (len(callers.Identities) > 0 || hasAddresses) {

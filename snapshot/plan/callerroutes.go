@@ -67,7 +67,7 @@ type IngressPort struct {
 
 // RoutesFrom describes where calls to the service of an inbound go that come from a cluster.
 func RoutesFrom(set *state.Set, inbound, cluster *intent.Object) *CallerRoutes {
-	out := &report{meter: set.Meter()}
+	out := &report{}
 	p := newService(set, inbound, cluster, out)
 	planRoutes(p, nil)
 	r := &CallerRoutes{plan: p, Service: p.spec, Host: p.Host, OwnHost: p.KubernetesHost}
@@ -267,7 +267,6 @@ func readRoutes(p *service, t *RouteTable, caller Caller, host string, servers [
 	case t == nil:
 	case port.Protocol.IsHTTP():
 		for _, r := range t.HTTP {
-			p.charge(20 + 60*len(r.Matches))
 			match, canMatch := r.matchesOf(caller, port.Port)
 			if !canMatch || len(out) > 0 && out[len(out)-1].Rule == r.Path { // the route for its namespace hides that for all
 				continue
@@ -320,7 +319,6 @@ func ConnectionSplit(set *state.Set, inbound *intent.Object) []routing.Split {
 // callShares describes a destination. It returns several shares if the service's locality gives
 // clusters weights.
 func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
-	p.charge(200 + 100*len(servers))
 	selected := selectorOf(p, to.Subset)
 	share := CallShare{Weight: to.Weight, Host: to.Host, Subset: to.Subset, TLSMode: p.spec.TLSMode()}
 	if selected.version != nil {
@@ -357,7 +355,6 @@ func callShares(p *service, to Destination, servers []Endpoint) []CallShare {
 		if weights[i] == 0 {
 			continue
 		}
-		p.charge(30 * len(servers))
 		one := share
 		one.Weight, one.Clusters = weight, [][]intent.Path{{servers[i].Cluster}, nil}
 		for j, other := range servers { // they take the share when all instances on the cluster fail

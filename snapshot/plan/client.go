@@ -34,17 +34,13 @@ func NewClient(set *state.Set, o *intent.Object) Client {
 		c.ServiceAccount = serviceAccountOf(set, intent.ClientGroup(o), c.Spec.App)
 	}
 	for ap := range set.List(intent.KindAccessPoint, o.Path) {
-		spec := ap.Spec.(*intent.AccessPointSpec)
-		set.Meter().Charge(accessPointSteps(spec))
-		c.AccessPoints = append(c.AccessPoints, AccessPoint{ap.Path, spec})
+		c.AccessPoints = append(c.AccessPoints, AccessPoint{ap.Path, ap.Spec.(*intent.AccessPointSpec)})
 	}
-	set.Meter().Charge(200 + 100*len(c.Namespaces) + 20*len(c.Spec.CIDRs))
 	return c
 }
 
 // client returns the service's client at a path, or nil.
 func (p *service) client(path intent.Path) *Client {
-	p.charge(4 * len(p.clients))
 	if i := slices.IndexFunc(p.clients, func(c Client) bool { return c.Path == path }); i >= 0 {
 		return &p.clients[i]
 	}

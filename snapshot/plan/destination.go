@@ -28,7 +28,6 @@ func atPort(port int, to []Destination) []Destination {
 // clusters that can't be reached from here go to the rest of the split, in
 // proportion, or to the whole service if there is no rest.
 func destinations(p *service, caller callerLocation, r RoutingRule, out *report) []Destination {
-	p.charge(len(r.Spec.Split) * (300 + 2*len(r.Spec.Split)))
 	var places [][]Destination
 	var weights []int
 	for i, s := range r.Spec.Split {
@@ -74,7 +73,6 @@ func destinations(p *service, caller callerLocation, r RoutingRule, out *report)
 // gateways, and its name in the SNI tells a gateway which pods to use. Pods can't have weights, so
 // a locality with weights takes two destinations: one prefers the pods, and one the gateways.
 func reachableDestinations(p *service, caller callerLocation, version *routing.Version, cluster string) []Destination {
-	p.charge(subsetSteps(version) + 20*len(p.Endpoints))
 	var local, remote int
 	for _, s := range p.Endpoints {
 		switch {

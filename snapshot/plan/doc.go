@@ -22,6 +22,5 @@
 //	access.go      who may call; scope.go says which calls, and pods.go at which ports
 //	targetport.go  ports of the pods that are unknown; openport.go has those that stay open
 //	retention.go   routes that stay for clusters which lack a change; gatewayroutes.go lists a gateway's
-//	cost.go        the work that a plan is charged, and the plan of a service that takes too much
 //	jwt.go         the keys of end-user tokens
 package plan

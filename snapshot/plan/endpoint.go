@@ -130,7 +130,6 @@ func remoteEndpoint(p *service, path intent.Path, role intent.GatewayRole, out *
 
 // remoteGateway returns a gateway of another cluster that has addresses, or nil.
 func remoteGateway(p *service, path intent.Path, r intent.GatewayRole, out *report) *intent.Gateway {
-	p.charge(400)
 	cluster, noun := p.set.Get(path), roleNouns[r]
 	for _, g := range cluster.Spec.(*intent.ClusterSpec).GatewaysOf(r) {
 		if len(g.Addresses) > 0 {

@@ -48,7 +48,6 @@ type Entry struct {
 
 // newEntry returns an entry for the global name with some endpoints.
 func newEntry(p *service, namespace string, endpoints []Endpoint) Entry {
-	p.charge(600 + 10*len(endpoints))
 	e := Entry{Host: p.Host, Namespace: namespace, VisibleTo: namespace, Endpoints: endpoints}
 	if len(endpoints) == 1 && endpoints[0].IsLocal() { // nothing is ordered, and clusters in other zones can share the entry
 		e.Endpoints = slices.Clone(endpoints)

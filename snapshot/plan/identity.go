@@ -88,7 +88,6 @@ func clientIdentities(p *service, c *Client) Callers {
 		admitted, excluded = append(admitted, "*"+pattern.Suffix), append(excluded, pattern.Excluded...)
 	}
 	account := cmp.Or(c.ServiceAccount, AnyAccount)
-	p.charge((len(admitted) + len(excluded)) * len(c.Namespaces) * (200 + len(account)))
 	return Callers{Identities: identities(sorted.Unique(admitted), c.Namespaces, account), Excluded: identities(excluded, c.Namespaces, account)}
 }
 

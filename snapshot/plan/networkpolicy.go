@@ -208,12 +208,10 @@ func networkRules(p *service, caller networkClient, limited []networkClient) []N
 	for _, peer := range caller.peers {
 		var denied []intent.ServicePort
 		for _, other := range limited {
-			p.charge(60*len(other.peers) + 60*len(other.denied))
 			if slices.ContainsFunc(other.peers, func(o Peer) bool { return peersOverlap(peer, o) }) {
 				denied = append(denied, other.denied...)
 			}
 		}
-		p.charge(4000 + 1000*len(caller.allowed)) // the renderer converts each peer and port by way of JSON
 		ports := policyPorts(caller.allowed, denied)
 		last := len(rules) - 1
 		switch {

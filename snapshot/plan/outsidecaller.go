@@ -146,7 +146,6 @@ func outsideRules(p *service, c *Client, action intent.Action, scopes []Scope) [
 	ports := slices.DeleteFunc(outsidePorts(p.set, p.inbound), func(port outsidePort) bool { return !port.isHTTP })
 	var kept []Scope
 	for _, s := range scopes {
-		p.charge(60*len(c.Spec.CIDRs) + 200*len(ports)*(1+len(s.Operations)))
 		s.Conditions = append([]intent.Condition{{Key: remoteIPKey, Values: sorted.Unique(c.Spec.CIDRs)}}, s.Conditions...)
 		for _, port := range ports {
 			matching := s.operationsAt(port.number)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/internal/state"
 )
 
@@ -22,9 +21,6 @@ type Unit struct {
 	External   *ExternalService
 	RawObjects []RawObject
 	Retained   []RetainedInbound
-
-	Meter  *budget.Meter // for the work of rendering the plan, which may be done once; it may be nil
-	closed *Inbound      // see [Unit.Closed]
 }
 
 // A Source is the intent that gives objects their names and their creation time.
@@ -38,20 +34,8 @@ func sourceOf(o *intent.Object) Source { return Source{Path: o.Path, CreatedAt: 
 
 // Build returns the plan of a unit for one of its [UnitClusters].
 func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
-	limit := int64(budget.Unlimited) // other units are not much larger than their intents
-	if kind := unit.Kind(); kind == intent.KindInbound || kind == intent.KindRetention {
-		limit = MaxUnitSteps
-	}
-	u := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster), Meter: set.Meter().ExactPart(limit), closed: closedInbound(set, unit, cluster)}
-	if !u.Meter.Try(func() { u.fill(set.WithMeter(u.Meter), unit, cluster) }) {
-		return u.Closed()
-	}
-	return u
-}
-
-// fill sets the fields for the unit's kind, and the problems.
-func (u *Unit) fill(set *state.Set, unit, cluster *intent.Object) {
-	out := &report{meter: u.Meter}
+	u := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster)}
+	out := &report{}
 	switch unit.Spec.(type) {
 	case *intent.GroupSpec:
 		u.Group = planGroup(set, unit, cluster, out)
@@ -74,4 +58,5 @@ func (u *Unit) fill(set *state.Set, unit, cluster *intent.Object) {
 		}
 	}
 	u.Problems = out.problems
+	return u
 }

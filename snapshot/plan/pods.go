@@ -51,13 +51,11 @@ func overlappingInbounds(set *state.Set, inbound *intent.Object, cluster intent.
 			out = append(out, other)
 		}
 	}
-	set.Meter().Charge(portSteps(out))
 	return out
 }
 
 // podInbounds returns all inbounds that select the service's pods on this cluster.
 func (p *service) podInbounds() []*intent.Object {
-	p.charge(portSteps(p.overlapping))
 	return append([]*intent.Object{p.inbound}, p.overlapping...)
 }
 
@@ -94,7 +92,6 @@ func restrictToOwnPorts(p *service, action intent.Action, c *Client, scopes []Sc
 		}
 		s.Operations = nil
 		for _, op := range operations {
-			p.charge(20 * (len(op.Ports) + 1) * (len(p.Pods.Ports) + len(p.Pods.ForeignPorts) + len(p.overlapping)))
 			if own, ok := p.Pods.restrict(action, op); ok {
 				s.Operations = append(s.Operations, own)
 				continue

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 )
 
 // Problem says why a cluster could not be given an intent in full, or warns of a
@@ -79,7 +78,6 @@ func SortProblems(list []Problem) {
 
 // A report collects problems. A nil report discards them.
 type report struct {
-	meter    *budget.Meter
 	problems []Problem
 	series   map[Problem]*series // by the intent and the format of the message
 }
@@ -93,9 +91,7 @@ type series struct {
 
 func (r *report) problem(p intent.Path, format string, args ...any) {
 	if r != nil {
-		found := NewProblem(p, format, args...)
-		r.meter.Charge(400 + 2*len(found.Message))
-		r.problems = append(r.problems, found)
+		r.problems = append(r.problems, NewProblem(p, format, args...))
 	}
 }
 

@@ -20,7 +20,6 @@ type RawObject struct {
 
 // IstioResource returns the object of an Istio resource.
 func IstioResource(set *state.Set, unit *intent.Object) RawObject {
-	set.Meter().Charge(DecodeSteps(&unit.Spec.(*intent.IstioResourceSpec).Resource)) // the caller decodes it
 	return RawObject{
 		Object: &unit.Spec.(*intent.IstioResourceSpec).Resource, Namespace: set.ResourceNamespace(unit),
 		CreatedAt: unit.Metadata.CreatedAt, Author: unit.Path, Origins: []intent.Path{unit.Path},

@@ -127,7 +127,6 @@ func tlsHosts(p *service, hosts []string, route *ConnectionRoute) []string {
 func connectionRoutes(p *service, from []callerLocation, port intent.ServicePort, out *report) []ConnectionRoute {
 	var routes []ConnectionRoute
 	for _, caller := range from {
-		p.charge(500 + len(p.rules))
 		to := destinations(p, caller, connectionRule(p.rules), caller.report(out))
 		routes = append(routes, ConnectionRoute{Port: port.Port, SourceNamespace: caller.sourceNamespace(), Destinations: atPort(port.Port, to)})
 	}
@@ -172,7 +171,6 @@ func equalExceptNamespace(own, general *HTTPRoute, namespace string) bool {
 // httpRoute returns the route for a routing rule, or nil when the rule can't match
 // a call from the location.
 func httpRoute(p *service, caller callerLocation, r RoutingRule, port intent.ServicePort, out *report) *HTTPRoute {
-	p.charge(routeSteps(r.Spec))
 	route := &HTTPRoute{RoutingRule: r, Matches: httpMatches(p, caller, r, port)}
 	if len(r.Spec.Match) > 0 && len(route.Matches) == 0 {
 		return nil
@@ -201,7 +199,6 @@ func httpMatches(p *service, caller callerLocation, r RoutingRule, port intent.S
 	var out []RouteMatch
 	for _, m := range blocks {
 		for _, match := range sourceMatches(p, caller, r, m) {
-			p.charge(MatchSteps(&m))
 			match.Headers, match.QueryParams, match.Methods = m.Headers, m.QueryParams, sorted.Unique(m.Methods)
 			if m.Path != nil {
 				match.Path = *m.Path
@@ -221,7 +218,6 @@ func sourceMatches(p *service, caller callerLocation, r RoutingRule, block routi
 	if len(block.Clients) == 0 {
 		return []RouteMatch{{SourceNamespace: caller.sourceNamespace()}}
 	}
-	p.charge(len(p.clients) * (150 + len(block.Clients)))
 	var out []RouteMatch
 	for _, c := range p.clients {
 		if caller.isOutsideMesh || !r.namesClient(block, &c) || !c.runsHere {
@@ -231,7 +227,6 @@ func sourceMatches(p *service, caller callerLocation, r RoutingRule, block routi
 			if caller.namespace != "" && caller.namespace != ns {
 				continue
 			}
-			p.charge(400 + 10*len(out))
 			m := RouteMatch{SourceLabels: Labels(c.Spec.AppLabel)}
 			if caller.isShared {
 				m.SourceNamespace = ns

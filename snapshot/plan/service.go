@@ -170,7 +170,6 @@ func describeService(set *state.Set, inbound, cluster *intent.Object) *service {
 	}
 	p.Callers = callerNamespaces(p.clients)
 	p.rules = RoutingRules(set, inbounds)
-	p.charge(2000 + 200*len(p.Ports) + 1000*len(p.rules))
 	if account := serviceAccountOf(set, inbound.Path.Group(), spec.App); account != "" {
 		p.Identities = identities(trustDomains(set, p.servers), []string{p.Namespace}, account)
 	}
@@ -273,7 +272,6 @@ func remoteIngressClusters(p *service) []*intent.Object {
 // addRemoteIngresses adds to some identities those of the ingress gateways that fail over to this cluster.
 func addRemoteIngresses(p *service, known []Identity) []Identity {
 	for _, cluster := range remoteIngressClusters(p) {
-		p.charge(100 + len(known))
 		spec := cluster.Spec.(*intent.ClusterSpec)
 		domain := spec.TrustDomain
 		if domain == p.clusterSpec.TrustDomain {

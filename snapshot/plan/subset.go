@@ -33,9 +33,7 @@ func (s subsetSelector) name() string { return naming.Subset(s.version, s.cluste
 func subsetSelectors(p *service) []subsetSelector {
 	byName := map[string]subsetSelector{}
 	for _, r := range append(slices.Clip(p.rules), defaultRule) {
-		p.charge(20)
 		for _, subset := range r.Spec.Subsets(p.Locality.Mode == "weighted" && p.knowsPodPorts()) {
-			p.charge(subsetSteps(subset.Version))
 			selector := subsetSelector{subset.Version, subset.Cluster}
 			byName[selector.name()] = selector
 		}

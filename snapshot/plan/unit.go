@@ -43,11 +43,7 @@ func GroupClusters(set *state.Set, group *intent.Object) []intent.Path {
 	for _, p := range group.Spec.(*intent.GroupSpec).Placements {
 		lists = append(lists, set.SelectClusters(p.Choice()))
 	}
-	clusters := state.UniteClusters(lists...)
-	if len(lists) > 1 {
-		set.Meter().ChargeRead(200 + 4*len(clusters))
-	}
-	return clusters
+	return state.UniteClusters(lists...)
 }
 
 // Concerns reports whether a cluster is among the [UnitClusters], without listing them.

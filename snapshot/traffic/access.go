@@ -69,13 +69,11 @@ func (c *serviceCalls) verdictAt(r *plan.CallerRoutes, cluster intent.Path, port
 	v, isKnown := c.verdicts[key]
 	if !isKnown {
 		p := c.podsOf(c.inbound, cluster)
-		e := evaluation{id: id, cluster: clusterSpec(c.set, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP(), meter: c.set.Meter()}
+		e := evaluation{id: id, cluster: clusterSpec(c.set, cluster), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 		v = e.judge(c.policiesOf(p))
 		v.notEvaluated = append(v.notEvaluated, c.unevaluatedAtProxy(p, true)...)
 		c.verdicts[key] = v
 	}
-	size := sizeOfAccess(&v.Access)
-	c.set.Meter().Charge(size * (200 + size)) // the caller compares and describes it
 	return v
 }
 
@@ -141,7 +139,6 @@ func ofType(objects []object, id resource.TypeID) []object {
 // judge returns the verdict of the policies that certainly apply. Any other policy is not evaluated if
 // the verdict would be another one with it.
 func (e *evaluation) judge(policies []object) verdict {
-	e.meter.Charge(400 * len(policies))
 	certain := slices.Clip(slices.DeleteFunc(slices.Clone(policies), func(o object) bool { return o.doubt != "" }))
 	v := e.verdictOf(certain)
 	for _, o := range policies {
@@ -163,7 +160,6 @@ func (e *evaluation) judge(policies []object) verdict {
 
 // verdictOf returns the verdict of some policies, and names the raw ones if they make a difference.
 func (e *evaluation) verdictOf(policies []object) (v verdict) {
-	e.meter.Charge(300 * len(policies))
 	generated := slices.DeleteFunc(slices.Clone(policies), object.isRaw)
 	root, isMutual := plan.RootNamespace(e.cluster), e.id != identity{}
 	mode, authentication := tlsModeAt(ofType(policies, resource.PeerAuthentication), root, e.port)

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
@@ -15,7 +16,7 @@ const maxCallerTrials = 5000
 
 // ListCallers says who may call the service of a question, from its cluster or from all. It explains the calls
 // of each client, and those of other apps unless they are refused. Its errors are those of [Explain], and [ErrTooLarge].
-func ListCallers(sources Inquiry, q Question) (*response.Callers, error) {
+func ListCallers(ctx context.Context, sources Inquiry, q Question) (*response.Callers, error) {
 	in := newInquiry(sources)
 	service, err := in.findService(&q)
 	if err != nil {
@@ -42,6 +43,9 @@ func ListCallers(sources Inquiry, q Question) (*response.Callers, error) {
 	}
 	out, trials := &response.Callers{Service: service.service.Path, Host: service.host, Callers: []response.CallerAccess{}}, 0
 	for _, c := range in.findCandidates(service, sets, servers) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
 		if q.Cluster != "" {
 			c.clusters = commonClusters(c.clusters, []intent.Path{q.Cluster})
 		}

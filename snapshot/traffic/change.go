@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strconv"
@@ -11,11 +12,11 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 )
 
-// callChanges returns how calls change. The error is [ErrTooLarge].
-func (c *comparison) callChanges() ([]response.CallChange, error) {
+// callChanges returns how calls change. The error is [ErrTooLarge] or that of ctx.
+func (c *comparison) callChanges(ctx context.Context) ([]response.CallChange, error) {
 	before, after, out := c.before, c.after, []response.CallChange{}
 	for _, s := range []*survey{before, after} {
-		if err := s.addUnits(c.units); err != nil {
+		if err := s.addUnits(ctx, c.units); err != nil {
 			return out, err
 		}
 	}

@@ -57,7 +57,7 @@ func TestCompare(t *testing.T) {
 		}},
 	} {
 		old, next, changes := store.MustChange(t, step.ops...)
-		got, err := Compare(old, next, changes, nil)
+		got, err := Compare(t.Context(), old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -103,7 +103,7 @@ func TestCompareIdentities(t *testing.T) {
 		}},
 	} {
 		old, next, changes := store.MustChange(t, step.op)
-		got, err := Compare(old, next, changes, nil)
+		got, err := Compare(t.Context(), old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"maps"
 	"math"
 	"slices"
@@ -17,14 +18,14 @@ import (
 // AddEffects adds to a preview the effects of the changes between two Sets on calls: its Traffic, Drains and
 // Notes, and the groups of clusters that these mention. canSee is as in a [Query]. If the error is [ErrTooLarge],
 // only Traffic is missing.
-func AddEffects(p *response.Preview, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
-	return newComparison(newFleet(canSee, old, next), changes, p.ClusterGroups).addTo(p)
+func AddEffects(ctx context.Context, p *response.Preview, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) error {
+	return newComparison(newFleet(canSee, old, next), changes, p.ClusterGroups).addTo(ctx, p)
 }
 
 // Compare returns how calls change between two Sets: those that become possible or impossible, or that are
-// routed or secured differently. Its work depends on the affected units. The error is [ErrTooLarge].
-func Compare(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
-	return newComparison(newFleet(canSee, old, next), changes, nil).callChanges()
+// routed or secured differently. Its work depends on the affected units. The error is [ErrTooLarge] or that of ctx.
+func Compare(ctx context.Context, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]response.CallChange, error) {
+	return newComparison(newFleet(canSee, old, next), changes, nil).callChanges(ctx)
 }
 
 // A comparison has the surveys of two Sets, from the same clusters.
@@ -57,8 +58,8 @@ func newComparison(f *fleet, changes []state.Change, known []response.ClusterGro
 	return c
 }
 
-func (c *comparison) addTo(p *response.Preview) error {
-	calls, err := c.callChanges()
+func (c *comparison) addTo(ctx context.Context, p *response.Preview) error {
+	calls, err := c.callChanges(ctx)
 	p.Traffic, p.Drains, p.Notes = calls, c.drains(), c.notes()
 	p.ClusterGroups = append(p.ClusterGroups, c.groups.usedIn([]any{p.Traffic, p.Drains, p.Notes})...)
 	return err
@@ -110,7 +111,6 @@ func (c *comparison) findUnits(changes []state.Change, records []intent.Path) {
 	found := map[intent.Path]bool{} // a thousand resources may each concern the same thousand units
 	add := func(lists ...[]intent.Path) {
 		for _, units := range lists {
-			next.Meter().ChargeRead(20 * len(units))
 			for _, path := range units {
 				found[path] = true
 			}

@@ -15,7 +15,7 @@ import (
 func effectsOf(t testing.TB, old, next *state.Set, changes []state.Change) *response.Preview {
 	t.Helper()
 	var p response.Preview
-	if err := AddEffects(&p, old, next, changes, nil); err != nil {
+	if err := AddEffects(t.Context(), &p, old, next, changes, nil); err != nil {
 		t.Fatal(err)
 	}
 	return &p
@@ -84,13 +84,13 @@ func TestChainWork(t *testing.T) {
 			for _, op := range []intent.Op{chain.ShopOp(t, shops), readOnlyOp(t, "local-0", "local-1"), readOnlyOp(t, "central-0", "local-0"), scopeOp(t, "local-0", intent.ScopeFleet, false)} {
 				old, next, changes := store.MustChange(t, op)
 				c, p := newComparison(newFleet(nil, old, next), changes, nil), &response.Preview{}
-				if err := c.addTo(p); err != nil {
+				if err := c.addTo(t.Context(), p); err != nil {
 					t.Fatal(err)
 				}
 				sizes, wideWork = append(sizes, len(c.fleet.representatives), len(c.after.policies), len(p.Traffic), len(p.Drains), len(p.Notes), len(p.ClusterGroups)), c.after.work
 			}
 			f := newFleet(nil, store.Set())
-			g := must(newGraph(f, Query{}))
+			g := must(newGraph(t.Context(), f, Query{}))
 			return append(sizes, len(f.representatives), len(sentences(g)), len(g.ClusterGroups)), wideWork
 		}
 		small, smallWork := measure(100)
@@ -117,9 +117,9 @@ func BenchmarkChain(b *testing.B) {
 			old, next, changes := store.MustChange(b, op)
 			run(name, func() { effectsOf(b, old, next, changes) })
 		}
-		graph := func() { must(NewGraph(store.Set(), Query{})) }
+		graph := func() { must(NewGraph(b.Context(), store.Set(), Query{})) }
 		run("graph", graph)
-		run("graph of a shop", func() { must(NewGraph(store.Set(), Query{Cluster: fleettest.ShopPath(7)})) })
+		run("graph of a shop", func() { must(NewGraph(b.Context(), store.Set(), Query{Cluster: fleettest.ShopPath(7)})) })
 		write("new shop", chain.ShopOp(b, chain.Shops))
 		write("local access point", readOnlyOp(b, "local-0", "local-1"))
 		write("central access point", readOnlyOp(b, "central-0", "local-0"))

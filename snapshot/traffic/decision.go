@@ -44,7 +44,7 @@ func (t *trial) enterPods(d *departure, server intent.Path, tlsMode string, id i
 		o := unlessUnevaluated(a.passNetworkPolicy(), a.unevaluatedNetworkPolicies())
 		return []response.Hop{t.newHop(response.HopTLS, server, passes("the service has no proxy, and so no mutual TLS")), t.newHop(response.HopPolicy, server, o)}
 	}
-	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.set, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP(), meter: s.set.Meter()}
+	a.eval = &evaluation{id: id.over(tlsMode), cluster: clusterSpec(s.set, server), port: port.PodPort(), isHTTP: port.Protocol.IsHTTP()}
 	for _, o := range s.policiesOf(a.pods) {
 		if o.isHidden = o.isHidden || !o.isRaw() && !t.CanSee(server, o.Origins...); o.doubt == "" {
 			a.policies = append(a.policies, o)
@@ -133,7 +133,6 @@ func (a *arrival) decide(e *evaluation, policies []object, q request) (d decisio
 		}
 		isOwn := a.client != nil && slices.Contains(o.Origins, a.client.Path)
 		for _, p := range e.matches(o) {
-			e.meter.Charge(200 + 1000*len(p.Paths))
 			if result, cause := q.matchPermission(&p); result > best.truth || result == best.truth && result != never && isOwn && best.policy.Config != o.Config {
 				*best = match{result, cause, o, p}
 			}

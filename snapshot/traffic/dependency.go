@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
@@ -45,22 +46,22 @@ func (all entrances) add(e entrance, client string, isFirstChoice bool) {
 }
 
 // Dependencies returns in which order clusters must get the changes between two Sets, sorted by
-// client and server. units are those that the changes affect. The error is [ErrTooLarge].
-func Dependencies(old, next *state.Set, units []intent.Path) ([]Dependency, error) {
-	return findDependencies(newFleet(nil, old, next), units)
+// client and server. units are those that the changes affect. The error is [ErrTooLarge] or that of ctx.
+func Dependencies(ctx context.Context, old, next *state.Set, units []intent.Path) ([]Dependency, error) {
+	return findDependencies(ctx, newFleet(nil, old, next), units)
 }
 
-func findDependencies(f *fleet, units []intent.Path) ([]Dependency, error) {
+func findDependencies(ctx context.Context, f *fleet, units []intent.Path) ([]Dependency, error) {
 	var clusters clusterLists
 	for _, set := range f.sets {
 		clusters.addUnits(set, units)
 	}
 	f.choose(units, clusters.union())
-	before, err := findEntrances(newSurvey(f.sets[0], f), units)
+	before, err := findEntrances(ctx, newSurvey(f.sets[0], f), units)
 	if err != nil {
 		return nil, err
 	}
-	after, err := findEntrances(newSurvey(f.sets[1], f), units)
+	after, err := findEntrances(ctx, newSurvey(f.sets[1], f), units)
 	if err != nil {
 		return nil, err
 	}
@@ -90,9 +91,12 @@ func (all entrances) missingIn(others entrances, f *fleet, isAdded bool) []Depen
 }
 
 // findEntrances finds the entrances that the clients of some units use on other clusters.
-func findEntrances(s *survey, units []intent.Path) (entrances, error) {
+func findEntrances(ctx context.Context, s *survey, units []intent.Path) (entrances, error) {
 	out := entrances{}
 	for _, inbound := range inboundsOf(s.set, units) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
 		c := s.newServiceCalls(inbound)
 		for client := range s.set.List(intent.KindClient, inbound.Path) {
 			callers := c.callersOf(client)
@@ -115,7 +119,6 @@ func findEntrances(s *survey, units []intent.Path) (entrances, error) {
 func (c *serviceCalls) addEntrances(out entrances, from caller, cluster intent.Path, port intent.ServicePort) {
 	r := c.from(cluster)
 	gatewayPorts := r.GatewayPorts()
-	c.set.Meter().Charge(300 + 200*len(gatewayPorts))
 	id := from.identityOn(c.set, cluster)
 	_, byName := routesByName(r, from, cluster)
 	for _, route := range append(r.OfCaller(from.Caller, port), byName...) {

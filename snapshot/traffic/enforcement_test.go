@@ -54,7 +54,7 @@ func TestUnenforcedClusters(t *testing.T) {
 		old, next, changes := store.MustChange(t, map[string]intent.Op{
 			"label": cluster(1, "r1", "closed"), "deletion": fleettest.RemoveOp(fleettest.ClusterPath(1)), "region": cluster(1, "r2", "shop"),
 		}[test.change])
-		got, err := Compare(old, next, changes, nil)
+		got, err := Compare(t.Context(), old, next, changes, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

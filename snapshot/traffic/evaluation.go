@@ -10,7 +10,6 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -20,7 +19,6 @@ type evaluation struct {
 	cluster *intent.ClusterSpec // of the service
 	port    int                 // of the pods
 	isHTTP  bool
-	meter   *budget.Meter
 }
 
 // evaluate merges AuthorizationPolicies as Istio does: a call passes if no DENY policy matches it, and
@@ -39,23 +37,8 @@ func (e *evaluation) evaluate(policies []object) response.Access {
 	if !isRestricted {
 		out.Allow = []response.Permission{{}}
 	}
-	size := sizeOfAccess(&out)
-	e.meter.Charge(size * min(size, 1<<14)) // each permission is compared with all others
 	out.Allow, out.Deny = simplify(out.Allow), simplify(out.Deny)
 	return out
-}
-
-// sizeOfAccess counts the values in the permissions of an access.
-func sizeOfAccess(a *response.Access) (size int) {
-	for _, list := range [][]response.Permission{a.Allow, a.Deny} {
-		for _, p := range list {
-			size += 2 + len(p.Methods) + len(p.Paths) + len(p.Users)
-			for _, c := range p.When {
-				size += 6 + len(c.Values) + len(c.NotValues)
-			}
-		}
-	}
-	return size
 }
 
 // actionOf returns the action of an AuthorizationPolicy. One that is a dry run only logs, like AUDIT.
@@ -102,14 +85,12 @@ func (e *evaluation) rule(o object, rule *security.Rule) (out []response.Permiss
 		to = []*security.Rule_To{{}}
 	}
 	for _, f := range from {
-		e.meter.Charge(200 + 60*len(when))
 		source := sourcePermission(f.GetSource())
 		open, isMatch := e.conditions(o, slices.Concat(source.When, when))
 		if !isMatch {
 			continue
 		}
 		for _, t := range to {
-			e.meter.Charge(200 + 70*len(open))
 			if p, isMatch := e.operation(t.GetOperation()); isMatch {
 				p.Users, p.When = source.Users, slices.Concat(p.When, open)
 				out = append(out, p)
@@ -166,7 +147,6 @@ func (e *evaluation) conditions(o object, all []intent.Condition) (open []intent
 // The identities in generated policies are those of clients, which have calls of their own in the graph.
 // So they are not those of a caller whose identity is only partly known.
 func (e *evaluation) matchValues(o object, key string, values []string) (isMatch bool, open []string) {
-	e.meter.Charge(30 * len(values))
 	for _, value := range values {
 		var canMatch bool
 		switch key {

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
@@ -12,7 +13,7 @@ import (
 )
 
 // Explain says whether a call succeeds, and why. An error in the question is an [intent.Error].
-func Explain(sources Inquiry, q Question) (*response.Explanation, error) {
+func Explain(ctx context.Context, sources Inquiry, q Question) (*response.Explanation, error) {
 	in := newInquiry(sources)
 	s, err := in.newSubject(&q)
 	if err != nil {
@@ -34,7 +35,7 @@ func Explain(sources Inquiry, q Question) (*response.Explanation, error) {
 		e.Notes = append(e.Notes, "The "+in.name(s.service.Path)+" was deleted.")
 		return e, nil
 	}
-	return e, in.suggest(e, intended)
+	return e, in.suggest(ctx, e, intended)
 }
 
 // withRollouts returns a Set as it will be when its running rollouts have succeeded.

@@ -60,12 +60,12 @@ func exampleFleets(t *testing.T) map[string]*state.Set {
 func TestExplanationsAgreeWithGraph(t *testing.T) {
 	verdicts := map[response.Verdict]int{}
 	for name, set := range exampleFleets(t) {
-		g, err := NewGraph(set, Query{})
+		g, err := NewGraph(t.Context(), set, Query{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for service := range set.List(intent.KindInbound, "") {
-			if _, err := ListCallers(inquiryOf(set, nil), Question{Service: service.Path}); err != nil {
+			if _, err := ListCallers(t.Context(), inquiryOf(set, nil), Question{Service: service.Path}); err != nil {
 				t.Fatalf("%s: the callers of %s: %v", name, service.Path, err)
 			}
 		}
@@ -77,7 +77,7 @@ func TestExplanationsAgreeWithGraph(t *testing.T) {
 			for _, way := range call.Ways {
 				for _, cluster := range response.ExpandClusters(way.Clusters, g.ClusterGroups) {
 					q := Question{Client: document.FullName(intent.Path(group)) + "/" + app, Service: call.Intent, Cluster: intent.ParseClusterName(cluster), Port: call.Port}
-					e, err := Explain(inquiryOf(set, nil), q)
+					e, err := Explain(t.Context(), inquiryOf(set, nil), q)
 					if err != nil {
 						t.Fatalf("%s: %+v: %v", name, q, err)
 					}
@@ -112,7 +112,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 					continue
 				}
 				q := Question{Client: document.FullName(group) + "/" + p.App, Service: service.Path, Cluster: clusters[0], Method: "PATCH", Path: "/new"}
-				if e, err := Explain(inquiryOf(set, nil), q); err != nil {
+				if e, err := Explain(t.Context(), inquiryOf(set, nil), q); err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
 				} else if e.Document == "" {
 					continue
@@ -129,10 +129,10 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 				if err != nil {
 					t.Fatalf("%s: %+v: %v", name, q, err)
 				}
-				if e, err := Explain(inquiryOf(next, nil), q); err != nil || e.Verdict == response.VerdictRefused {
+				if e, err := Explain(t.Context(), inquiryOf(next, nil), q); err != nil || e.Verdict == response.VerdictRefused {
 					t.Errorf("%s: with the document, %+v is %+v: %v", name, q, e, err)
 				}
-				changes, err := Compare(set, next, result.Changes, nil)
+				changes, err := Compare(t.Context(), set, next, result.Changes, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -141,7 +141,7 @@ func TestSuggestionsRevokeNothing(t *testing.T) {
 						t.Errorf("%s: with the document for %+v, %s", name, q, c.Text)
 					}
 				}
-				if losses := Losses(set, next, result.Changes, nil); len(losses) > 0 {
+				if losses := must(Losses(t.Context(), set, next, result.Changes, nil)); len(losses) > 0 {
 					t.Errorf("%s: the document for %+v needs a confirmation: %v", name, q, losses)
 				}
 			}
@@ -159,7 +159,7 @@ func TestExplanationInLargeFleet(t *testing.T) {
 	spec := &intent.ClientSpec{App: "central-9", AppLabel: "app=central-9", Namespaces: []string{}, CIDRs: []string{}, ServiceAccount: "central-9"}
 	store.MustApply(t, fleettest.PutOp(t, service+"/clients/central-9", spec))
 	describe := func(behind map[intent.Path]intent.Revision) (out []string) {
-		e, err := Explain(inquiryOf(store.Set(), behind), Question{Client: "central-9", Service: service, Cluster: fleettest.DataCenterPath(0)})
+		e, err := Explain(t.Context(), inquiryOf(store.Set(), behind), Question{Client: "central-9", Service: service, Cluster: fleettest.DataCenterPath(0)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -185,7 +185,7 @@ func TestExplanationInLargeFleet(t *testing.T) {
 		t.Errorf("with a revision for each shop, the call is %s", got)
 	}
 
-	callers, err := ListCallers(inquiryOf(store.Set(), nil), Question{Service: fleettest.ChainInbound("central-0")})
+	callers, err := ListCallers(t.Context(), inquiryOf(store.Set(), nil), Question{Service: fleettest.ChainInbound("central-0")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -250,7 +250,7 @@ func TestSuggestionForAuditedService(t *testing.T) {
 	for client := range store.Set().List(intent.KindClient, service) {
 		store.MustApply(t, intent.Op{Method: intent.Delete, Path: client.Path, Cascade: true})
 	}
-	e, err := Explain(inquiryOf(store.Set(), nil), Question{Client: "local-1", Service: service, Method: "GET", Path: "/items"})
+	e, err := Explain(t.Context(), inquiryOf(store.Set(), nil), Question{Client: "local-1", Service: service, Method: "GET", Path: "/items"})
 	if err != nil || !strings.Contains(e.Document, "GET /items") {
 		t.Errorf("the answer is %+v: %v", e, err)
 	}
@@ -263,7 +263,7 @@ func TestExplanationWithFailover(t *testing.T) {
 	spec.Port++
 	store.MustApply(t, fleettest.PutOp(t, service, &spec))
 	behind := map[intent.Path]intent.Revision{fleettest.DataCenterPath(0): old}
-	e, err := Explain(inquiryOf(store.Set(), behind), Question{Client: "local-0", Service: service})
+	e, err := Explain(t.Context(), inquiryOf(store.Set(), behind), Question{Client: "local-0", Service: service})
 	if err != nil || e.Verdict != response.VerdictUnknown || e.Cause != response.CauseNoGatewayRoute || !e.Destinations[1].IsFailover {
 		t.Errorf("the answer is %+v: %v", e, err)
 	}

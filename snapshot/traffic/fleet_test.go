@@ -40,20 +40,20 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 			t.Fatalf("%s (-alone +grouped):\n%s", subject, diff)
 		}
 	}
-	check("the graph", func(f *fleet) any { return expandGraph(must(newGraph(f, Query{}))) }, set)
+	check("the graph", func(f *fleet) any { return expandGraph(must(newGraph(t.Context(), f, Query{}))) }, set)
 
 	clusters := slices.Collect(set.List(intent.KindCluster, ""))
 	one := clusters[roll("cluster", len(clusters))]
-	want := expandGraph(must(NewGraph(set, Query{})))
+	want := expandGraph(must(NewGraph(t.Context(), set, Query{})))
 	for call, way := range want {
 		if call.Cluster != one.Path.ClusterName() && !slices.Contains(firstChoice(&way), one.Path.ClusterName()) {
 			delete(want, call)
 		}
 	}
-	if diff := cmp.Diff(want, expandGraph(must(NewGraph(set, Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(want, expandGraph(must(NewGraph(t.Context(), set, Query{Cluster: one.Path}))), cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("the graph of %s (-part of the whole +filtered):\n%s", one.Path, diff)
 	}
-	check("the outage", func(f *fleet) any { return expandOutage(must(newOutage(f, one.Path))) }, set)
+	check("the outage", func(f *fleet) any { return expandOutage(must(newOutage(t.Context(), f, one.Path))) }, set)
 
 	var units []intent.Path
 	for o := range set.List(intent.KindInbound, "") {
@@ -79,9 +79,9 @@ func checkLikeClusters(t *testing.T, roll fleettest.Dice) {
 					f.choose(c.units, all.union())
 				}
 				var p response.Preview
-				return expandEffects(must(&p, c.addTo(&p)))
+				return expandEffects(must(&p, c.addTo(t.Context(), &p)))
 			}, sets...)
-			check("the dependencies of "+string(path), func(f *fleet) any { return expandDependencies(must(findDependencies(f, units))) }, sets...)
+			check("the dependencies of "+string(path), func(f *fleet) any { return expandDependencies(must(findDependencies(t.Context(), f, units))) }, sets...)
 		}
 		set = without
 	}

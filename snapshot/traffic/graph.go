@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
@@ -103,11 +104,11 @@ type Query struct {
 }
 
 // NewGraph returns who may call whom.
-func NewGraph(set *state.Set, q Query) (*response.Traffic, error) {
-	return newGraph(newFleet(q.CanSee, set), q)
+func NewGraph(ctx context.Context, set *state.Set, q Query) (*response.Traffic, error) {
+	return newGraph(ctx, newFleet(q.CanSee, set), q)
 }
 
-func newGraph(f *fleet, q Query) (*response.Traffic, error) {
+func newGraph(ctx context.Context, f *fleet, q Query) (*response.Traffic, error) {
 	set := f.sets[0]
 	var units []intent.Path
 	var clusters clusterLists
@@ -120,7 +121,7 @@ func newGraph(f *fleet, q Query) (*response.Traffic, error) {
 	}
 	f.choose(units, clusters.union())
 	s := newSurvey(set, f)
-	if err := s.addUnits(units); err != nil {
+	if err := s.addUnits(ctx, units); err != nil {
 		return nil, err
 	}
 	isWithin := func(id string) bool { return q.Path == "" || isNodeWithin(s.nodes[id], q.Path) }

@@ -22,7 +22,7 @@ func TestCalls(t *testing.T) {
 	var got strings.Builder
 	for _, in := range cases {
 		fmt.Fprintf(&got, "%s\n", filepath.Base(filepath.Dir(in)))
-		g, err := NewGraph(fleettest.ReadFleet(t, in), Query{})
+		g, err := NewGraph(t.Context(), fleettest.ReadFleet(t, in), Query{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -51,9 +51,6 @@ func portOf(spec *intent.InboundSpec, number int) (port intent.ServicePort, isFo
 
 // followCall follows a call to a service of the mesh along each route that it may take.
 func (t *trial) followCall(s *survey) response.Hop {
-	if o, isClosed := t.explainClosure(s, t.cluster, response.CauseNoEndpoints); isClosed {
-		return t.conclude(t.newHop(response.HopName, t.cluster, o))
-	}
 	d := t.depart(s)
 	if len(d.routes) == 0 {
 		d.name.Outcome = unlessUnevaluated(d.name.Outcome, d.unevaluated)
@@ -328,12 +325,9 @@ func (t *trial) arrive(d *departure, share *plan.CallShare, to response.Destinat
 	s, leg := t.surveyOn(server), Leg{To: server}
 	isReached := true
 	if server != t.cluster {
-		o, isClosed := t.explainClosure(s, server, response.CauseNoGatewayRoute)
-		if !isClosed {
-			o = t.passGateway(d, s, share, server)
-		}
+		o := t.passGateway(d, s, share, server)
 		to.Hops = append(to.Hops, t.newHop(response.HopGateway, server, o))
-		isReached = !isClosed && o.Verdict != response.VerdictRefused && s.set.Get(server) != nil
+		isReached = o.Verdict != response.VerdictRefused && s.set.Get(server) != nil
 	}
 	if !isReached {
 		leg.Judge = func(string, string) response.Hop { return to.Hops[len(to.Hops)-1] }

@@ -11,7 +11,7 @@ import (
 
 // An Inquiry has the sources from which calls are explained.
 type Inquiry struct {
-	Set *state.Set // the current one; all work is charged to its meter
+	Set *state.Set // the current one
 	// Confirmed returns the revision that each of some clusters has confirmed, 0 for none.
 	Confirmed func(clusters ...intent.Path) map[intent.Path]intent.Revision
 	// ExplainUnknown says why the configuration of a cluster at its confirmed revision is unknown, or returns "".
@@ -47,11 +47,10 @@ type inquiry struct {
 	latest *state.Set // has the changes of all rollouts that are not rolling back
 
 	revisions     map[intent.Path]intent.Revision
-	sets          map[intent.Revision]*state.Set // without a meter, so that equal ones are identical
+	sets          map[intent.Revision]*state.Set
 	confirmations map[intent.Path]response.Confirmation
 	surveys       map[*state.Set]*survey
 	services      map[serviceKey]*serviceCalls
-	closures      map[closureKey]bool
 }
 
 type serviceKey struct {
@@ -60,18 +59,15 @@ type serviceKey struct {
 }
 
 func newInquiry(in Inquiry) *inquiry {
-	current := in.Set.WithMeter(nil)
 	return &inquiry{
-		Inquiry: in, latest: withRollouts(current), revisions: map[intent.Path]intent.Revision{}, sets: map[intent.Revision]*state.Set{current.Revision(): current},
+		Inquiry: in, latest: withRollouts(in.Set), revisions: map[intent.Path]intent.Revision{}, sets: map[intent.Revision]*state.Set{in.Set.Revision(): in.Set},
 		confirmations: map[intent.Path]response.Confirmation{}, surveys: map[*state.Set]*survey{}, services: map[serviceKey]*serviceCalls{},
-		closures: map[closureKey]bool{},
 	}
 }
 
 // loadRevisions finds the revisions that some clusters have confirmed.
 func (in *inquiry) loadRevisions(clusters ...intent.Path) {
 	missing := slices.DeleteFunc(slices.Clone(clusters), func(cluster intent.Path) bool { _, ok := in.revisions[cluster]; return ok })
-	in.Set.Meter().Charge(2000 * len(missing))
 	confirmed := in.Confirmed(missing...)
 	for _, cluster := range missing {
 		if in.revisions[cluster] = confirmed[cluster]; in.Set.IsQuarantined(cluster) { // it never gets its empty configuration
@@ -84,9 +80,7 @@ func (in *inquiry) loadRevisions(clusters ...intent.Path) {
 func (in *inquiry) setAt(revision intent.Revision) *state.Set {
 	revision = min(revision, in.Set.Revision())
 	if in.sets[revision] == nil {
-		set, changes := in.sets[in.Set.Revision()].AsOf(revision)
-		in.sets[revision] = set
-		in.Set.Meter().Charge(2000 * len(changes))
+		in.sets[revision], _ = in.Set.AsOf(revision)
 	}
 	return in.sets[revision]
 }
@@ -119,8 +113,7 @@ func (in *inquiry) confirmedSet(cluster intent.Path) *state.Set {
 
 func (in *inquiry) surveyOf(set *state.Set) *survey {
 	if in.surveys[set] == nil {
-		metered := set.WithMeter(in.Set.Meter())
-		in.surveys[set] = newSurvey(metered, newFleet(in.CanSee, metered))
+		in.surveys[set] = newSurvey(set, newFleet(in.CanSee, set))
 	}
 	return in.surveys[set]
 }

@@ -219,7 +219,6 @@ func (c *inspection) addSelected(policy rawPolicy, clusters []intent.Path, add f
 		}
 	}
 	addIfSelected := func(namespace string, labels []string, clusters []intent.Path) {
-		c.old.Meter().Charge(40 + len(clusters))
 		if len(clusters) > 0 && (&target{labels: labels}).isSelectedBy(policy.labels) {
 			add(namespace, labels, clusters)
 		}
@@ -324,10 +323,8 @@ func (c *inspection) resourcesOf(set *state.Set, t *target, root string) []rawPo
 	var out []rawPolicy
 	for _, namespace := range slices.Compact([]string{t.namespace, root}) {
 		policies := c.resourcesIn(set, namespace)
-		set.Meter().Charge(5 * len(policies))
 		out = append(out, selectingPolicies(policies, t, root)...)
 	}
-	set.Meter().Charge(100 * len(out))
 	return out
 }
 
@@ -396,7 +393,6 @@ func (c *inspection) classesOf(t *target) (classes [][]intent.Path) {
 				contributors[i][root] = units
 			}
 			key = append(append(append(key, '/'), root...), '/')
-			sets[i].Meter().Charge(60 * len(units))
 			for _, u := range units {
 				key = binary.AppendUvarint(key, uint64(u.numberOf(record)))
 			}
@@ -450,7 +446,6 @@ func (c *inspection) compare(t *target, cluster intent.Path) (found []loss, orig
 		return nil, nil
 	}
 	found = before.lossesIn(c.protectionOf(c.next, t, cluster))
-	c.old.Meter().Charge(1000 * len(found)) // each becomes a sentence
 	for i := range found {
 		found[i].namespace, found[i].selector = t.namespace, strings.Join(t.labels, ",")
 	}

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,19 +21,23 @@ const maxLosses = 20
 // or leave clusters without intents. Pods are taken to keep running wherever policies have selected them.
 // Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
 // only the intents and clusters that canSee allows; nil allows all.
-func Losses(old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) []string {
+// It fails only if ctx ends.
+func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]string, error) {
 	if !slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() != intent.KindCluster || c.Old != nil }) {
-		return nil // a new cluster has nothing to lose
+		return nil, nil // a new cluster has nothing to lose
 	}
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
 	}
 	found := &losses{canSee: canSee, clusters: map[loss][]intent.Path{}}
-	found.add(old, next, changes, func(intent.Path) bool { return true })
+	found.add(ctx, old, next, changes, func(intent.Path) bool { return true })
 	for _, o := range old.ActiveRollouts() {
-		found.addRollout(old, next, changes, o)
+		found.addRollout(ctx, old, next, changes, o)
 	}
-	return found.sentences(old)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return found.sentences(old), nil
 }
 
 // A loss is a sentence without its clusters. One about pods has them between its two parts.
@@ -61,8 +66,8 @@ func (l *losses) record(found loss, origins, clusters []intent.Path) {
 }
 
 // addRollout adds the losses that show only together with the change of a rollout.
-func (l *losses) addRollout(old, next *state.Set, changes []state.Change, o *intent.Object) {
-	was, meter := o.Spec.(*intent.RolloutSpec), old.Meter()
+func (l *losses) addRollout(ctx context.Context, old, next *state.Set, changes []state.Change, o *intent.Object) {
+	was := o.Spec.(*intent.RolloutSpec)
 	counts := func(cluster intent.Path) bool { return was.Progress.HasReached(cluster.ClusterName()) }
 	if now := next.Get(o.Path); slices.Contains(next.ActiveRollouts(), now) {
 		if next = next.WithRollout(now); len(now.Spec.(*intent.RolloutSpec).Ops) == len(was.Ops) {
@@ -77,14 +82,11 @@ func (l *losses) addRollout(old, next *state.Set, changes []state.Change, o *int
 	for _, c := range changes {
 		paths = append(paths, c.Path)
 	}
-	if slices.ContainsFunc(changes, func(c state.Change) bool { return was.HasProject(c.Path.Project()) }) { // a write does not pay for the rollouts of others
-		old, next = old.WithMeter(meter), next.WithMeter(meter)
-	}
-	l.add(old, next, old.ChangesTo(next, paths), counts)
+	l.add(ctx, old, next, old.ChangesTo(next, paths), counts)
 }
 
 // add adds the losses between two Sets on those clusters that count.
-func (l *losses) add(old, next *state.Set, changes []state.Change, counts func(cluster intent.Path) bool) {
+func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.Change, counts func(cluster intent.Path) bool) {
 	var touched []intent.Path
 	hasIntents := false
 	for _, c := range changes {
@@ -110,6 +112,9 @@ func (l *losses) add(old, next *state.Set, changes []state.Change, counts func(c
 		return slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return !counts(cluster) })
 	}
 	for _, t := range c.targets(units) {
+		if ctx.Err() != nil {
+			return
+		}
 		for _, class := range c.classesOf(t) {
 			if found, origins := c.compare(t, class[0]); len(found) > 0 {
 				class = keep(class)

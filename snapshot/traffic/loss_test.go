@@ -180,10 +180,10 @@ func TestLosses(t *testing.T) {
 			store.MustApply(t, slices.Concat(label(0, "shop"), label(1, "shop"), label(2, "dc"), fleettest.GroupOps(t, 0, tierGroup("shop", "shop", "dc")), fleettest.ServiceOps(t, 0, 0))...)
 			store.MustApply(t, test.before...)
 			old, next, changes := store.MustChange(t, test.write...)
-			if diff := cmp.Diff(test.want, Losses(old, next, changes, nil)); diff != "" {
+			if diff := cmp.Diff(test.want, must(Losses(t.Context(), old, next, changes, nil))); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
 			}
-			hidden := Losses(old, next, changes, func(intent.Path, ...intent.Path) bool { return false })
+			hidden := must(Losses(t.Context(), old, next, changes, func(intent.Path, ...intent.Path) bool { return false }))
 			if len(test.want) > 0 && !slices.Equal(hidden, []string{hiddenLoss.opening}) {
 				t.Errorf("a stranger is told %q", hidden)
 			}
@@ -207,7 +207,7 @@ func TestLossesOfAChainAreShort(t *testing.T) {
 		"on 300 clusters with tier=shop: no intent would be left",
 		"on 300 clusters with tier=shop: anybody could call the pods with app=local-0, app=local-1, app=local-10 or 17 other labels in shop, which lose authorization and mutual TLS",
 	}
-	if diff := cmp.Diff(want, Losses(old, next, changes, nil)); diff != "" {
+	if diff := cmp.Diff(want, must(Losses(t.Context(), old, next, changes, nil))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
@@ -230,7 +230,7 @@ func BenchmarkLosses(b *testing.B) {
 				b.Fatal(err)
 			}
 			for b.Loop() {
-				Losses(old, next, result.Changes, nil)
+				Losses(b.Context(), old, next, result.Changes, nil)
 			}
 		})
 	}
@@ -254,7 +254,7 @@ func TestUnconfirmedWritesOpenNothing(t *testing.T) {
 			if err != nil {
 				continue
 			}
-			losses := Losses(basis, next, result.Changes, nil)
+			losses := must(Losses(t.Context(), basis, next, result.Changes, nil))
 			if len(losses) == 0 {
 				command.Basis = new(basis.Revision())
 			}

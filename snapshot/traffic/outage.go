@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strconv"
@@ -13,11 +14,11 @@ import (
 
 // NewOutage returns the effect of losing a cluster. The objects of the other clusters stay as they
 // are: their proxies notice that the instances fail, and use others.
-func NewOutage(set *state.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
-	return newOutage(newFleet(canSee, set), cluster)
+func NewOutage(ctx context.Context, set *state.Set, cluster intent.Path, canSee func(cluster intent.Path, intents ...intent.Path) bool) (*response.Outage, error) {
+	return newOutage(ctx, newFleet(canSee, set), cluster)
 }
 
-func newOutage(f *fleet, cluster intent.Path) (*response.Outage, error) {
+func newOutage(ctx context.Context, f *fleet, cluster intent.Path) (*response.Outage, error) {
 	set := f.sets[0]
 	s, groups := newSurvey(set, f), newClusterGroups(f, nil)
 	out := &response.Outage{Cluster: cluster.ClusterName(), Services: []response.ServiceLoss{}, Calls: []response.CallLoss{}}
@@ -34,7 +35,7 @@ func newOutage(f *fleet, cluster intent.Path) (*response.Outage, error) {
 	callers.addCallers(set, inboundsOf(set, units), cluster)
 	f.apart[cluster] = true
 	f.choose(units, callers.union())
-	if err := s.addUnits(units); err != nil {
+	if err := s.addUnits(ctx, units); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(s.calls), callKey.compare) {

@@ -30,7 +30,7 @@ func TestOutage(t *testing.T) {
 		}},
 	} {
 		set := fleettest.ReadFleet(t, "../generate/testdata/"+test.fleet+"/in.yaml")
-		outage, err := NewOutage(set, intent.ClusterPath("edge", test.cluster), nil)
+		outage, err := NewOutage(t.Context(), set, intent.ClusterPath("edge", test.cluster), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

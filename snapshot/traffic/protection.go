@@ -36,7 +36,6 @@ func (p *protection) addInbound(inbound, cluster *intent.Object) {
 	u := plan.SidecarAccess(p.set, inbound, cluster)
 	if !inbound.Spec.(*intent.InboundSpec).HasSidecar() {
 		u = plan.Build(p.set, inbound, cluster)
-		u.Meter = p.set.Meter()
 	}
 	p.inbounds = append(p.inbounds, inbound)
 	configs := generate.SidecarPolicies(u)
@@ -112,13 +111,12 @@ type portState struct {
 func (p *protection) stateAt(port int) portState {
 	authorizations := p.withAction(security.AuthorizationPolicy_ALLOW)
 	refuses := func(id identity) bool {
-		e := evaluation{id: id, cluster: p.cluster, port: port, isHTTP: true, meter: p.set.Meter()}
+		e := evaluation{id: id, cluster: p.cluster, port: port, isHTTP: true}
 		return !slices.ContainsFunc(e.evaluate(authorizations).Allow, func(allowed response.Permission) bool { return isEverything(&allowed) })
 	}
 	mode, _ := tlsModeAt(ofType(p.policies, resource.PeerAuthentication), plan.RootNamespace(p.cluster), port)
 	s := portState{requiresMutualTLS: mode == modeStrict, refusesMesh: refuses(identity{trustDomain: "stranger.invalid"}), refusesPlaintext: refuses(identity{})}
 	for _, o := range ofType(p.policies, resource.NetworkPolicy) {
-		p.set.Meter().Charge(40 * o.Size())
 		spec := networkPolicyOf(o)
 		if len(spec.PolicyTypes) > 0 && !slices.Contains(spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
 			continue
@@ -227,7 +225,6 @@ func clientOf(o object) intent.Path {
 // lostEffect says what a policy does to the pods that none does in next, or returns "". It is for the
 // policies that [protection.portLosses] does not judge.
 func (p *protection) lostEffect(o object, next *protection, ports []int) string {
-	p.set.Meter().Charge(20 * len(next.policies))
 	others := ofType(next.policies, o.Type.ID)
 	switch o.Type.ID {
 	case resource.RequestAuthentication:
@@ -244,7 +241,6 @@ func (p *protection) lostEffect(o object, next *protection, ports []int) string 
 			return ""
 		}
 		isSuccessor := func(other object) bool {
-			p.set.Meter().Charge(50)
 			return actionOf(other) == action && (proto.Equal(o.Spec, other.Spec) || other.Namespace == o.Namespace && other.Name == o.Name && p.refusesAll(other, o, ports))
 		}
 		if !slices.ContainsFunc(others, isSuccessor) {
@@ -264,9 +260,7 @@ func limitsEgress(o object) bool {
 func (p *protection) refusesAll(o, earlier object, ports []int) bool {
 	for _, port := range ports {
 		now := p.requestsOf(o, port)
-		size := sizeOfAccess(&response.Access{Deny: now})
 		for _, was := range p.requestsOf(earlier, port) {
-			p.set.Meter().Charge(size * (4 + 2*len(was.When)))
 			if !slices.ContainsFunc(now, func(is response.Permission) bool {
 				if len(is.Paths) > 0 && len(was.Paths) > 0 && matchesPattern(is.Paths[0], was.Paths[0]) {
 					is.Paths = nil
@@ -282,8 +276,7 @@ func (p *protection) refusesAll(o, earlier object, ports []int) bool {
 
 // requestsOf returns the requests to a port that an AuthorizationPolicy matches for any caller, each with at most one path.
 func (p *protection) requestsOf(o object, port int) (out []response.Permission) {
-	p.set.Meter().Charge(10 * o.Size())
-	e := evaluation{port: port, meter: p.set.Meter()}
+	e := evaluation{port: port}
 	for _, rule := range o.Spec.(*security.AuthorizationPolicy).GetRules() {
 		rule = proto.CloneOf(rule)
 		for _, from := range rule.GetFrom() {

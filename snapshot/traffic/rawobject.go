@@ -62,7 +62,6 @@ func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (ou
 			configs, _ = generate.Configs(plan.Build(s.set, unit, record))
 			s.raw[key] = configs
 		}
-		s.set.Meter().Charge(400 * len(configs)) // the caller matches and describes them
 		for i := range configs {
 			out = append(out, object{Config: &configs[i], unit: unit.Path, isHidden: !s.canSee(cluster, configs[i].Origins...)})
 		}

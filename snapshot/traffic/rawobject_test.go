@@ -112,7 +112,7 @@ func TestRawObjects(t *testing.T) {
 			if set = fleettest.MustTransact(t, old, fleettest.Epoch.Add(time.Duration(i)*time.Second), op); i < len(test.before) {
 				continue
 			}
-			calls, err := Compare(old, set, old.ChangesTo(set, []intent.Path{op.Path}), nil)
+			calls, err := Compare(t.Context(), old, set, old.ChangesTo(set, []intent.Path{op.Path}), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -130,7 +130,7 @@ func TestHiddenRawObjects(t *testing.T) {
 	store := fleettest.Fleet(t, 2)
 	store.MustApply(t, putRaw(t, resource.EnvoyFilter, "istio-system/secret", "spec: {}"),
 		putRaw(t, resource.AuthorizationPolicy, "istio-system/secret-too", "spec: {action: DENY, rules: [{}]}"))
-	g, err := NewGraph(store.Set(), Query{CanSee: func(_ intent.Path, intents ...intent.Path) bool { return intents[0].Kind() != intent.KindIstioResource }})
+	g, err := NewGraph(t.Context(), store.Set(), Query{CanSee: func(_ intent.Path, intents ...intent.Path) bool { return intents[0].Kind() != intent.KindIstioResource }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,10 +8,8 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/api/intent/routing"
 	"github.com/meshwright/meshwright/api/response"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/plan"
 )
 
@@ -37,7 +35,6 @@ type request struct {
 	query        string // it is known if the path is
 	serverName   string // of the TLS connection
 
-	meter *budget.Meter // for the regular expressions; it may be nil
 }
 
 func newRequest(method, target string) request {
@@ -147,12 +144,11 @@ func (q request) matchesPath(pattern, path string) bool {
 	if !strings.Contains(pattern, "{*") {
 		return matchesPattern(pattern, path)
 	}
-	return q.matchesRegexp(templateOperators.Replace(regexp.QuoteMeta(pattern)), path)
+	return matchesRegexp(templateOperators.Replace(regexp.QuoteMeta(pattern)), path)
 }
 
-func (q request) matchesRegexp(expression, text string) bool {
-	q.meter.ChargeRead(field.RegexpSteps(expression) * (1 + len(text)/100)) // a hundred bytes take as long as compiling
-	isMatch, _ := regexp.MatchString("^(?:"+expression+")$", text)          // it was validated when it was written
+func matchesRegexp(expression, text string) bool {
+	isMatch, _ := regexp.MatchString("^(?:"+expression+")$", text) // it was validated when it was written
 	return isMatch
 }
 
@@ -161,7 +157,7 @@ func (q request) matchesString(m routing.StringMatch, text string) bool {
 	case m.Exact != "":
 		return text == m.Exact
 	case m.Regex != "":
-		return q.matchesRegexp(m.Regex, text)
+		return matchesRegexp(m.Regex, text)
 	}
 	return strings.HasPrefix(text, m.Prefix)
 }

@@ -321,15 +321,12 @@ func (c *serviceCalls) newWay(r *plan.CallerRoutes, routes []plan.CallRoute, por
 	for _, route := range routes {
 		out := response.Route{Rule: route.Rule, Redirect: route.IsRedirect}
 		for _, m := range route.Match {
-			words := describeMatch(m)
-			c.set.Meter().Charge(500 + 20*len(words))
-			out.When = append(out.When, words)
+			out.When = append(out.When, describeMatch(m))
 		}
 		for _, share := range route.Shares {
 			to := response.Share{Weight: share.Weight, Version: share.Version, TLS: share.TLSMode, Refused: true}
 			isJudged := map[intent.Path]bool{}
 			for _, together := range share.Clusters {
-				c.set.Meter().Charge(1000 + 300*len(together))
 				names := make([]string, len(together))
 				for i, server := range together {
 					names[i], leaves = server.ClusterName(), leaves || server != cluster

@@ -102,7 +102,6 @@ func (w *workload) clientIn(set *state.Set, inbound *intent.Object) (found *inte
 // findService returns a subject with the service, host and port of a question.
 func (in *inquiry) findService(q *Question) (*subject, error) {
 	s := &subject{known: in.surveyOf(in.latest).set, host: q.Host, request: newRequest(q.Method, q.Path)}
-	s.request.meter = s.known.Meter()
 	if q.Service == "" {
 		for o := range s.known.List(intent.KindInbound, "") {
 			if s.known.Host(o) == q.Host && in.canRead(o.Path) {
@@ -179,7 +178,7 @@ func (in *inquiry) newSubject(q *Question) (*subject, error) {
 		return nil, intent.Errorf(intent.Malformed, "%s is a name of Kubernetes, and no external host: give the name of the service", s.host)
 	}
 	if !s.port.Protocol.IsHTTP() { // proxies see no requests
-		s.request = request{meter: s.request.meter}
+		s.request = request{}
 	}
 	return s, nil
 }

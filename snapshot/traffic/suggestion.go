@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,21 +15,21 @@ import (
 
 // suggest adds a document to an explanation if the latest intents lack an object that would allow the call. The
 // document has only new objects, so it replaces none. It is tried on a copy of the store.
-func (in *inquiry) suggest(e *response.Explanation, intended *trial) error {
+func (in *inquiry) suggest(ctx context.Context, e *response.Explanation, intended *trial) error {
 	objects := intended.missingObjects()
 	next, changes := in.createInCopy(objects)
 	if next == nil {
 		return nil
 	}
-	after := (&trial{inquiry: in, subject: intended.subject, assumed: withRollouts(next.WithMeter(nil)), skipsFacts: true}).run().result
+	after := (&trial{inquiry: in, subject: intended.subject, assumed: withRollouts(next), skipsFacts: true}).run().result
 	noun := document.NounOf(objects[0].Kind()).Singular
 	if after.Verdict == response.VerdictRefused {
 		e.Notes = append(e.Notes, strings.TrimSpace("A new "+noun+" would not be enough: "+after.Message+". "+after.Fix))
 		return nil
 	}
-	if loss := in.findLostCall(next, changes); loss != "" {
+	if loss := in.findLostCall(ctx, next, changes); loss != "" {
 		e.Notes = append(e.Notes, "A new "+noun+" may allow the call, but "+loss+".")
-		return nil
+		return ctx.Err()
 	}
 	if after.Verdict == response.VerdictUnknown {
 		e.Notes = append(e.Notes, "The document may not be enough: "+after.Message+".")
@@ -77,8 +78,8 @@ func (in *inquiry) createInCopy(objects []*intent.Object) (*state.Set, []state.C
 
 // findLostCall describes a call that some changes would end, or returns "". Even a new client can do that, if it
 // brings a second service of one name to a cluster.
-func (in *inquiry) findLostCall(next *state.Set, changes []state.Change) string {
-	effects, err := Compare(in.Set, next.WithMeter(in.Set.Meter()), changes, in.CanSee)
+func (in *inquiry) findLostCall(ctx context.Context, next *state.Set, changes []state.Change) string {
+	effects, err := Compare(ctx, in.Set, next, changes, in.CanSee)
 	if err != nil {
 		return "it concerns too many other calls to check them"
 	}

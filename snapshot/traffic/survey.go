@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"slices"
@@ -41,8 +42,11 @@ func newSurvey(set *state.Set, f *fleet) *survey {
 }
 
 // addUnits surveys the calls of some units, each once. Units that are no services have none.
-func (s *survey) addUnits(units []intent.Path) error {
+func (s *survey) addUnits(ctx context.Context, units []intent.Path) error {
 	for _, path := range sorted.Unique(units) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		unit := s.set.Get(path)
 		if unit == nil {
 			continue
@@ -86,7 +90,6 @@ func (s *survey) otherNode(kind response.NodeKind, name string) string {
 // add adds the way of a call from one cluster, or "" if the caller runs on none. If several intents
 // declare the call, the first one that makes it possible counts.
 func (s *survey) add(key callKey, of intent.Path, protocol intent.Protocol, cluster intent.Path, way response.Way) {
-	s.set.Meter().Charge(5000)
 	call := s.calls[key]
 	if call == nil {
 		call = &callWays{intent: of, protocol: protocol, ways: map[string]response.Way{}}

@@ -1,11 +1,6 @@
 package field
 
-import (
-	"regexp"
-	"regexp/syntax"
-	"strings"
-	"unicode/utf8"
-)
+import "regexp/syntax"
 
 // maxProgram limits the size of a compiled regular expression. If one is too
 // large, Envoy refuses it together with all other routes, even those of other
@@ -49,44 +44,4 @@ func programSize(expression string) (int, error) {
 		}
 	}
 	return size, nil
-}
-
-// ignoresCase finds the flag with which the parser visits each character of a range.
-var ignoresCase = regexp.MustCompile(`\(\?[msU-]*i`)
-
-// RegexpSteps estimates the work to compile a regular expression, in steps of about 5 ns. Its own work
-// is limited: it does not parse an expression that is costly to parse.
-func RegexpSteps(expression string) int {
-	const most, mostToParse = 1 << 28, 1 << 22
-	if expression == "" {
-		return 0
-	}
-	count := func(text string) int64 { return int64(strings.Count(expression, text)) }
-	classes := count(`\p`) + count(`\P`)
-	steps := 500 + 40*int64(len(expression)) + 20_000*classes
-	if ignoresCase.MatchString(expression) {
-		steps += 100_000*classes + 3000*count("-")
-		if count(`\x{`) > 0 || utf8.RuneCountInString(expression) < len(expression) {
-			steps += 1_500_000 * count("-")
-		}
-	}
-	if steps > mostToParse {
-		return most
-	}
-	if parsed, err := syntax.Parse(expression, syntax.Perl); err == nil {
-		steps += 80 * expandedSize(parsed)
-	}
-	return int(min(2*steps, most))
-}
-
-// expandedSize returns the size of an expression with its repetitions written out.
-func expandedSize(re *syntax.Regexp) int64 {
-	size := int64(1 + len(re.Rune))
-	if re.Op == syntax.OpCharClass {
-		size = int64(1 + len(re.Rune)/8)
-	}
-	for _, sub := range re.Sub {
-		size += expandedSize(sub)
-	}
-	return size * int64(max(1, re.Min, re.Max))
 }

@@ -97,7 +97,7 @@ func analyzeFiles(cmd *cobra.Command, files documents.Input) (response.FindingLi
 		objects = append(objects, *o)
 	}
 	found := response.FindingList{Findings: []response.Finding{}}
-	for _, f := range analysis.Analyze(objects, hasServices, nil) {
+	for _, f := range analysis.Analyze(objects, hasServices) {
 		found.Findings = append(found.Findings, response.Finding{Level: f.Level, Code: f.Code, Kind: f.Kind, Namespace: f.Namespace, Name: f.Name, Message: f.Message})
 	}
 	return found, nil

@@ -108,8 +108,8 @@ func readSections(cmd *cobra.Command, c *client.Client, p intent.Path) ([]sectio
 	return sections, err
 }
 
-// readCallers returns the writer of the callers by the confirmed configuration. They may exceed the budget of a
-// request, so a failure takes their place, and leaves the other sections.
+// readCallers returns the writer of the callers by the confirmed configuration. There may be too many
+// to list, so an error replaces only this section.
 func readCallers(ctx context.Context, c *client.Client, service intent.Path) func(io.Writer) {
 	callers, err := c.Callers(ctx, client.Question{Service: string(service)})
 	if err != nil {

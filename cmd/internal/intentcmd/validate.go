@@ -14,7 +14,7 @@ import (
 )
 
 const validateLong = `Check files without a server. The code of a server writes them to an empty store in memory, so they pass the same
-checks: fields, references, conflicts, Istio's validation of the generated objects, and the budget of a write. All
+checks: fields, references, conflicts, Istio's validation of the generated objects, and the size limits. All
 errors and warnings are printed with their files and lines.
 
 If the files describe any cluster, they must describe each cluster that they name, and likewise for groups and

@@ -65,7 +65,9 @@ func validate(ctx context.Context, docs []documents.Document, readErr error) (*v
 			return nil, err
 		}
 		if isAccepted {
-			v.addWarnings(ctx, assumed)
+			if err := v.addWarnings(ctx, assumed); err != nil {
+				return nil, err
+			}
 			v.unchecked = append(v.unchecked, assumed.describe()...)
 			return &v.validationReport, nil
 		}
@@ -124,8 +126,8 @@ func (v *validator) apply(ctx context.Context, assumed *assumptions) (isAccepted
 	return true, nil
 }
 
-// refuseTransaction records the refusal of a transaction. One that names no document, such as that for
-// the budget, refuses all documents.
+// refuseTransaction records the refusal of a transaction. If it names no document, it applies to
+// all documents.
 func (v *validator) refuseTransaction(refusal *client.Problem, ops []client.Operation, assumed *assumptions) {
 	indexOf := func(op client.Operation) int {
 		return slices.IndexFunc(v.docs, func(d documents.Document) bool {
@@ -217,12 +219,12 @@ func (v *validator) mayFollowFromErrors(d documents.Document, violations []field
 }
 
 // addWarnings adds the warnings about the stored objects, except those that may follow from an error or an assumption.
-func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) {
+func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) error {
 	if len(v.errors) > 0 {
 		v.unchecked = append(v.unchecked, "conflicts and warnings that involve the documents with errors")
 	}
 	if v.isUnread {
-		return
+		return nil
 	}
 	byPath := map[intent.Path]documents.Document{}
 	for _, d := range slices.Backward(assumed.applicable) {
@@ -236,9 +238,12 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) {
 			v.checkAccounts(d, o.Spec.(*intent.GroupSpec))
 		}
 	}
-	warnings, gaps := admission.FirstWriteWarnings(ctx, set, slices.Sorted(maps.Keys(byPath)))
-	if len(gaps) > 0 {
-		v.unchecked = append(v.unchecked, "some warnings, because finding all of them exceeds the budget of a write: validate fewer files at a time")
+	warnings, unanalyzed, err := admission.FirstWriteWarnings(ctx, set, slices.Sorted(maps.Keys(byPath)))
+	if err != nil {
+		return err
+	}
+	if unanalyzed > 0 {
+		v.unchecked = append(v.unchecked, fmt.Sprintf("the findings of Istio's analyzers on %d clusters: validate fewer files at a time", unanalyzed))
 	}
 	for _, w := range warnings {
 		d, isDescribed := byPath[w.Intent]
@@ -258,6 +263,7 @@ func (v *validator) addWarnings(ctx context.Context, assumed *assumptions) {
 		place, _ := d.Place.Locate(pointer)
 		v.warnings = append(v.warnings, place+": "+name+": "+w.Message+advice)
 	}
+	return nil
 }
 
 // checkAccounts warns of a service account for an app that is not placed. If the name is misspelled, the

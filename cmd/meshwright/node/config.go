@@ -106,8 +106,6 @@ type Config struct {
 	HostSuffix string
 	// VIPv4 and VIPv6 are the ranges of the virtual addresses of global names and outside hosts.
 	VIPv4, VIPv6 string
-	// WriteBudget multiplies the work and the objects that one write may cause.
-	WriteBudget int
 
 	// OrchestratorURL has the URLs of orchestrators that are told when the node is ready
 	// and when it stops.

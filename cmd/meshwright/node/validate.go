@@ -209,7 +209,7 @@ func isWildcard(host string) bool {
 }
 
 // settingFlags are the flags of the store's settings, by JSON pointer.
-var settingFlags = map[string]string{"/hostSuffix": "host-suffix", "/vipv4": "vip-v4", "/vipv6": "vip-v6", "/writeBudget": "write-budget"}
+var settingFlags = map[string]string{"/hostSuffix": "host-suffix", "/vipv4": "vip-v4", "/vipv6": "vip-v6"}
 
 // settings returns the settings that all members of the store share.
 func (c Config) settings() (intent.Settings, error) {
@@ -224,7 +224,7 @@ func (c Config) settings() (intent.Settings, error) {
 		}
 		return p.Masked()
 	}
-	s := intent.Settings{HostSuffix: c.HostSuffix, VIPv4: parse("vip-v4", c.VIPv4), VIPv6: parse("vip-v6", c.VIPv6), WriteBudget: c.WriteBudget}
+	s := intent.Settings{HostSuffix: c.HostSuffix, VIPv4: parse("vip-v4", c.VIPv4), VIPv6: parse("vip-v6", c.VIPv6)}
 	var refusal *intent.Error
 	if len(v) == 0 && errors.As(s.WithDefaults(intent.DefaultSettings()).Validate(), &refusal) {
 		for _, violation := range refusal.Violations {

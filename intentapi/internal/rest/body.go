@@ -51,7 +51,10 @@ func (r *Request) ReadBody() (any, error) {
 	case err != nil:
 		return nil, err
 	}
-	return value, r.chargeBody(value)
+	if countValues(value) > maxValues {
+		return nil, problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has more than %d values: split the request", maxValues))
+	}
+	return value, nil
 }
 
 // findMetadata finds the body of a request in the form of EMCO's clients.
@@ -122,4 +125,23 @@ func isYAMLBody(method, contentType string) (bool, error) {
 		}
 	}
 	return false, problem.New(http.StatusUnsupportedMediaType, "the body must be application/json or application/yaml, in UTF-8")
+}
+
+// maxValues limits the JSON values in a body. A megabyte of intents has fewer than 130,000 values,
+// but a megabyte of single digits has half a million.
+const maxValues = 200_000
+
+func countValues(value any) int {
+	count := 1
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			count += countValues(item)
+		}
+	case map[string]any:
+		for _, member := range value {
+			count += countValues(member)
+		}
+	}
+	return count
 }

@@ -25,7 +25,6 @@ type Request struct {
 	Caller      *access.Identity // nil before the caller is authenticated
 	Set         *state.Set       // that the request is answered from
 	IsLongLived bool             // a watch or the like: left out of the latency histogram
-	BodySteps   int64            // about the work to decode and validate the body, in the steps of package budget
 
 	admission
 	server   *Server

@@ -17,7 +17,6 @@ import (
 	"istio.io/istio/pkg/config/analysis/diag"
 	"istio.io/istio/pkg/config/analysis/msg"
 
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -56,9 +55,9 @@ var analyzers = []analyzer{
 // says with knowsServices, nothing is said about hosts that may be such a Service.
 //
 // Nothing is said about a generated object either, unless it conflicts with one that somebody
-// wrote: it is as the intents want it. The meter may be nil.
-func Analyze(objects []resource.Config, knowsServices bool, meter *budget.Meter) []Finding {
-	c := newCluster(objects, knowsServices, meter)
+// wrote: it is as the intents want it.
+func Analyze(objects []resource.Config, knowsServices bool) []Finding {
+	c := newCluster(objects, knowsServices)
 	c.run(validator)
 	return c.analyze()
 }
@@ -70,13 +69,13 @@ func Analyze(objects []resource.Config, knowsServices bool, meter *budget.Meter)
 // Istio's analyzers tell only one conflict of an object, and not always the same.
 //
 // It calls before only if there are findings after the change, which is rare.
-func AnalyzeChange(before func() []resource.Config, after []resource.Config, meter *budget.Meter) []Finding {
-	found := newCluster(after, false, meter).analyze()
+func AnalyzeChange(before func() []resource.Config, after []resource.Config) []Finding {
+	found := newCluster(after, false).analyze()
 	if len(found) == 0 {
 		return nil
 	}
 	old := map[findingID]bool{}
-	for _, f := range newCluster(before(), false, meter).analyze() {
+	for _, f := range newCluster(before(), false).analyze() {
 		old[f.id()] = true
 	}
 	return slices.DeleteFunc(found, func(f Finding) bool { return old[f.id()] })
@@ -107,9 +106,7 @@ func (c *cluster) sortedFindings() []Finding {
 // them, so a panic becomes a finding.
 func (c *cluster) run(a analyzer) {
 	defer func() {
-		if p := recover(); budget.IsInterruption(p) {
-			panic(p)
-		} else if p != nil {
+		if p := recover(); p != nil {
 			c.fail(fmt.Sprintf("%s failed: %s", a.Metadata().Name, resource.OneLine(fmt.Sprint(p))))
 		}
 	}()

@@ -101,7 +101,7 @@ spec: {hosts: [pay.example], http: [{route: [{destination: {host: pay.example, s
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if diff := cmp.Diff(test.want, lines(Analyze(readStream(t, test.objects), test.knowsServices, nil))); diff != "" {
+			if diff := cmp.Diff(test.want, lines(Analyze(readStream(t, test.objects), test.knowsServices))); diff != "" {
 				t.Errorf("findings (-want +got):\n%s", diff)
 			}
 		})
@@ -115,7 +115,7 @@ func TestFindingFor(t *testing.T) {
 		objects[i].Origins = []intent.Path{intent.Path("/" + objects[i].Namespace)}
 	}
 	var seen []Finding
-	for _, f := range Analyze(objects, false, nil) {
+	for _, f := range Analyze(objects, false) {
 		if f.Namespace == "shop" {
 			seen = append(seen, f.For(func(origins ...intent.Path) bool { return origins[0] == "/shop" }))
 		}
@@ -136,7 +136,7 @@ func TestTooManyHosts(t *testing.T) {
 	route := &networking.VirtualService{Hosts: hosts, ExportTo: []string{"."}}
 	objects := []resource.Config{{Type: resource.Types[resource.VirtualService], Namespace: "shop", Name: "a", Spec: route}}
 	want := "Error IST0001  /: Not everything was analyzed: the objects name too many hosts to compare: 50000 in VirtualServices, 0 in their routes, 0 in ServiceEntries, 0 in Gateways\n"
-	if diff := cmp.Diff(want, lines(newCluster(objects, false, nil).analyze())); diff != "" {
+	if diff := cmp.Diff(want, lines(newCluster(objects, false).analyze())); diff != "" {
 		t.Errorf("findings (-want +got):\n%s", diff)
 	}
 }
@@ -146,7 +146,7 @@ func TestTooManyHosts(t *testing.T) {
 func TestGeneratedObjects(t *testing.T) {
 	files := testfile.Glob(t, "../../generate/testdata/*/out.*.yaml")
 	for _, file := range files {
-		for _, f := range Analyze(readStream(t, testfile.Read(t, file)), false, nil) {
+		for _, f := range Analyze(readStream(t, testfile.Read(t, file)), false) {
 			if f.Name == "" || strings.HasPrefix(f.Name, intent.GeneratedPrefix) {
 				t.Errorf("%s: %s", file, lines([]Finding{f}))
 			}
@@ -190,7 +190,7 @@ func TestIstioCases(t *testing.T) {
 			for _, file := range test.files {
 				objects = append(objects, readStream(t, testfile.Read(t, filepath.Join(folder, "analyzers", file)))...)
 			}
-			c := newCluster(objects, true, nil)
+			c := newCluster(objects, true)
 			c.run(all[i])
 			got := []string{}
 			for _, f := range c.sortedFindings() {

@@ -17,7 +17,6 @@ import (
 	"istio.io/istio/pkg/config/schema/gvk"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -34,7 +33,6 @@ type cluster struct {
 	kinds         map[config.GroupVersionKind][]*istioresource.Instance
 	names         map[objectName]*istioresource.Instance
 	knowsServices bool
-	meter         *budget.Meter
 	tooMany       error // why the objects can't be compared, or nil
 
 	// These are filled when they are first needed.
@@ -55,13 +53,13 @@ type hostSubset struct{ host, subset string }
 // origin tells which object an instance is.
 type origin struct{ *resource.Config }
 
-func newCluster(objects []resource.Config, knowsServices bool, meter *budget.Meter) *cluster {
+func newCluster(objects []resource.Config, knowsServices bool) *cluster {
 	c := &cluster{
 		kinds: map[config.GroupVersionKind][]*istioresource.Instance{}, names: map[objectName]*istioresource.Instance{},
-		knowsServices: knowsServices, meter: meter,
+		knowsServices: knowsServices,
 	}
 	related := selectRelated(objects)
-	c.tooMany = checkComparisons(related, meter)
+	c.tooMany = checkComparisons(related)
 	for _, o := range related {
 		c.add(o)
 	}
@@ -179,7 +177,6 @@ func (c *cluster) Exists(kind config.GroupVersionKind, name istioresource.FullNa
 // ForEach implements Istio's analysis.Context.
 func (c *cluster) ForEach(kind config.GroupVersionKind, do analysis.IteratorFn) {
 	for _, instance := range c.kinds[kind] {
-		c.meter.Charge(40)
 		if !do(instance) {
 			return
 		}

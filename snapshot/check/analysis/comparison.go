@@ -10,7 +10,6 @@ import (
 	istioresource "istio.io/istio/pkg/config/resource"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/budget"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -73,7 +72,7 @@ func hostsOf(o *resource.Config) []string {
 
 // checkComparisons returns an error if the analyzers would have to compare too many hosts. One
 // object of a megabyte can name a hundred thousand.
-func checkComparisons(objects []*resource.Config, meter *budget.Meter) error {
+func checkComparisons(objects []*resource.Config) error {
 	var entryHosts, gatewayHosts, routeHosts, scopedHosts, destinations, subsets int
 	for _, o := range objects {
 		switch spec := o.Spec.(type) {
@@ -100,6 +99,5 @@ func checkComparisons(objects []*resource.Config, meter *budget.Meter) error {
 	if n > maxComparisons {
 		return fmt.Errorf("the objects name too many hosts to compare: %d in VirtualServices, %d in their routes, %d in ServiceEntries, %d in Gateways", routeHosts, destinations, entryHosts, gatewayHosts)
 	}
-	meter.Charge(15 * n)
 	return nil
 }

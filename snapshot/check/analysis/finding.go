@@ -44,7 +44,6 @@ func (c *cluster) newFinding(m diag.Message) Finding {
 		Code: m.Type.Code(), Level: m.Type.Level().String(), Message: fmt.Sprintf(m.Type.Template(), m.Parameters...),
 		template: m.Type.Template(), parameters: m.Parameters, others: map[string][]intent.Path{},
 	}
-	c.meter.Charge(500 + 30*len(f.Message)) // each party to a conflict may name all others
 	if m.Resource == nil {
 		return f
 	}

@@ -65,7 +65,6 @@ func (validationAnalyzer) Analyze(c analysis.Context) {
 			if about.isGenerated() {
 				return true // it was validated before its intent was stored
 			}
-			check.ChargeValidation(c.(*cluster).meter, about.Config)
 			warning, refusal := check.RunValidator(about.Config)
 			for _, err := range singleErrors(refusal) {
 				c.Report(kind, msg.NewSchemaValidationError(r, err))

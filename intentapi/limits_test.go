@@ -1,0 +1,193 @@
+package intentapi_test
+
+import (
+	"context"
+	"fmt"
+	"net/http/httptest"
+	"path"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/meshwright/meshwright/api/intent"
+)
+
+const (
+	retailGroup  = "/v2/projects/shop/composite-apps/chain/v1/deployment-intent-groups/prod"
+	chainTraffic = retailGroup + "/traffic-group-intents/t"
+	chainService = chainTraffic + "/inbound-intents/stock"
+)
+
+// repeat joins n items of a JSON list.
+func repeat(n int, item func(i int) string) string {
+	items := make([]string, n)
+	for i := range items {
+		items[i] = item(i)
+	}
+	return strings.Join(items, ",")
+}
+
+// putOperation returns the operation that writes an object whose spec has some members.
+func putOperation(path, members string) string {
+	return op("PUT", path, `,"body":`+namedBody(path, members))
+}
+
+// chainClusters returns the operations for n clusters of a tier, numbered from first, in four regions.
+func chainClusters(tier string, first, n int) string {
+	return repeat(n, func(i int) string {
+		i += first
+		name := fmt.Sprint(tier, "-", i)
+		return op("PUT", clustersPath+"/"+name, fmt.Sprintf(`,"body":{"metadata":{"name":%q,"labels":{"tier":%q}},"spec":{"network":%[1]q,"region":"r%[3]d",
+			"trustDomain":"%[1]s.%[2]ss.example","gateways":[{"name":"ew","role":"eastwest","addresses":["198.18.%[4]d.%[5]d"]}]}}`, name, tier, i%4, i/250, i%250+1))
+	})
+}
+
+// placeChainApps returns the operations that place the apps server and client on two tiers.
+func placeChainApps(serverTier, clientTier string) string {
+	return putOperation(retailGroup, fmt.Sprintf(`"namespace":"shop","placements":[
+		{"app":"server","selector":{"matchLabels":{"tier":%q}}},{"app":"client","selector":{"matchLabels":{"tier":%q}}}]`, serverTier, clientTier)) +
+		"," + putOperation(chainTraffic, "")
+}
+
+// chainInbound returns the operation for a service of the app server.
+func chainInbound(service, moreMembers string) string {
+	return putOperation(service, fmt.Sprintf(`"app":"server","appLabel":"app=%s","serviceName":%[1]q,"port":80,"targetPort":80,"protocol":"HTTP"`, path.Base(service))+moreMembers)
+}
+
+// chainClients returns the operations for the clients c0, c1 and so on, each with its own namespaces.
+func chainClients(service string, clients, namespaces int) string {
+	return repeat(clients, func(c int) string {
+		list := repeat(namespaces, func(n int) string { return fmt.Sprintf(`"n%d-%d"`, c, n) })
+		return putOperation(fmt.Sprint(service, "/clients/c", c), fmt.Sprintf(`"app":"client","appLabel":"app=c%d","serviceAccount":"c%[1]d","namespaces":[%s],"cidrs":[]`, c, list))
+	})
+}
+
+func (s *server) transact(status int, query string, operations ...string) reply {
+	s.t.Helper()
+	return s.must(status, "POST", "/v2/transactions"+query, tx(operations...))
+}
+
+// countKinds returns the number of objects of each kind in the current configuration of a cluster.
+func (s *server) countKinds(cluster string) map[string]int {
+	counts := map[string]int{}
+	for o := range s.snapshots.Build(s.store.Set(), intent.ClusterPath("acme", cluster)).Objects() {
+		counts[o.Type.Kind]++
+	}
+	return counts
+}
+
+// TestServiceSizeLimit sends a service that fits into 96 KB, and would generate gigabytes.
+func TestServiceSizeLimit(t *testing.T) {
+	s := start(t)
+	withPorts := func(n int) string {
+		return chainInbound(chainService, `,"ports":[`+repeat(n-1, func(i int) string { return fmt.Sprintf(`{"port":%d,"protocol":"HTTP"}`, 1000+i) })+`]`)
+	}
+	rule := func(matches int) string {
+		return putOperation(chainService+"/routing-rules/r", `"timeout":"1s","match":[`+repeat(matches, func(i int) string { return fmt.Sprintf(`{"path":{"exact":"/%d"}}`, i) })+`]`)
+	}
+	expectRefusal := func(factors, query string, operations ...string) {
+		t.Helper()
+		before := s.store.Set().Revision()
+		_, limit, _ := strings.Cut(s.transact(422, query, operations...).member(t, "detail").(string), "the service exceeds ")
+		diff(t, "limit", "the service size limit of 50000: "+factors+": shorten one of these lists, or split the service", limit)
+		diff(t, "revision", before, s.store.Set().Revision())
+	}
+
+	s.transact(200, "", chainClusters("shop", 0, 1), placeChainApps("shop", "shop"))
+	for _, query := range []string{"", "?dryRun=true", inHalves} {
+		expectRefusal("clients (5120, counted once per namespace) x ports (32) x route matches (1) = 163840", query, withPorts(32), rule(1), chainClients(chainService, 80, 64))
+	}
+
+	// The limit also applies to a service that runs nowhere, and to factors that arrive one by one.
+	s.transact(200, "", placeChainApps("none", "none"), withPorts(10), rule(10), chainClients(chainService, 10, 50))
+	expectRefusal("clients (500, counted once per namespace) x ports (11) x route matches (10) = 55000", "", withPorts(11))
+	expectRefusal("clients (500, counted once per namespace) x ports (10) x route matches (11) = 55000", "", rule(11))
+	expectRefusal("clients (550, counted once per namespace) x ports (10) x route matches (10) = 55000", "", chainClients(chainService, 11, 50))
+}
+
+func TestValuesOfBodyAreLimited(t *testing.T) {
+	digits := start(t).must(413, "POST", "/v2/transactions", "["+strings.Repeat("1,", 200_000)+"1]")
+	diff(t, "detail", "the body has more than 200000 values: split the request", digits.member(t, "detail"))
+}
+
+// TestGrowingFleetKeepsService registers shops until the data center's policies name 320,000 principals.
+func TestGrowingFleetKeepsService(t *testing.T) {
+	s := start(t)
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
+		chainInbound(chainService, `,"exactPrincipals":true`), chainClients(chainService, 20, 32))
+	before := s.countKinds("dc-9000")
+	s.transact(200, "", chainClusters("shop", 1, 499))
+	diff(t, "the objects of the data center", before, s.countKinds("dc-9000"))
+}
+
+// TestGrowingFleetKeepsPerClusterNames gives a client in the data center one name for each of many shops.
+func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
+	s := start(t)
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"),
+		chainInbound(chainService, `,"perClusterNames":true`), chainClients(chainService, 1, 16))
+	before := s.countKinds("dc-9000")["ServiceEntry"]
+	s.transact(200, "", chainClusters("shop", 1, 300))
+	diff(t, "ServiceEntries", before+300*16, s.countKinds("dc-9000")["ServiceEntry"])
+}
+
+// TestRevocationInLargeRegions revokes a client of a service that each of 340 shops may call in 84 other shops.
+func TestRevocationInLargeRegions(t *testing.T) {
+	s := start(t)
+	service := chainInbound(chainService, `,"scope":"region"`)
+	s.transact(200, "", chainClusters("shop", 0, 340), placeChainApps("shop", "shop"), service, chainClients(chainService, 3, 0))
+	want := s.countKinds("shop-7")
+	want["AuthorizationPolicy"]--
+	s.transact(200, "", service, op("DELETE", chainService+"/clients/c2", `,"prune":true`))
+	diff(t, "the objects of a shop", want, s.countKinds("shop-7"))
+}
+
+// TestFolderOfRegionalServices applies twenty regional services and their 50 clusters in one transaction.
+func TestFolderOfRegionalServices(t *testing.T) {
+	s := start(t)
+	services := repeat(20, func(i int) string {
+		service := fmt.Sprint(chainService, i)
+		return chainInbound(service, `,"scope":"region"`) + "," + chainClients(service, 2, 0)
+	})
+	s.transact(200, "", chainClusters("shop", 0, 50), placeChainApps("shop", "shop"), services)
+	diff(t, "PeerAuthentications", 20, s.countKinds("shop-7")["PeerAuthentication"])
+}
+
+// TestCanceledRequestsEnd checks that each kind of request that generates objects ends with its context.
+func TestCanceledRequestsEnd(t *testing.T) {
+	s := start(t)
+	s.fleet()
+	before := s.store.Set().Revision()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, request := range [][2]string{
+		{"DELETE", accessPath}, {"DELETE", accessPath + "?dryRun=true"}, {"GET", inboundPath + "/status"},
+		{"GET", "/v2/traffic"}, {"GET", edge1 + "/outage"}, {"GET", "/v2/diff?from=" + (before - 1).String()},
+	} {
+		w := httptest.NewRecorder()
+		s.handler.ServeHTTP(w, httptest.NewRequestWithContext(ctx, request[0], request[1], nil))
+		diff(t, request[1], "the request was canceled before it was answered", parse(t, w.Body.String()).(map[string]any)["detail"])
+	}
+	diff(t, "revision", before, s.store.Set().Revision())
+}
+
+// TestScopedGroupsCostLinearly checks that a group with a Sidecar does not read all other groups for each
+// cluster. It compares allocations, which unlike time don't depend on the machine, so it must run alone.
+func TestScopedGroupsCostLinearly(t *testing.T) {
+	s := start(t)
+	s.transact(200, "", repeat(30, func(i int) string {
+		return strings.Replace(chainClusters("shop", i, 1), `"tier"`, fmt.Sprintf(`"site":"%d","tier"`, i), 1)
+	}))
+	allocatedFor := func(groups int) uint64 {
+		operations := repeat(groups, func(i int) string {
+			return putOperation(fmt.Sprint(retailGroup, i), fmt.Sprintf(`"namespace":"n%d","sidecarScope":true,"placements":[{"app":"a","selector":{"matchLabels":{"tier":"shop"}}}]`, i))
+		})
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		s.transact(200, "?dryRun=true", operations)
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc
+	}
+	if few, many := allocatedFor(40), allocatedFor(160); many > 6*few {
+		t.Errorf("40 groups allocate %d bytes, and 160 allocate %d", few, many)
+	}
+}
