@@ -296,11 +296,7 @@ soak-simulation-%:
 ##@ Measure (on a quiet machine)
 
 .PHONY: bench
-bench: bench-packages bench-restart bench-peers bench-capacity bench-agent bench-fairness ## Run the six targets below.
-
-.PHONY: bench-fairness
-bench-fairness: build ## Measure the latency of an honest tenant while another one floods the node (one minute).
-	$(TEST_SYSTEM) $(MANUAL) -count=1 -v ./fairness
+bench: bench-packages bench-restart bench-peers bench-capacity bench-agent ## Run the five targets below.
 
 .PHONY: bench-packages
 bench-packages: ## Run the benchmarks of the packages. Compare the results with benchstat.

@@ -104,15 +104,11 @@ func (r *request) waitForNewBundle(p intent.Path, q bundle.Query, known []string
 	for {
 		advanced := r.Snapshots.Advanced()
 		if snap := r.Snapshots.Snapshot(p); snap == nil || snap != last || r.Store.Set().IsQuarantined(p) {
-			if err := r.TakeTurn(); err != nil {
-				return nil, err
-			}
 			resp, err := r.buildBundle(p, q, known)
 			if err != nil || resp.Status != http.StatusNotModified {
 				return resp, err
 			}
 			last, unchanged = snap, resp
-			r.EndTurn()
 		}
 		select {
 		case <-advanced:

@@ -105,9 +105,6 @@ func (r *request) writeExport(w io.Writer, q exportQuery) error {
 	fmt.Fprintf(w, `{"hostSuffix":%s,"documents":[`, bytes.TrimSpace(head))
 	separator, withoutKey := "\n", []intent.Path{}
 	for o := range q.candidates(r.Set) {
-		if err := r.TakeTurn(); err != nil {
-			return err
-		}
 		if !q.includes(r.Set, o) || !r.canExport(o.Path) {
 			continue
 		}

@@ -55,7 +55,7 @@ func exposedKeys(ctx context.Context, set *state.Set, cluster intent.Path) ([]re
 
 // intentsWithKeysOn returns the intents that have a private key, and whose app is placed on a cluster.
 func intentsWithKeysOn(set *state.Set, cluster intent.Path) (out []*intent.Object) {
-	if set.Get(cluster) == nil { // a project that has evicted its history may name the cluster even so
+	if set.Get(cluster) == nil {
 		return nil
 	}
 	for group := range set.SelectingCluster(cluster) {

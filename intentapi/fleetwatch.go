@@ -140,7 +140,7 @@ func (r *request) streamFleet(write sendFunc) {
 		return write(text)
 	}
 	moment := r.fleet.advance(r.API)
-	if r.TakeTurn() != nil || !send(moment.all()) {
+	if !send(moment.all()) {
 		return
 	}
 	tick := time.NewTicker(r.FleetInterval)

@@ -56,24 +56,10 @@ func getAudit(r *request) (*rest.Response, error) {
 		}
 	}
 	resp, err := r.listHistory(entries, false)
-	if err == nil {
-		resp.Warnings = r.evictionWarnings(since, top)
+	if horizon := r.Set.HistoryHorizon(); err == nil && horizon > since {
+		resp.Warnings = []string{"the changes up to revision " + horizon.String() + " are no longer kept"}
 	}
 	return resp, err
-}
-
-// evictionWarnings names the changes after a revision and below a path that the caller's audit may lack.
-func (r *request) evictionWarnings(since intent.Revision, top intent.Path) (warnings []string) {
-	for h := range r.Set.HistoryHorizons() {
-		switch kind := h.Share.Kind(); {
-		case h.Revision <= since:
-		case h.Share == "":
-			warnings = append(warnings, "the changes up to revision "+h.Revision.String()+" are no longer kept")
-		case (kind == intent.KindProject || kind == intent.KindCluster) && (h.Share.IsWithin(top) || top.IsWithin(h.Share)) && r.CanRead(h.Share):
-			warnings = append(warnings, fmt.Sprintf("%s has filled its share of the history: its changes up to revision %s are no longer kept", h.Share, h.Revision))
-		}
-	}
-	return warnings
 }
 
 // listHistory returns one page of entries. Unlike a list of

@@ -92,9 +92,6 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 		case <-r.Context.Done():
 			return nil, r.Context.Err()
 		}
-		if err := r.TakeTurn(); err != nil {
-			return nil, err
-		}
 		r.Set = r.Store.Set()
 		if err := r.Authorize(r.Set); err != nil { // the caller may have lost its role while it waited
 			return nil, err
@@ -104,7 +101,6 @@ func (r *request) waitForDelivery(p intent.Path, since intent.Revision) (*respon
 			return status, err
 		}
 		check.Reset(min(max(deliveryCheckInterval, deliveryPause*time.Since(start)), maxDeliveryPause))
-		r.EndTurn()
 	}
 }
 

@@ -133,10 +133,6 @@ func (r *request) encodeEvents(t state.Transaction) iter.Seq2[[]byte, error] {
 			yield(fmt.Appendf(nil, "id: %d\n: no event\n\n", t.Revision), nil)
 		}
 		for chunk := range slices.Chunk(changes, maxEventsInMemory) {
-			if err := r.TakeTurn(); err != nil {
-				yield(nil, err)
-				return
-			}
 			var b bytes.Buffer
 			for _, c := range chunk {
 				e := response.Event{Revision: t.Revision, Path: c.Path, Type: intent.Delete}

@@ -2,7 +2,6 @@ package snapshot
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,7 +12,6 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/metricstest"
 	"github.com/meshwright/meshwright/snapshot/affected"
-	"github.com/meshwright/meshwright/snapshot/plan"
 	"github.com/meshwright/meshwright/snapshot/resource"
 )
 
@@ -224,32 +222,4 @@ func TestRebuildEarlierSnapshots(t *testing.T) {
 			rt.Fatal("no earlier snapshot was compared")
 		}
 	})
-}
-
-// TestBuildAfterEviction goes back to revisions at which some clusters did not exist, although the intents
-// of a project that has evicted its history name them. The status of an intent builds such Sets.
-func TestBuildAfterEviction(t *testing.T) {
-	for _, seed := range fleettest.FleetSeeds() {
-		fleet := fleettest.RandomFleet(t, fleettest.SeededDice(seed), fleettest.FleetSize{Clusters: 4, Groups: 3, PerGroup: 4, Namespaces: 2}, fleettest.NewTally())
-		m := fleettest.NewMemoryStore()
-		project := fleettest.GroupPath(0).Project()
-		m.MustApply(t, fleettest.PutOp(t, project, &intent.ProjectSpec{Quota: intent.Quota{HistoryBytes: 1}}))
-		for _, op := range fleet.Writes {
-			m.MustApply(t, op)
-		}
-		cache, objects := newCache(m), 0
-		for revision := range intent.Revision(6) {
-			set, _ := m.Set().AsOf(revision)
-			build := cache.Builder(set, project)
-			for _, cluster := range plan.ClustersOf(set, project) {
-				if set.Get(cluster) == nil {
-					t.Fatalf("seed %d: %s has objects at revision %d, before it exists", seed, cluster, revision)
-				}
-				objects += len(slices.Collect(build(cluster).Objects()))
-			}
-		}
-		if objects == 0 {
-			t.Errorf("seed %d: nothing was built", seed)
-		}
-	}
 }

@@ -27,15 +27,14 @@ type ProjectSpec struct {
 	Quota           Quota     `json:"quota,omitzero"`
 }
 
-// Quota limits a project's share of the store. Zero stands for the default.
+// Quota limits what the tenants of a project can store and keep open. Zero stands for the default.
 type Quota struct {
-	Rollouts     int `json:"rollouts,omitempty"`
-	Watches      int `json:"watches,omitempty"`
-	Addresses    int `json:"addresses,omitempty"`
-	HistoryBytes int `json:"historyBytes,omitempty"`
-	Intents      int `json:"intents,omitempty"`
-	IntentBytes  int `json:"intentBytes,omitempty"`
-	KeySets      int `json:"keySets,omitempty"`
+	Rollouts    int `json:"rollouts,omitempty"`
+	Watches     int `json:"watches,omitempty"`
+	Addresses   int `json:"addresses,omitempty"`
+	Intents     int `json:"intents,omitempty"`
+	IntentBytes int `json:"intentBytes,omitempty"`
+	KeySets     int `json:"keySets,omitempty"`
 }
 
 // ProjectPath returns the path of a project.
@@ -86,7 +85,6 @@ func (q Quota) validate(v *field.Violations) {
 	check("rollouts", q.Rollouts)
 	check("watches", q.Watches)
 	check("addresses", q.Addresses)
-	check("historyBytes", q.HistoryBytes)
 	check("intents", q.Intents)
 	check("intentBytes", q.IntentBytes)
 	check("keySets", q.KeySets)

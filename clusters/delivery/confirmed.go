@@ -133,7 +133,7 @@ func (e *evidence) confirmedRevision(h *history) intent.Revision {
 	if revision == 0 || later <= revision || later > e.set.Revision() || e.installer == nil || len(e.lagging) > 0 && later > e.xdsRevision() {
 		return revision
 	}
-	if later < e.set.HistoryHorizon("") {
+	if later < e.set.HistoryHorizon() {
 		return revision
 	}
 	if snap := h.snapshotAt(later, e.summary.Cluster); snap != nil {

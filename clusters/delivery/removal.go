@@ -29,7 +29,7 @@ func (o *Observer) newRemoval(set *state.Set, p intent.Path, deletedAt intent.Re
 	if p.Kind() == intent.KindGenerator { // its objects have no history
 		r.knownSince = deletedAt
 	} else if deletedAt > 0 {
-		r.knownSince, _ = set.ExactSince(p.Project())
+		r.knownSince, _ = set.ExactSince("")
 	}
 	return r
 }

@@ -68,7 +68,7 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.RESTKey, "rest-key", "PEM `file` of the key of --rest-cert.")
 	text(&c.RESTClientCA, "rest-client-ca", "PEM `file` of the authority that issues certificates to REST clients.")
 	text(&c.SigningKeyFile, "signing-key-file", "PEM `file` of the Ed25519 key that signs bundles, the same on all members. Make one with: openssl genpkey -algorithm ed25519")
-	flags.IntVar(&c.RateLimit, "rate-limit", c.RateLimit, "The `number` of REST requests that one caller, or all callers of a project together, may send in a second. 0 sets no limit, and no limit on the time that a project uses.")
+	flags.IntVar(&c.RateLimit, "rate-limit", c.RateLimit, "The `number` of REST requests that one caller, or all callers of a project together, may send in a second. 0 sets no limit.")
 
 	text(&c.XDSAddr, "xds-addr", "The `addresses` for istiods without TLS, separated by commas.")
 	text(&c.XDSTLSAddr, "xds-tls-addr", "The `address` for agents and istiods over TLS. It needs --xds-cert. Agents have a credential. An istiod has none, and needs allowUnauthenticated in its cluster's record.")

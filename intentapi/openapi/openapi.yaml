@@ -46,7 +46,7 @@ info:
     **Leases.** A client that must be the only one to do something acquires a lease under `/v2/leases`, and names its token
     in the header `Meshwright-Lease` of each write.
 
-    **History.** The store keeps the last changes, in a share for each project: see `quota.historyBytes`. `history` shows those of one object,
+    **History.** The store keeps the last 64 MiB of changes. `history` shows those of one object,
     and `/v2/audit` those of all objects. `rollback` writes an object as it was at an earlier version, like a `PUT` of that
     content: today's rules apply, and the objects below it do not change.
 
@@ -1916,12 +1916,11 @@ components:
             quota:
               type: object
               additionalProperties: false
-              description: 'The project''s share of the store. A limit that is left out has its default.'
+              description: 'Limits for the viewers and editors of the project. A limit that is left out has its default.'
               properties:
                 rollouts: { type: integer, description: 'The rollouts of its tenants that have not ended. The default is 4.' }
                 watches: { type: integer, description: 'The watches and waiting requests of its viewers and editors on one node. The default is 256.' }
                 addresses: { type: integer, description: 'Its inbound and outbound intents that have a virtual address. The default is a 64th of the range, which is 1,024 for the default range.' }
-                historyBytes: { type: integer, description: 'The size of its entries in the history, beyond which the oldest ones are evicted. The default is 32 MiB.' }
                 intents: { type: integer, description: 'Its stored objects, with those in its running rollouts. The default is 10,000.' }
                 intentBytes: { type: integer, description: 'The size of its stored objects. The default is 32 MiB.' }
                 keySets: { type: integer, description: 'The entries of `jwt` in its intents whose keys Meshwright fetches. The default is 256.' }

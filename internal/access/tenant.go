@@ -11,10 +11,10 @@ import (
 // tenantRoles are the roles that decide a caller's tenant, the strongest first.
 var tenantRoles = []intent.Role{intent.Editor, intent.Viewer, intent.Installer, intent.Edge}
 
-// Tenant returns the project or cluster to whose share a request of the identity is charged, or "" if it
+// Tenant returns the project or cluster whose request limits apply to the identity, or "" if it
 // has no role. isTenant is false for those who may edit all projects.
 //
-// The strongest role decides, so that an editor can't use up the share of a project that it only views.
+// The strongest role decides, so that an editor can't use up the limits of a project that it only views.
 // Among equal roles it is the one for the project or cluster of the request, or else the first.
 func (i *Identity) Tenant(set *state.Set, request intent.RoleRequirement) (tenant intent.Path, isTenant bool) {
 	if i.HasRole(set, intent.EditAllProjects) {

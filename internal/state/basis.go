@@ -48,7 +48,7 @@ func (tx *txn) checkBasis(basis *intent.Revision) error {
 	if !own.isEverything && len(own.clusters)+len(own.pods) == 0 {
 		return nil
 	}
-	if *basis < tx.base.HistoryHorizon("") {
+	if *basis < tx.base.HistoryHorizon() {
 		return ErrOutdated
 	}
 	entries, bytes := 0, 0

@@ -48,7 +48,7 @@ type Command struct {
 	// admins in the server's configuration.
 	Authorization *Authorization `json:"authorization,omitempty"`
 
-	// Tenant is the project or cluster whose share the author uses. It is empty for those who may edit
+	// Tenant is the project or cluster within which the ID is unique. It is empty for those who may edit
 	// all projects, and for the store itself. Each tenant has idempotency keys of its own.
 	Tenant intent.Path `json:"tenant,omitempty"`
 

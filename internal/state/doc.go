@@ -16,8 +16,7 @@
 // service (access.go). [Set.AsOf] follows the history back to an earlier Set, so any other
 // input of the clusters' configuration must be in [SideEffects], or break the history.
 //
-// A tenant can fill only its own share of these: see historyshare.go for the history, and usage.go
-// for the quotas of intents and addresses.
+// The quotas of a project limit the intents and addresses that its tenants can store (usage.go).
 //
 // A rollout is a change that only some clusters get so far (rollout.go, staging.go). The objects of a
 // cluster are therefore generated from [Set.ForCluster].

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -9,6 +8,49 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 )
+
+// The history drops its oldest entries when it exceeds maxHistoryBytes.
+const (
+	maxHistoryBytes   = 64 << 20
+	historyEntryBytes = 1 << 10 // of an entry without its object
+	releasedVIPBytes  = 256
+)
+
+// history holds the most recent changes of all objects.
+type history struct {
+	entries tree[uint64, *HistoryEntry] // by their numbers, which count from 1
+	last    uint64                      // the number of the newest entry
+	bytes   int
+	horizon intent.Revision // of the last entry that was dropped
+}
+
+func (h *history) isEmpty() bool { return h.last == 0 }
+
+// append adds an entry, and drops the oldest entries that no longer fit. The tree must be writable.
+func (h *history) append(e HistoryEntry) {
+	h.last++
+	e.number, e.size = h.last, historyEntryBytes+sizeOfObject(e.Before)
+	if e.sideEffects != nil {
+		e.size += releasedVIPBytes * len(e.sideEffects.ReleasedVIPs)
+	}
+	entries := open(h.entries)
+	entries.Set(e.number, &e)
+	h.bytes += e.size
+
+	for h.bytes > maxHistoryBytes && entries.Len() > 1 {
+		_, oldest, _ := entries.PopMin()
+		h.bytes -= oldest.size
+		h.horizon = oldest.Revision
+	}
+}
+
+//go:noinline
+func (h *history) scanBackward(yield func(*HistoryEntry) bool) {
+	open(h.entries).Descend(h.last, func(_ uint64, e *HistoryEntry) bool { return yield(e) })
+}
+
+// HistoryHorizon returns the revision up to which the history has dropped entries, or 0 if it is complete.
+func (s *Set) HistoryHorizon() intent.Revision { return s.history.horizon }
 
 // HistoryEntry is one change of one object.
 type HistoryEntry struct {
@@ -21,7 +63,6 @@ type HistoryEntry struct {
 	Before   *intent.Object  `json:"-"` // nil for a new object
 
 	sideEffects *SideEffects // of the command, on its first entry
-	share       intent.Path  // see historyshare.go
 	number      uint64       // in the history of this node
 	size        int
 }
@@ -40,7 +81,7 @@ type HistoryGap struct {
 
 // recordHistory adds the changes of a command to the history.
 func (tx *txn) recordHistory(command Command, changes []Change) {
-	sideEffects, isByTenant := tx.sideEffects(), command.Tenant != "" || tx.base.isConfined(command)
+	sideEffects := tx.sideEffects()
 	for i, c := range changes {
 		if c.Path.Kind() == intent.KindGeneratorResult { // nobody edits them, and they would displace the edits of others
 			if cluster := c.Path.ResultCluster(); tx.next.Get(cluster) != nil {
@@ -51,10 +92,8 @@ func (tx *txn) recordHistory(command Command, changes []Change) {
 		if c.New == nil && c.Path.Kind() == intent.KindCluster {
 			tx.historyGaps().Delete(c.Path)
 		}
-		share, limit := tx.next.historyShareOf(c, isByTenant)
-		h := tx.writableHistory()
-		h.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: command.By, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects, share: share})
-		h.trim(share, limit)
+		writable(tx, &tx.next.history.entries)
+		tx.next.history.append(HistoryEntry{Revision: tx.next.revision, Nth: i, At: tx.next.at, By: command.By, Path: c.Path, Effect: c.Effect(), Before: c.Old, sideEffects: sideEffects})
 		sideEffects = nil
 	}
 }
@@ -74,22 +113,19 @@ func (s *Set) LastChange() *HistoryEntry {
 // object after it, or nil if it was deleted. It includes entries before a
 // deletion.
 func (s *Set) HistoryOf(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
-	return s.historyOf(p, func(other intent.Path) bool { return other == p })
+	return s.historyOf(func(other intent.Path) bool { return other == p })
 }
 
 // HistoryWithin is like [Set.HistoryOf] for an object and those below it.
 func (s *Set) HistoryWithin(p intent.Path) iter.Seq2[*HistoryEntry, *intent.Object] {
-	return s.historyOf(p, func(other intent.Path) bool { return other.IsDeletedWith(p) })
+	return s.historyOf(func(other intent.Path) bool { return other.IsDeletedWith(p) })
 }
 
-// historyOf yields the entries of some objects, which share the horizon of the object at p.
-func (s *Set) historyOf(p intent.Path, includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
+// historyOf yields the entries of some objects.
+func (s *Set) historyOf(includes func(intent.Path) bool) iter.Seq2[*HistoryEntry, *intent.Object] {
 	return func(yield func(*HistoryEntry, *intent.Object) bool) {
-		horizon, earliest := s.history.horizonOfObject(p), map[intent.Path]*intent.Object{}
+		earliest := map[intent.Path]*intent.Object{}
 		for e := range s.History() {
-			if e.Revision < horizon { // the object after an earlier entry is unknown
-				return
-			}
 			if !includes(e.Path) {
 				continue
 			}
@@ -111,11 +147,7 @@ func (s *Set) LastDeletion(p intent.Path) *HistoryEntry {
 	isIntent := func(other intent.Path) bool {
 		return other == p || other.Kind() == intent.KindGroup && other.IsWithin(p)
 	}
-	horizon := s.history.horizonOf(cmp.Or(p.Project(), p))
 	for e := range s.History() {
-		if e.Revision < horizon { // a later deletion may have been evicted
-			break
-		}
 		if e.Effect == intent.Deleted && isIntent(e.Path) {
 			return e
 		}
@@ -152,15 +184,15 @@ func (tx *txn) breakHistory() {
 }
 
 // ExactSince returns the first revision from which on [Set.AsOf] has something exactly as it was: all
-// that the objects of a cluster depend on, the intents of a project, or for "" all intents. If the
+// that the objects of a cluster depend on, or for "" all intents. If the
 // cluster was registered there, isBeginning is true.
-func (s *Set) ExactSince(scope intent.Path) (since intent.Revision, isBeginning bool) {
+func (s *Set) ExactSince(cluster intent.Path) (since intent.Revision, isBeginning bool) {
 	forAll, _ := open(s.gaps).Get("")
-	own, _ := open(s.gaps).Get(scope)
-	horizon := s.HistoryHorizon(scope.Project())
+	own, _ := open(s.gaps).Get(cluster)
+	horizon := s.history.horizon
 	gap, oldest := max(forAll, own, horizon), s.revision
 	for e := range s.History() {
-		if e.Path == scope && e.Before == nil && e.Revision >= gap && e.Revision > horizon && scope.Kind() == intent.KindCluster {
+		if e.Path == cluster && e.Before == nil && e.Revision >= gap && e.Revision > horizon {
 			return e.Revision, true
 		}
 		if oldest = e.Revision; oldest <= gap {
@@ -172,7 +204,7 @@ func (s *Set) ExactSince(scope intent.Path) (since intent.Revision, isBeginning 
 
 // AsOf returns the Set with the objects of an earlier revision, and the changes that lead
 // from s to it. The Set is for reading. Its other content, such as leases, is that of s.
-// A project or cluster whose history does not go back so far is as of its horizon: see [Set.ExactSince].
+// It is accurate only for revisions from [Set.ExactSince] on.
 func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 	tx := begin(s, s.at)
 	tx.next.revision = r
@@ -183,9 +215,6 @@ func (s *Set) AsOf(r intent.Revision) (*Set, []Change) {
 			break
 		}
 		tx.next.history.last = e.number - 1
-		if e.Revision <= s.history.horizon && e.Revision <= s.history.horizonOfObject(e.Path) {
-			continue
-		}
 		objects[e.Path] = e.Before
 		if e.sideEffects == nil {
 			continue

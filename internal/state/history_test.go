@@ -2,6 +2,7 @@ package state
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -136,5 +137,36 @@ func TestExactSince(t *testing.T) {
 				t.Errorf("%s: the history of %s is exact since %s, want %s", step.name, cluster.Name(), got, want)
 			}
 		}
+	}
+}
+
+// TestHistoryIsBounded changes an object of one MiB 70 times.
+func TestHistoryIsBounded(t *testing.T) {
+	cluster, text := intent.ClusterPath("acme", "a"), strings.Repeat("x", 1<<20)
+	s := NewSet()
+	for i := range 70 {
+		op := putOp(cluster, &intent.ClusterSpec{}, nil)
+		op.Object.Metadata.UserData1, op.Object.Metadata.UserData2 = text, fmt.Sprint(i)
+		s = mustApply(t, s, transaction(op))
+	}
+	restored := NewSet()
+	for _, part := range partsOf(t, s, "copy", 3) {
+		restored = mustApply(t, restored, part)
+	}
+
+	for name, set := range map[string]*Set{"the store": s, "a restarted node": restore(t, s), "a new store with the backup": restored} {
+		if horizon, oldest := set.HistoryHorizon(), set.oldestFirst()[0].Revision; horizon != 7 || oldest != 8 {
+			t.Errorf("%s has the horizon %d and entries from revision %d on, want 7 and 8", name, horizon, oldest)
+		}
+	}
+	since, _ := s.ExactSince(cluster)
+	if earlier, _ := s.AsOf(since); since != 8 || earlier.Get(cluster).Revision() != since {
+		t.Errorf("the history is exact since revision %d, at which it has version %d", since, earlier.Get(cluster).Revision())
+	}
+
+	stale := transaction(putOp(cluster, &intent.ClusterSpec{Network: "n"}, nil))
+	stale.Basis = new(intent.Revision(6))
+	if _, _, err := s.Apply(stale); !errors.Is(err, ErrOutdated) {
+		t.Errorf("a write that was checked before the horizon gets %v, want %v", err, ErrOutdated)
 	}
 }

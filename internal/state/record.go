@@ -15,7 +15,7 @@ import (
 // Record is one piece of a Set in a Raft snapshot or a backup. The order is: the
 // header, the objects with parents before children, virtual addresses,
 // acknowledgments, leases, idempotency keys, then the history with
-// the oldest entry first, its horizons and its gaps. If a restore is pending, its record follows,
+// the oldest entry first and its gaps. If a restore is pending, its record follows,
 // and then the records of the backup that have arrived.
 //
 // The json tags are part of the store's format. Package raftstore/archive writes the records
@@ -27,7 +27,6 @@ type Record struct {
 	Acknowledgment *intent.Acknowledgment `json:"confirmation,omitempty"`
 	Command        *AppliedCommand        `json:"command,omitempty"`
 	HistoryEntry   *StoredHistoryEntry    `json:"edit,omitempty"`
-	HistoryHorizon *HistoryHorizon        `json:"historyHorizon,omitempty"`
 	HistoryGap     *HistoryGap            `json:"historyGap,omitempty"`
 	PendingRestore *PendingRestore        `json:"incoming,omitempty"`
 	Lease          *intent.Lease          `json:"lease,omitempty"`
@@ -41,6 +40,8 @@ type Header struct {
 	Settings intent.Settings `json:"settings"`
 	NextVIP  uint32          `json:"nextVip"`
 	StoreID  string          `json:"storeId,omitempty"`
+
+	HistoryHorizon intent.Revision `json:"historyHorizon,omitempty"`
 
 	Timeline           *timeline.Timeline `json:"timeline,omitempty"`
 	Successor          string             `json:"successor,omitempty"`
@@ -89,7 +90,6 @@ type StoredHistoryEntry struct {
 	Nth         int           `json:"nth,omitempty"`
 	Before      *StoredObject `json:"before,omitempty"`
 	SideEffects *SideEffects  `json:"sideEffects,omitempty"`
-	Share       intent.Path   `json:"share,omitempty"`
 }
 
 // Records yields the whole Set, for [FromRecords] to read. The order is the
@@ -103,6 +103,7 @@ func (s *Set) Records() iter.Seq[Record] {
 		if s.timeline.ID != "" {
 			header.Timeline = &s.timeline
 		}
+		header.HistoryHorizon = s.history.horizon
 		if !yield(Record{Header: header}) {
 			return
 		}
@@ -139,19 +140,14 @@ func (s *Set) Records() iter.Seq[Record] {
 	}
 }
 
-// yieldHistory yields the history with its horizons and gaps, and reports whether yield wants more.
+// yieldHistory yields the history with its gaps, and reports whether yield wants more.
 func (s *Set) yieldHistory(yield func(Record) bool) bool {
 	for _, e := range s.oldestFirst() {
-		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects, Share: e.share}
+		stored := StoredHistoryEntry{HistoryEntry: *e, Nth: e.Nth, SideEffects: e.sideEffects}
 		if e.Before != nil {
 			stored.Before = &StoredObject{e.Path, e.Before}
 		}
 		if !yield(Record{HistoryEntry: &stored}) {
-			return false
-		}
-	}
-	for horizon := range s.HistoryHorizons() {
-		if !yield(Record{HistoryHorizon: &horizon}) {
 			return false
 		}
 	}
@@ -205,7 +201,7 @@ func FromRecords(records iter.Seq2[Record, error]) (*Set, error) {
 func (s *Set) add(r Record) error {
 	switch {
 	case r.Header != nil:
-		s.format = r.Header.Format
+		s.format, s.history.horizon = r.Header.Format, r.Header.HistoryHorizon
 		s.revision, s.at = r.Header.Revision, r.Header.At
 		s.settings, s.nextVIP, s.storeID = r.Header.Settings, r.Header.NextVIP, r.Header.StoreID
 		s.successor, s.retiredAuthorities = r.Header.Successor, r.Header.RetiredAuthorities
@@ -227,8 +223,6 @@ func (s *Set) add(r Record) error {
 		open(s.leases).Set(r.Lease.Name, *r.Lease)
 	case r.HistoryEntry != nil:
 		s.loadHistoryEntry(r.HistoryEntry)
-	case r.HistoryHorizon != nil:
-		s.history.setHorizon(*r.HistoryHorizon)
 	case r.HistoryGap != nil:
 		open(s.gaps).Set(r.HistoryGap.Cluster, r.HistoryGap.Revision)
 	default:
@@ -273,7 +267,7 @@ func DecodeRecords(block []byte) ([]Record, error) {
 
 func (s *Set) loadHistoryEntry(r *StoredHistoryEntry) {
 	e := r.HistoryEntry
-	e.Nth, e.sideEffects, e.share = r.Nth, r.SideEffects, r.Share
+	e.Nth, e.sideEffects = r.Nth, r.SideEffects
 	if r.Before != nil {
 		e.Before = r.Before.Body
 	}

@@ -88,7 +88,7 @@ func (s *Set) writableCopy() *Set {
 	tx.acknowledged()
 	tx.leases()
 	tx.historyGaps()
-	tx.writableHistory()
+	writable(tx, &tx.next.history.entries)
 	writable(tx, &tx.next.usage)
 	writable(tx, &tx.next.byID)
 	writable(tx, &tx.next.bySeq)
@@ -145,7 +145,7 @@ func (s *Set) RecordsToRestore(backup *Set) iter.Seq[Record] {
 	hasHistory := !s.history.isEmpty()
 	return func(yield func(Record) bool) {
 		for r := range backup.Records() {
-			if r.Lease != nil || (r.HistoryEntry != nil || r.HistoryHorizon != nil || r.HistoryGap != nil) && hasHistory {
+			if r.Lease != nil || (r.HistoryEntry != nil || r.HistoryGap != nil) && hasHistory {
 				continue
 			}
 			if !yield(r) {

@@ -72,7 +72,7 @@ func NewSet() *Set {
 		byID:         newTree[string, appliedCommand](0),
 		bySeq:        newTree[string, string](0),
 		usage:        newTree[intent.Path, usage](treeDegree),
-		history:      newHistory(),
+		history:      history{entries: newTree[uint64, *HistoryEntry](treeDegree)},
 		gaps:         newTree[intent.Path, intent.Revision](0),
 		leases:       newTree[string, intent.Lease](0),
 		staged:       &stagedSets{},

@@ -143,7 +143,7 @@ func (s *Server) admitAndIssue(ctx context.Context, address string, certificateR
 
 // propose writes in the name of an agent.
 func (s *Server) propose(ctx context.Context, a *applicant, ops []intent.Op) error {
-	_, err := s.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: a.now, By: access.AgentName(a.cluster), Tenant: a.cluster, Ops: ops})
+	_, err := s.config.Store.Propose(ctx, state.Command{Kind: state.Transact, At: a.now, By: access.AgentName(a.cluster), Ops: ops})
 	return err
 }
 

@@ -3,6 +3,7 @@ package rest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -11,123 +12,109 @@ import (
 	"github.com/meshwright/meshwright/api/problem"
 )
 
-// A tenant pays for the duration of its turns, and for the work that is done for it outside them.
-const (
-	requestCost = 200 * time.Microsecond // TLS, HTTP, authentication and the log
-	commitCost  = 2 * time.Millisecond   // the log entry, and the new snapshots
-)
-
 // The watches of one tenant on one node.
 const (
 	defaultWatches = 256
 	clusterWatches = 16
 )
 
-// admission is the part that a request has of its caller's share.
+// admission tracks what a request counts against its caller's limits.
 type admission struct {
-	share      *share // nil before the request is admitted
+	limiter    *limiter // nil before the request is admitted
 	isTenant   bool
 	tenant     intent.Path // see [access.Identity.Tenant]
 	isInFlight bool
-	hasTurn    bool
-	turnStart  time.Time // moved by the costs of the turn
+
+	untimed context.Context // the context without the deadline of [Request.runWithDeadline]
 }
 
-// admit waits until the caller's share has room for the request, and takes its first turn. A request
-// waits before it is refused, because a flood of refusals would cost more than the share.
+// admit applies the rate limit, and for a tenant the concurrency limit.
 func (r *Request) admit() error {
 	if r.Route.Public {
 		return nil
 	}
 	r.tenant, r.isTenant = r.Caller.Tenant(r.Set, r.routeRequirement())
-	key := shareKey{name: r.Caller.Name}
+	key := limiterKey{name: r.Caller.Name}
 	if r.isTenant {
-		key = shareKey{isTenant: true, name: string(r.tenant)}
+		key = limiterKey{isTenant: true, name: string(r.tenant)}
 	}
-	r.share = r.server.shares.get(key)
-	if r.isTenant {
-		ctx, cancel := context.WithTimeout(r.Context, r.server.QueueTimeout)
-		defer cancel()
-		if r.isInFlight = acquire(ctx, r.share.inFlight); !r.isInFlight {
-			return r.queueError()
-		}
-		if err := r.TakeTurn(); err != nil {
-			return err
-		}
-		r.turnStart = r.turnStart.Add(-requestCost)
+	r.limiter = r.server.limiters.get(key)
+	if r.server.Access != nil && r.server.RateLimit > 0 && !r.limiter.rate.AllowN(r.server.Now(), 1) {
+		return tooManyRequests(1, "%s has sent more than %d requests a second, the limit of --rate-limit: send fewer", r.limiterName(), r.server.RateLimit)
 	}
-	if r.server.Access != nil && r.server.RateLimit > 0 && !r.share.limiter.AllowN(r.server.Now(), 1) {
-		return tooManyRequests(1, "%s has sent more than %d requests a second, the limit of --rate-limit: send fewer", r.shareName(), r.server.RateLimit)
+	if !r.isTenant {
+		return nil
 	}
-	return nil
+
+	select {
+	case r.limiter.inFlight <- struct{}{}:
+		r.isInFlight = true
+		r.Set = r.server.Store.Set() // the caller may have lost a role while it waited
+		return nil
+	case <-r.Context.Done():
+		return r.Context.Err()
+	case <-time.After(r.server.QueueTimeout):
+		return tooManyRequests(5, "%s already has %d requests in progress on this node, and none finished within %s: send fewer requests at a time",
+			r.limiterName(), maxRequestsInFlight, r.server.QueueTimeout)
+	}
 }
 
-// leave gives back everything that the request has of its share.
+// runWithDeadline calls a handler, and cancels it after TenantTimeout if the caller is a tenant.
+// The deadline does not cover writing the response.
+func (r *Request) runWithDeadline(handler Handler) (*Response, error) {
+	r.untimed = r.Context
+	if !r.isTenant {
+		return handler(r)
+	}
+
+	ctx, cancel := context.WithTimeout(r.untimed, r.server.TenantTimeout)
+	defer cancel()
+	r.Context = ctx
+	resp, err := handler(r)
+	r.Context = r.untimed
+
+	hasTimedOut := errors.Is(err, context.DeadlineExceeded) && ctx.Err() != nil
+	if hasTimedOut && !r.hasWritten && !r.IsLongLived {
+		return nil, problem.New(http.StatusServiceUnavailable, fmt.Sprintf("the request exceeded the time limit of %s for tenants, and nothing was changed: "+
+			"include fewer services in one request, or ask an admin to send it", r.server.TenantTimeout))
+	}
+	return resp, err
+}
+
+// leave releases the limiter at the end of the request.
 func (r *Request) leave() {
-	if r.share != nil {
+	if r.limiter != nil {
 		r.leaveFlight()
-		r.server.shares.release(r.share)
+		r.server.limiters.release(r.limiter)
 	}
 }
 
 func (r *Request) leaveFlight() {
-	r.EndTurn()
 	if r.isInFlight {
 		r.isInFlight = false
-		<-r.share.inFlight
+		<-r.limiter.inFlight
 	}
 }
 
-// TakeTurn waits until a tenant's request may work. A handler begins with the turn, and needs this
-// only after [Request.EndTurn], [Request.AddWatcher] or a write to its stream. It must hold no lock.
-func (r *Request) TakeTurn() error {
-	if !r.isTenant || r.hasTurn {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(r.Context, r.server.QueueTimeout)
-	defer cancel()
-	if r.hasTurn = r.share.takeTurn(ctx); !r.hasTurn {
-		return r.queueError()
-	}
-	r.turnStart = time.Now()
-	return nil
-}
-
-// EndTurn lets the tenant's other requests work. A request calls it before it waits for its client, or for a change.
-func (r *Request) EndTurn() {
-	if r.hasTurn {
-		r.hasTurn = false
-		r.share.endTurn(time.Since(r.turnStart), r.server.workFraction)
-	}
-}
-
-func (r *Request) queueError() error {
-	if err := r.Context.Err(); err != nil {
-		return err
-	}
-	return tooManyRequests(5, "%s uses its whole share of this node's time, and this request has waited %s for its turn: send fewer or cheaper requests",
-		r.shareName(), r.server.QueueTimeout)
-}
-
-// AddWatcher counts a request that stays open, or refuses it if there are too many. It ends the turn.
-// The caller must call release when the request ends.
+// AddWatcher counts a request that stays open, or refuses it if there are too many. Such a request has no
+// deadline, and does not count against the concurrency limit. The caller must call release when the request ends.
 func (r *Request) AddWatcher() (release func(), err error) {
-	all := &r.server.shares
+	all := &r.server.limiters
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	if limit, name := r.watchLimit(); r.isTenant && r.share.watchers >= limit {
-		return nil, tooManyRequests(5, "%s already has %d watches on this node, %s: close some, or ask another node", r.shareName(), r.share.watchers, name)
+	if limit, name := r.watchLimit(); r.isTenant && r.limiter.watchers >= limit {
+		return nil, tooManyRequests(5, "%s already has %d watches on this node, %s: close some, or ask another node", r.limiterName(), r.limiter.watchers, name)
 	}
 	if all.watchers[r.isTenant] >= r.server.MaxWatchers {
 		return nil, tooManyRequests(5, "this node already serves %d watches, its limit: ask another node, or try again later", r.server.MaxWatchers)
 	}
 	count := func(n int) {
-		r.share.watchers += n
+		r.limiter.watchers += n
 		all.watchers[r.isTenant] += n
 		r.server.metrics.watchers.Add(float64(n))
 	}
 	count(1)
-	r.IsLongLived = true
+	r.IsLongLived, r.Context = true, r.untimed
 	r.leaveFlight()
 	return func() {
 		all.mu.Lock()
@@ -147,8 +134,8 @@ func (r *Request) watchLimit() (limit int, name string) {
 	return defaultWatches, "its limit"
 }
 
-// shareName names those who have the share of the request.
-func (r *Request) shareName() string {
+// limiterName names the callers whose limits apply to the request.
+func (r *Request) limiterName() string {
 	switch {
 	case !r.isTenant:
 		return r.Caller.Name

@@ -81,7 +81,6 @@ func (r *Request) checkRoleAge() error {
 	if last := r.server.caughtUpAt.Load(); last != nil && r.server.Now().Sub(*last) < r.server.MaxRoleAge {
 		return nil
 	}
-	r.EndTurn()
 	if err := r.Barrier(); err != nil {
 		r.server.Logger.WarnContext(r.Context, "roles can't be checked: the leader can't be reached", "request_id", r.ID, "error", err.Error())
 		return problem.Unavailable(5, "this node can't reach the leader of the store, so it can't check whether "+r.Caller.Name+" still has its roles: ask another node, or try again")

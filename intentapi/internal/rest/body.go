@@ -17,7 +17,6 @@ import (
 // it. Its errors are problems of status 400, 413 and 415.
 func (r *Request) ReadBody() (any, error) {
 	source, isYAML := io.Reader(http.MaxBytesReader(r.Gin.Writer, r.Gin.Request.Body, r.server.MaxBody)), false
-	r.EndTurn() // the client may be slow
 	var err error
 	if media, params, _ := mime.ParseMediaType(r.Gin.GetHeader("Content-Type")); r.Route.WithFile && media == "multipart/form-data" {
 		source, err = findMetadata(multipart.NewReader(source, params["boundary"]))
@@ -34,9 +33,6 @@ func (r *Request) ReadBody() (any, error) {
 		return nil, bodyTooLarge(r.server.MaxBody)
 	case err != nil:
 		return nil, problem.New(http.StatusBadRequest, "the body could not be read to its end")
-	}
-	if err := r.TakeTurn(); err != nil {
-		return nil, err
 	}
 	decode := manifest.DecodeJSON
 	if isYAML {

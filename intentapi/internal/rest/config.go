@@ -24,11 +24,12 @@ type Config struct {
 	// Set it when Access is nil: otherwise a web page could make its own host name
 	// point to this server (DNS rebinding), and act for whoever opens the page.
 	LocalHostOnly bool
-	RateLimit     int // requests per second of one tenant or other caller; 0: no limit, and no pauses between turns
+	RateLimit     int // requests per second of one tenant or other caller; 0: no limit
 
 	MaxBody         int64         // bytes of a request body
 	MaxWatchers     int           // requests of all tenants that stay open at the same time; other callers have as many
-	QueueTimeout    time.Duration // how long a tenant's request waits for its turn
+	QueueTimeout    time.Duration // how long a tenant's request waits for the concurrency limit
+	TenantTimeout   time.Duration // how long a tenant's request may work, unless it is a watch
 	MaxRoleAge      time.Duration // how long a caller that has lost a role may still read
 	RevisionTimeout time.Duration // how long a request waits for minRevision
 	WriteTimeout    time.Duration // for a client to take, or send, the next part of a long body
@@ -42,6 +43,7 @@ func DefaultConfig() Config {
 		MaxBody:         1 << 20,
 		MaxWatchers:     4096,
 		QueueTimeout:    15 * time.Second,
+		TenantTimeout:   time.Minute,
 		MaxRoleAge:      10 * time.Second,
 		RevisionTimeout: 10 * time.Second,
 		WriteTimeout:    30 * time.Second,
@@ -59,6 +61,7 @@ func (c Config) Validate() error {
 		{"MaxBody", c.MaxBody > 0},
 		{"MaxWatchers", c.MaxWatchers > 0},
 		{"QueueTimeout", c.QueueTimeout > 0},
+		{"TenantTimeout", c.TenantTimeout > 0},
 		{"MaxRoleAge", c.MaxRoleAge > 0},
 		{"RevisionTimeout", c.RevisionTimeout > 0},
 		{"WriteTimeout", c.WriteTimeout > 0},

@@ -16,7 +16,6 @@ func (r *Request) waitForSet() error {
 	switch v := r.Gin.Query("consistency"); v {
 	case "", "local":
 	case "linearizable":
-		r.EndTurn()
 		if err := r.Barrier(); err != nil {
 			return err
 		}
@@ -49,7 +48,6 @@ func (r *Request) WaitUntil(changed func() <-chan struct{}, condition func() boo
 	if condition() {
 		return nil
 	}
-	r.EndTurn()
 	timeout := time.NewTimer(r.server.RevisionTimeout)
 	defer timeout.Stop()
 	for {

@@ -16,15 +16,15 @@ func (r *Request) SetAuthor(command *state.Command) {
 	command.Confined = !r.Caller.HasRole(r.Set, intent.EditAllProjects)
 }
 
-// Propose adds a command to the replicated log, and returns its result. A tenant keeps its turn, so
-// that it has one command at a time in the log, but does not pay for the speed of the disks.
+// Propose adds a command to the replicated log, and returns its result.
 func (r *Request) Propose(command state.Command) (state.Result, error) {
 	if r.IsDryRun() { // its author may be a viewer
 		return state.Result{}, errDryRun
 	}
-	start := time.Now()
+	if err := r.Context.Err(); err != nil { // after the proposal, the outcome would be unknown
+		return state.Result{}, err
+	}
 	result, err := r.server.Store.Propose(r.Context, command)
-	r.turnStart = r.turnStart.Add(time.Since(start) - commitCost)
 	return result, r.RecordOutcome(command.Ops, result.Revision, err)
 }
 

@@ -57,16 +57,10 @@ func (r *Request) handle(handler Handler) (resp *Response, err error) {
 			return nil, err
 		}
 	}
-	if r.isTenant { // it may have waited, and lost a role meanwhile
-		if err := r.TakeTurn(); err != nil {
-			return nil, err
-		}
-		r.Set = r.server.Store.Set()
-	}
 	if err := r.Authorize(r.Set); err != nil {
 		return nil, err
 	}
-	return handler(r)
+	return r.runWithDeadline(handler)
 }
 
 // prepare checks the query, and chooses the Set that the request is answered from.

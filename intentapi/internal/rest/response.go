@@ -50,7 +50,7 @@ func (r *Request) writeResponse(resp *Response) error {
 		resp.ContentType = cmp.Or(resp.ContentType, "application/json")
 	}
 	r.writeHeader(resp)
-	w := &deadlineWriter{r.Gin.Writer, r.server.WriteTimeout, r.EndTurn}
+	w := &deadlineWriter{r.Gin.Writer, r.server.WriteTimeout}
 	w.extend() // for a response without a body
 	if resp.Status == 0 {
 		err := resp.Stream(w)
@@ -106,7 +106,6 @@ const maxWrite = 64 << 10
 type deadlineWriter struct {
 	http.ResponseWriter
 	timeout time.Duration
-	endTurn func()
 }
 
 // extend sets the deadline for the next part.
@@ -117,7 +116,6 @@ func (w *deadlineWriter) extend() {
 
 // Write writes p in parts.
 func (w *deadlineWriter) Write(p []byte) (n int, err error) {
-	w.endTurn() // the client may be slow
 	for {
 		w.extend()
 		written, err := w.ResponseWriter.Write(p[n:min(n+maxWrite, len(p))])

@@ -4,13 +4,12 @@
 // from, calls the route's handler, turns an error into a problem, and records metrics, a
 // trace and one log line.
 //
-// Between authentication and the roles, admission.go makes a tenant's request wait for its turn in
-// the tenant's share of the node (share.go).
+// Between authentication and the roles, admission.go applies the rate and concurrency limits
+// of the caller.
 package rest
 
 import (
 	"context"
-	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -50,25 +49,20 @@ type Store interface {
 // Server serves the routes of the API.
 type Server struct {
 	Config
-	document     *openapi.Document
-	metrics      *metrics
-	shares       shares
-	workFraction float64                   // of the time, for which one tenant's requests may work
-	serving      atomic.Bool               // the store has been ready
-	caughtUpAt   atomic.Pointer[time.Time] // this node has everything that was committed before; nil: unknown
+	document   *openapi.Document
+	metrics    *metrics
+	limiters   limiters
+	serving    atomic.Bool               // the store has been ready
+	caughtUpAt atomic.Pointer[time.Time] // this node has everything that was committed before; nil: unknown
 }
 
 // New returns a Server for a valid Config. Document says who may call the routes, and
 // which parameters they take.
 func New(config Config, document *openapi.Document) *Server {
-	s := &Server{
-		Config: config, document: document, metrics: newMetrics(config.Registerer), workFraction: 1,
-		shares: shares{rateLimit: config.RateLimit, byKey: map[shareKey]*share{}, watchers: map[bool]int{}},
+	return &Server{
+		Config: config, document: document, metrics: newMetrics(config.Registerer),
+		limiters: limiters{rateLimit: config.RateLimit, byKey: map[limiterKey]*limiter{}, watchers: map[bool]int{}},
 	}
-	if config.RateLimit > 0 {
-		s.workFraction = min(1, float64(runtime.GOMAXPROCS(0))/tenantsPerNode)
-	}
-	return s
 }
 
 // Route is one operation of the OpenAPI document.

@@ -1,6 +1,7 @@
 package intentapi_test
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"net/netip"
@@ -17,14 +18,14 @@ import (
 	"github.com/meshwright/meshwright/raftstore"
 )
 
-// sharers are an admin, an honest editor of the project shop, and two editors of the project bank.
-type sharers struct{ root, shop, bank, alias *server }
+// quotaCallers are an admin, an honest editor of the project shop, and two editors of the project bank.
+type quotaCallers struct{ root, shop, bank, alias *server }
 
-// startSharers gives the project bank a quota, and a group with a traffic group.
-func startSharers(t *testing.T, quota string, configure ...func(*intentapi.Config, *raftstore.Config)) (sharers, *accesstest.Issuer) {
+// startWithQuota gives the project bank a quota, and a group with a traffic group.
+func startWithQuota(t *testing.T, quota string, configure ...func(*intentapi.Config, *raftstore.Config)) (quotaCallers, *accesstest.Issuer) {
 	t.Helper()
 	s, issuer := startWithAccess(t, configure...)
-	c := sharers{
+	c := quotaCallers{
 		root: s.withToken(issuer.Token("root")), shop: s.withToken(issuer.Token("editor")),
 		bank: s.withToken(issuer.Token("editor-elsewhere")), alias: s.withToken(issuer.Token("alias")),
 	}
@@ -54,58 +55,22 @@ func bankService(name, members string) string {
 	return `{"metadata":{"name":"` + name + `"},"spec":{"app":"ledger","appLabel":"app=` + name + `","serviceName":"` + name + `","port":8080,"protocol":"HTTP"` + members + `}}`
 }
 
-// TestFloodEvictsOnlyItsOwnHistory writes more than the whole history of the fleet holds.
-func TestFloodEvictsOnlyItsOwnHistory(t *testing.T) {
-	c, _ := startSharers(t, "")
-	c.root.visit("edge-1", "edge-2")
+// TestFullHistory checks that the answers which need dropped entries say so.
+func TestFullHistory(t *testing.T) {
+	c, _ := startWithQuota(t, "")
+	certificate, key, _ := keyPair(t)
+	c.root.must(201, "PUT", bankTG+"/inbound-intents/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
 	before := c.root.store.Set().Revision().String()
-	version := c.shop.must(200, "GET", inboundPath, "").member(t, "metadata").(map[string]any)["resourceVersion"].(string)
-	c.shop.must(200, "PUT", inboundPath, strings.Replace(inboundBody, `"name":"basket"`, `"name":"basket","description":"new"`, 1))
-	c.shop.must(204, "DELETE", accessPath, "")
-	past := func(s *server) (answers []any) {
-		for _, path := range []string{
-			inboundPath + "/history", accessPath + "/history", edge1 + "/history", "/v2/projects/bank/history",
-			"/v2/audit?path=/v2/projects/shop", "/v2/audit?path=/v2/role-bindings",
-		} {
-			r := s.must(200, "GET", path, "")
-			answers = append(answers, r.decoded(t), r.header.Values("Warning"))
-		}
-		return answers
-	}
-	want, wantInForce := past(c.root), c.shop.inForce(accessPath)
-	diff(t, "before the flood", map[string]string{"acme/edge-1": "Disconnected AuthorizationPolicy"}, wantInForce)
-
-	c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 0))
-	first := c.root.store.Set().Revision()
 	for i := range 70 {
-		if r := c.bank.raw("PUT", bankResources+"/x", bulkyResource(i, 1_000_000)); r.status != 200 {
+		if r := c.root.raw("PUT", bankResources+"/x", bulkyResource(i, 1_000_000)); r.status/100 != 2 {
 			t.Fatalf("write %d: %d %.500s", i, r.status, r.body)
 		}
 	}
+	horizon := c.root.store.Set().HistoryHorizon()
+	diff(t, "the warnings of the audit", []string{`299 - "the changes up to revision ` + horizon.String() + ` are no longer kept"`},
+		c.shop.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
+	diff(t, "a diff", "the history goes back to revision "+(horizon+1).String()+" only", c.root.refusal(410, "GET", "/v2/diff?from="+before, ""))
 
-	diff(t, "the others' history", want, past(c.root))
-	diff(t, "the clusters that still have the deleted access point", wantInForce, c.shop.inForce(accessPath))
-	diff(t, "the warnings of shop's audit", []string(nil), c.shop.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
-	horizon := (first + 70 - 33).String() // 32 MiB hold 33 of these entries
-	diff(t, "the warnings of the admin's audit", []string{`299 - "/v2/projects/bank has filled its share of the history: its changes up to revision ` + horizon + ` are no longer kept"`},
-		c.root.must(200, "GET", "/v2/audit", "").header.Values("Warning"))
-	gone := "the history goes back to revision " + horizon + " only"
-	diff(t, "a diff", gone, c.root.refusal(410, "GET", "/v2/diff?from="+before, ""))
-	diff(t, "bank's rollback", gone, c.bank.refusal(410, "POST", bankGroups+"/production/restore", `{"to":"`+before+`"}`))
-	diff(t, "an earlier bundle", "the bundle of cluster acme/edge-1 is known from revision "+horizon+" on", c.root.refusal(410, "GET", edge1+"/bundle?revision="+before, ""))
-	c.root.must(200, "GET", edge1+"/bundle?revision="+horizon, "")
-
-	c.shop.must(200, "POST", inboundPath+"/rollback", `{"resourceVersion":"`+version+`"}`)
-	c.shop.must(200, "POST", groupPath+"/restore?confirm=true", `{"to":"`+before+`"}`)
-	c.shop.must(200, "GET", accessPath, "")
-}
-
-// TestQuarantineAfterEviction lists the keys of a cluster, although a project lacks its history.
-func TestQuarantineAfterEviction(t *testing.T) {
-	c, _ := startSharers(t, `"historyBytes":1`)
-	certificate, key, _ := keyPair(t)
-	c.root.must(201, "PUT", bankTG+"/inbound-intents/basket", strings.Replace(exposed(certificate, key), `"app":"basket"`, `"app":"ledger"`, 1))
-	c.bank.must(201, "POST", bankGroups, group("other", "bank"))
 	answer := c.root.quarantine()
 	diff(t, "the keys", []response.ExposedKey{
 		{Fingerprint: intent.KeyFingerprint(key), Intent: bankTG + "/inbound-intents/basket", UsedBy: []intent.Path{bankTG + "/inbound-intents/basket"}},
@@ -113,8 +78,8 @@ func TestQuarantineAfterEviction(t *testing.T) {
 	diff(t, "whether these are known to be all", false, answer.HasAllKeys)
 }
 
-func TestWatchesAreShared(t *testing.T) {
-	c, issuer := startSharers(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.MaxWatchers = 256 + 16 + 1 })
+func TestWatchQuota(t *testing.T) {
+	c, issuer := startWithQuota(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.MaxWatchers = 256 + 16 + 1 })
 	first, stop := context.WithCancel(t.Context())
 	defer stop()
 	open := func(ctx context.Context, s *server, path string) {
@@ -169,7 +134,7 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 		"key sets":             {`"addresses":9,"keySets":2`, `,"jwt":[{"issuer":"i","jwksUri":"https://login.example/keys"}]`, "3 jwt entries with a jwksUri, and its quota.keySets is 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, _ := startSharers(t, test.quota, smallRange)
+			c, _ := startWithQuota(t, test.quota, smallRange)
 			want := "project bank would have " + test.want + ": delete some intents, or ask an admin for a larger quota"
 			c.bank.must(201, "POST", services, bankService("a", test.members))
 			c.bank.must(202, "POST", services+withStrategy(`{"waves":[{"percent":100}]}`), bankService("b", test.members))
@@ -185,13 +150,13 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 		})
 	}
 	t.Run("bytes", func(t *testing.T) {
-		c, _ := startSharers(t, `"intentBytes":10000`)
+		c, _ := startWithQuota(t, `"intentBytes":10000`)
 		c.bank.must(201, "PUT", bankResources+"/x", bulkyResource(0, 9000))
 		diff(t, "refusal", "project bank would have 10242 bytes of intents, and its quota.intentBytes is 10000: delete some intents, or ask an admin for a larger quota",
 			c.bank.refusal(422, "PUT", bankResources+"/x", bulkyResource(0, 10000)))
 	})
 	t.Run("addresses of admins", func(t *testing.T) {
-		c, _ := startSharers(t, `"addresses":100`, func(_ *intentapi.Config, c *raftstore.Config) {
+		c, _ := startWithQuota(t, `"addresses":100`, func(_ *intentapi.Config, c *raftstore.Config) {
 			c.Settings.VIPv4 = netip.MustParsePrefix("240.241.0.0/29")
 		})
 		for _, name := range []string{"a", "b", "c", "d"} { // shop has one of the six
@@ -204,7 +169,7 @@ func TestQuotasOfStoredIntents(t *testing.T) {
 }
 
 func TestIdempotencyKeysOfTenants(t *testing.T) {
-	c, _ := startSharers(t, "")
+	c, _ := startWithQuota(t, "")
 	const key, body = "Idempotency-Key: deploy-1", `{"metadata":{"name":"more"}}`
 	c.bank.must(201, "POST", bankGroups+"/production/traffic-group-intents", body, key)
 	c.shop.must(201, "POST", groupPath+"/traffic-group-intents", body, key)
@@ -213,25 +178,55 @@ func TestIdempotencyKeysOfTenants(t *testing.T) {
 	c.alias.must(409, "POST", bankGroups+"/production/traffic-group-intents", body)
 }
 
-// TestTenantsTakeTurns holds up one request of a tenant. Its other requests wait, whoever sends them.
-func TestTenantsTakeTurns(t *testing.T) {
-	var isHeld atomic.Bool
+// TestConcurrentRequestsOfTenantAreLimited holds up 16 requests of a project. Its next request is
+// rejected, whoever sends it, and other callers are served.
+func TestConcurrentRequestsOfTenantAreLimited(t *testing.T) {
+	const limit = 16
+	var toHold atomic.Int64
 	holding, proceed := make(chan struct{}), make(chan struct{})
 	store := &faultyStore{beforePropose: func() {
-		if isHeld.CompareAndSwap(true, false) {
-			close(holding)
+		if toHold.Add(-1) >= 0 {
+			holding <- struct{}{}
 			<-proceed
 		}
 	}}
-	c, _ := startSharers(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.Store, c.QueueTimeout = store, time.Second })
-	isHeld.Store(true)
-	held := make(chan reply, 1)
-	go func() { held <- c.bank.do("DELETE", bankTG, "") }()
-	<-holding
-	diff(t, "another user of the tenant", "project bank uses its whole share of this node's time, and this request has waited 1s for its turn: send fewer or cheaper requests",
+	c, _ := startWithQuota(t, "", func(c *intentapi.Config, _ *raftstore.Config) { c.Store, c.QueueTimeout = store, time.Second })
+	toHold.Store(limit)
+	held := make(chan reply, limit)
+	for i := range limit {
+		path := fmt.Sprint(bankTG, i)
+		go func() { held <- c.bank.raw("PUT", path, namedBody(path, "")) }()
+		<-holding
+	}
+
+	diff(t, "another user of the project", "project bank already has 16 requests in progress on this node, and none finished within 1s: send fewer requests at a time",
 		c.alias.do("GET", inboundPath, "").member(t, "detail"))
 	diff(t, "the others", []int{204, 200}, []int{c.shop.do("DELETE", accessPath, "").status, c.root.do("GET", bankTG, "").status})
+
 	close(proceed)
-	diff(t, "the held request", 204, (<-held).status)
+	for range limit {
+		diff(t, "a held request", 201, (<-held).status)
+	}
 	c.alias.must(200, "GET", inboundPath, "")
+}
+
+// TestTenantDeadline gives tenants no time at all. That must not affect admins or watches.
+func TestTenantDeadline(t *testing.T) {
+	s, issuer := startWithAccess(t, func(c *intentapi.Config, _ *raftstore.Config) { c.TenantTimeout = time.Nanosecond })
+	root, editor := s.withToken(issuer.Token("root")), s.withToken(issuer.Token("editor"))
+	watch, err := editor.open(t.Context(), "GET", "/v2/watch?sinceRevision="+s.store.Set().Revision().String(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer watch.Body.Close()
+
+	diff(t, "detail", "the request exceeded the time limit of 1ns for tenants, and nothing was changed: include fewer services in one request, or ask an admin to send it",
+		editor.refusal(503, "DELETE", accessPath, ""))
+	root.must(204, "DELETE", accessPath, "")
+
+	for events := bufio.NewScanner(watch.Body); !strings.Contains(events.Text(), accessPath); {
+		if !events.Scan() {
+			t.Fatal("the watch ended before the deletion:", events.Err())
+		}
+	}
 }

@@ -1,0 +1,69 @@
+package rest
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+)
+
+const (
+	// maxRequestsInFlight limits the concurrent requests of one tenant on one node, not counting watches.
+	maxRequestsInFlight = 16
+	// idleLimiterTime is the time after which an unused limiter is forgotten.
+	idleLimiterTime = time.Minute
+)
+
+// A limiter enforces the request limits of one tenant or other caller on this node.
+type limiter struct {
+	rate     *rate.Limiter
+	inFlight chan struct{} // a semaphore
+
+	// The mutex of limiters guards the rest.
+	users, watchers int
+	lastUsed        time.Time
+}
+
+// limiterKey names a tenant, or else a caller who may edit all projects. Only admins decide how many
+// there are, whatever the number of user names in a tenant.
+type limiterKey struct {
+	isTenant bool
+	name     string
+}
+
+// limiters has the limiters that are in use, or were so lately.
+type limiters struct {
+	rateLimit int
+
+	mu       sync.Mutex // guards the rest
+	byKey    map[limiterKey]*limiter
+	sweptAt  time.Time
+	watchers map[bool]int // by isTenant
+}
+
+// get returns a limiter, which the caller must release.
+func (all *limiters) get(key limiterKey) *limiter {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if now := time.Now(); now.Sub(all.sweptAt) > idleLimiterTime {
+		all.sweptAt = now
+		maps.DeleteFunc(all.byKey, func(_ limiterKey, l *limiter) bool { return l.users == 0 && now.Sub(l.lastUsed) > idleLimiterTime })
+	}
+	l := all.byKey[key]
+	if l == nil {
+		l = &limiter{
+			rate:     rate.NewLimiter(rate.Limit(all.rateLimit), all.rateLimit),
+			inFlight: make(chan struct{}, maxRequestsInFlight),
+		}
+		all.byKey[key] = l
+	}
+	l.users++
+	return l
+}
+
+func (all *limiters) release(l *limiter) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	l.users, l.lastUsed = l.users-1, time.Now()
+}
