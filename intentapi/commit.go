@@ -65,9 +65,6 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if command, err = r.leaveDeletionsToRollouts(command); err != nil {
 		return commitResult{}, err
 	}
-	if err := r.addEviction(&command); err != nil {
-		return commitResult{}, err
-	}
 	next, result, err := r.applyGranted(command)
 	done := commitResult{Result: result, unlisted: unlisted}
 	if err != nil {
@@ -109,7 +106,6 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 		done.warnings = append(found, done.warnings...)
 	}
 	if dryRun {
-		done.warnings = append(describeEvictions(done.Changes), done.warnings...)
 		if done.preview, err = r.previewChanges(r.Set, next, result.Changes, r.CanSee); err != nil {
 			return done, err
 		}
@@ -127,7 +123,6 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if done.Result, err = r.proposeJudged(command); err != nil {
 		return done, err
 	}
-	done.warnings = append(describeEvictions(done.Changes), done.warnings...)
 	if command.Rollout != nil || done.Repeated {
 		done.rollout = r.startedRollout(done.Result)
 	}

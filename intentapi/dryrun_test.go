@@ -107,7 +107,6 @@ func TestViewerDryRunLimits(t *testing.T) {
 	name := issuer.URL + "#viewer-everywhere"
 	viewer.must(200, "DELETE", inboundPath+"?dryRun=true&cascade=true", "")
 	viewer.must(403, "PUT", groupsPath+"/other?dryRun=true", group("other", "kube-system"))
-	diff(t, "an eviction", name+" may not do this: the role admin or editor of all projects is required", detail(403, "PUT", inboundPath+"?dryRun=true&evict=true", inboundBody))
 	for _, operation := range []string{
 		op("DELETE", "/v2/role-bindings/admin"), op("DELETE", "/v2/role-bindings/none"), op("DELETE", edge1), op("DELETE", "/v2/projects/shop"),
 		op("PUT", tgPath+"-old", `,"body":{"metadata":{"name":"traffic-old"}},"state":{"createdAt":"2020-01-01T00:00:00Z"}`),

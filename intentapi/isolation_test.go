@@ -218,10 +218,10 @@ func recordHistory(t *testing.T, roll fleettest.Dice) *victimHistory {
 			}
 		case 5:
 			n := roll("cluster", len(sharedClusters))
-			add(step{isOfAdmin: true, method: "PUT", path: sharedClusters[n] + "?evict=true&confirm=true", body: sharedCluster(n, roll("ring", 5))})
+			add(step{isOfAdmin: true, method: "PUT", path: sharedClusters[n] + "?confirm=true", body: sharedCluster(n, roll("ring", 5))})
 		}
 	}
-	add(step{isOfAdmin: true, method: "DELETE", path: sharedClusters[roll("deleted", len(sharedClusters))] + "?evict=true"})
+	add(step{isOfAdmin: true, method: "DELETE", path: sharedClusters[roll("deleted", len(sharedClusters))]})
 	alone := startTenants(t, "games")
 	accepted := 0
 	for i, s := range h.steps {

@@ -120,6 +120,18 @@ func TestGrowingFleetKeepsService(t *testing.T) {
 	diff(t, "the objects of the data center", before, s.countKinds("dc-9000"))
 }
 
+// TestOversizedPolicyBlocksNoRevocation lets new shops grow a policy beyond what Kubernetes stores.
+func TestOversizedPolicyBlocksNoRevocation(t *testing.T) {
+	s := start(t)
+	s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("dc", "shop"),
+		chainInbound(chainService, `,"exactPrincipals":true`), chainClients(chainService, 2, 64))
+	if answer := s.transact(200, "", chainClusters("shop", 1, 499)).body; !strings.Contains(answer, "this cluster may reject its AuthorizationPolicy") {
+		t.Error("the new shops cause no warning")
+	}
+	s.must(204, "DELETE", chainService+"/clients/c1", "")
+	s.transact(422, "", chainInbound(chainService+"2", `,"exactPrincipals":true`), chainClients(chainService+"2", 1, 64))
+}
+
 // TestGrowingFleetKeepsPerClusterNames gives a client in the data center one name for each of many shops.
 func TestGrowingFleetKeepsPerClusterNames(t *testing.T) {
 	s := start(t)

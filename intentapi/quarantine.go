@@ -57,9 +57,6 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	}
 	command := state.Command{Kind: state.Quarantine, Quarantine: &state.QuarantineChange{Cluster: cluster, IsRelease: true}}
 	r.SetAuthor(&command)
-	if err := r.addEviction(&command); err != nil {
-		return nil, err
-	}
 	next, trial, err := r.Set.Apply(command)
 	if err != nil {
 		return nil, err
@@ -79,8 +76,7 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer := response.Release{Cluster: cluster.ClusterName(), Warnings: []string{}}
-	answer.Warnings = append(append(answer.Warnings, describeEvictions(done.Changes)...), warnings...)
+	answer := response.Release{Cluster: cluster.ClusterName(), Warnings: warnings}
 	for _, o := range bindingsOfCluster(next, cluster) {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the role binding %s counts again: delete it if its subjects' credentials were stolen", o.Path.Name()))
 	}

@@ -252,8 +252,7 @@ func TestTenantCannotBlockRelease(t *testing.T) {
 	policy := istioResource("AuthorizationPolicy", "shop", `{}`)
 	editor.must(201, "POST", tgPath+"/istio-resources", policy)
 	editor.must(201, "POST", tgPath+"/istio-resources", strings.Replace(policy, `"x"`, `"y"`, 1))
-	root.must(409, "DELETE", quarantineOfEdge1, "")
-	diff(t, "the first warning", "to make way, the write deletes the Istio resource "+tgPath+"/istio-resources/x",
-		root.must(200, "DELETE", quarantineOfEdge1+"?evict=true", "").member(t, "warnings").([]any)[0])
+	diff(t, "the first warning", "Istio resource shop/store/v1/production/traffic/y on acme/edge-1: "+leftOut("this intent", "spec.resource.metadata.name", "Istio resource x"),
+		root.must(200, "DELETE", quarantineOfEdge1, "").member(t, "warnings").([]any)[0])
 	root.must(200, "GET", edge1+"/bundle", "")
 }

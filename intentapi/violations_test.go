@@ -133,10 +133,6 @@ func TestInvalidInput(t *testing.T) {
 			problemJSON(409, "it still has children, "+clientPath+" for one: delete them first, or all at once with --cascade or ?cascade=true"),
 		},
 		{
-			"a cluster that is named", "DELETE", clustersPath + "/edge-1", "", nil,
-			problemJSON(409, "the deployment intent group "+groupPath+" names this cluster: take it out there first"),
-		},
-		{
 			"unknown key of EMCO's", "POST", clustersPath + "/edge-1/kv-pairs", `{"spec":{"kv":[{"istioIngressGatewayAddress":"192.0.2.7"},{"color":"red"}]}}`, nil,
 			problemJSON(422, "the key-value pairs are invalid", "/spec/kv/1/color", "is not a key that Meshwright supports: it supports istioIngressGatewayAddress, istioIngressGatewayHttpPort, istioIngressGatewayHttpsPort, istioIngressGatewayInternalPort, istioIngressGatewayPort"),
 		},

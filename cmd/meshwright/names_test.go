@@ -64,7 +64,6 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "rollback cluster shop-2 99", 1},
 		{"", "rollback cluster shop-2 1", 0},
 		{"", "delete group prod", 1},
-		{"", "delete shop-2", 1},
 		{"", "delete service cart --dry-run", 0},
 		{"", "delete service cart", 0},
 		{"", "status service cart", 0},
@@ -78,6 +77,7 @@ func TestNoPathsForPeople(t *testing.T) {
 		{"", "cluster quarantine shop-2", 0},
 		{"", "cluster release shop-2", 0},
 		{"", "cluster requests", 0},
+		{"", "delete shop-2", 0},
 		{"", "audit", 0},
 	} {
 		got := meshwright(step.stdin, env, strings.Fields(step.line)...)

@@ -25,10 +25,9 @@ func (c *Client) Quarantine(ctx context.Context, cluster intent.Path) (done resp
 	return done, err
 }
 
-// Release ends the quarantine of a cluster. With evict it removes the tenants' objects that would conflict there.
-func (c *Client) Release(ctx context.Context, cluster intent.Path, evict bool) (done response.Release, err error) {
-	query := newQuery(map[string]string{"evict": strconv.FormatBool(evict)})
-	err = c.doJSON(ctx, Request{Method: http.MethodDelete, Path: string(cluster) + "/quarantine", Query: query}, &done)
+// Release ends the quarantine of a cluster.
+func (c *Client) Release(ctx context.Context, cluster intent.Path) (done response.Release, err error) {
+	err = c.doJSON(ctx, Request{Method: http.MethodDelete, Path: string(cluster) + "/quarantine"}, &done)
 	return done, err
 }
 

@@ -36,7 +36,6 @@ type Operation struct {
 type Transaction struct {
 	Rollout string // the strategy in JSON, if clusters get the change in waves
 	Confirm bool   // as in WriteOptions
-	Evict   bool   // as in WriteOptions
 
 	operations []Operation
 	encoded    bytes.Buffer // the operations as JSON, separated by commas

@@ -16,7 +16,6 @@ import (
 type WriteOptions struct {
 	DryRun  bool
 	Confirm bool   // write even if that takes protection from pods or empties a cluster
-	Evict   bool   // remove the tenants' objects that stand in the way
 	Rollout string // the strategy in JSON, if clusters get the change in waves
 }
 
@@ -39,7 +38,7 @@ func (c *Client) Preview(ctx context.Context, t *Transaction) (*response.Preview
 }
 
 func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (WriteResult, error) {
-	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()}, WriteOptions{DryRun: dryRun, Confirm: t.Confirm, Evict: t.Evict, Rollout: t.Rollout})
+	result, err := c.write(ctx, Request{Method: http.MethodPost, Path: "/v2/transactions", Body: t.body()}, WriteOptions{DryRun: dryRun, Confirm: t.Confirm, Rollout: t.Rollout})
 	return result, withPlaces(err, t.locate)
 }
 
@@ -70,9 +69,6 @@ func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result W
 	r.Query = query
 	if o.Confirm {
 		query.Set("confirm", "true")
-	}
-	if o.Evict {
-		query.Set("evict", "true")
 	}
 	var answer any = &result
 	if o.DryRun {

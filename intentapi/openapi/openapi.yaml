@@ -193,14 +193,6 @@ components:
         of the type urn:meshwright:problem:unconfirmed, whose errors say who could then call what. A request that only
         deletes objects which it names needs no confirmation, and neither do the resources of EMCO's orchestrator.
       schema: { type: boolean, default: false }
-    evict:
-      name: evict
-      in: query
-      description: >-
-        Remove the tenants' objects that stand in the way of the write, in the same transaction. A reference to a deleted
-        cluster or logical cloud is taken out, and any other object is deleted with all below it. The warnings name them.
-        It takes the role admin, or editor of all projects, and can't be given with rollout.
-      schema: { type: boolean, default: false }
     cascade:
       name: cascade
       in: query

@@ -12,8 +12,6 @@ type Change struct {
 	Path intent.Path
 	Old  *intent.Object
 	New  *intent.Object
-
-	IsEviction bool // the object stood in the way of the operations, see [Eviction]
 }
 
 // Effect returns whether the object was created, replaced or deleted.
@@ -85,9 +83,6 @@ func (s *Set) Apply(c Command) (*Set, Result, error) {
 	if err := s.authorize(c); err != nil {
 		return s, Result{Revision: s.revision}, err
 	}
-	if c.Eviction != nil && s.isConfined(c) {
-		return s, Result{Revision: s.revision}, intent.MissingRole(c.By, intent.EditAllProjects)
-	}
 	switch c.Kind {
 	case Restore:
 		return s.applyRestorePart(c)
@@ -110,13 +105,12 @@ func (s *Set) applyChanges(c Command) (*Set, Result, error) {
 	case Configure:
 		err = tx.configure(c.Settings)
 	case Quarantine:
-		tx.eviction = c.Eviction
 		err = tx.changeQuarantine(c.Quarantine)
 	case ControlRollout:
 		c.By, err = tx.controlRollout(c)
 	default:
 		overlaps = s.Overlaps(c.Ops)
-		tx.diverted, tx.eviction = divertedOps(overlaps), c.Eviction
+		tx.diverted = divertedOps(overlaps)
 		if err = cmp.Or(s.checkLease(c.Lease), s.checkListing(c.Listing)); err == nil {
 			err = tx.transact(c.Ops, &r)
 		}

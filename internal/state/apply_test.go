@@ -23,6 +23,7 @@ import (
 //	PUT|POST PATH [if=VERSION]… [if-none] [id=KEY] BODY   BODY is YAML: a spec, or metadata and spec
 //	DELETE PATH [if=VERSION]… [cascade] [id=KEY]
 //	TXN [id=KEY]                                          operations, one a line, up to END
+//	TRY COMMAND        shows the result and the lost conflicts, and undoes the command
 //	CONFIGURE [id=KEY] SETTINGS
 //	ACKNOWLEDGE PATH TYPE VERSION REVISION
 //	AT TIME            the proposer's clock; it goes on by a second with each command
@@ -76,6 +77,10 @@ func (s *scenario) line(line string) string {
 	switch word {
 	case "", "#":
 		return ""
+	case "TRY":
+		before := s.set
+		defer func() { s.set = before }()
+		return s.line(rest) + s.lostConflicts()
 	case "AT":
 		at, err := time.Parse("15:04:05", rest)
 		s.must(err)
@@ -145,6 +150,18 @@ func (s *scenario) line(line string) string {
 		return said
 	}
 	return s.ask(word, rest)
+}
+
+// lostConflicts lists the parts of intents that are left out.
+func (s *scenario) lostConflicts() (out string) {
+	for o := range s.set.Exported() {
+		for _, c := range s.set.Conflicts(o) {
+			if c.IsLost {
+				out += shorten(fmt.Sprintf("\t%s loses %s on %v to %q: %s\n", o.Path, c.Part, c.Clusters, c.Other, c.Field()))
+			}
+		}
+	}
+	return out
 }
 
 // requirement parses the arguments of REQUIRE. It returns nil if there are none.

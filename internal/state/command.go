@@ -69,8 +69,6 @@ type Command struct {
 	// there are others now, it is refused with [ErrOutdated], too.
 	Listing *Listing `json:"listing,omitempty"`
 
-	Eviction *Eviction `json:"eviction,omitempty"` // in a transaction of an admin, without a rollout
-
 	Rollout *RolloutPlan    `json:"rollout,omitempty"` // in a transaction: clusters get its changes in waves
 	Control *RolloutControl `json:"control,omitempty"`
 

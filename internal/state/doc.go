@@ -24,7 +24,7 @@
 // A command that removes routes which other clusters may still use makes a retention for them
 // (removedroutes.go, retention.go).
 //
-// An admin's transaction may remove the objects of tenants that contradict it (eviction.go).
+// Of two intents that conflict on a cluster, the newer is left out there (conflict.go).
 //
 // A quarantined cluster is in no choice of clusters, and has no roles (quarantine.go).
 //

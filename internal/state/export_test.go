@@ -2,6 +2,7 @@ package state
 
 import (
 	"net/netip"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,7 +18,12 @@ func TestObjectsWithStateInAnotherStore(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		from := seededSet(rt)
 		for range rapid.IntRange(1, 25).Draw(rt, "commands") {
-			from, _, _ = from.Apply(randomCommand(rt))
+			next, _, _ := from.Apply(randomCommand(rt))
+			// A new store rejects what a write of a cluster may leave behind.
+			needsCleanup := func(o *intent.Object) bool { return len(next.Conflicts(o))+len(next.MissingClusters(o)) > 0 }
+			if !slices.ContainsFunc(slices.Collect(next.Exported()), needsCleanup) {
+				from = next
+			}
 		}
 		settings := from.Settings()
 		to := mustApply(rt, NewSet(), Command{Kind: Configure, Settings: &settings})

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"iter"
@@ -80,43 +81,46 @@ func certificateText(spec *intent.InboundSpec) [3]string {
 	return [3]string{}
 }
 
-// checkExternal requires that, on each cluster, an external name and path lead to one
+// findExposureConflicts checks that, on each cluster, an external name and path lead to one
 // inbound at each port of the ingress gateways, and that no two inbounds use
 // the same plain TCP port.
-func (tx *txn) checkExternal(in *intent.Object, v *field.Violations) {
-	exposures, _ := in.Spec.(*intent.InboundSpec).Exposures()
-	clusters := tx.next.ServerClusters(in)
+func (f *conflictFinder) findExposureConflicts() {
+	spec := f.own.Spec.(*intent.InboundSpec)
+	if !spec.ExternalSupport {
+		return
+	}
+	exposures, _ := spec.Exposures()
 	for _, e := range exposures {
 		if e.IngressPort == intent.IngressServicePort {
-			tx.checkExternalPort(in, &e, clusters, v)
+			f.findSameExternalPort(&e)
 		} else {
-			tx.checkExternalName(in, &e, clusters, v)
+			f.findSameExternalName(&e)
 		}
 	}
-	tx.checkWildcard(in, clusters, v)
-	tx.checkTenantWildcards(in, clusters, v)
+	f.findNestedWildcards()
+	f.findTenantWildcards()
 }
 
-// checkTenantWildcards refuses a wildcard of a project with tenants that covers a name of another project.
+// findTenantWildcards finds a wildcard of a project with tenants that covers a name of another project.
 // The wildcard would get the requests at the ports where the name is not exposed, and lose the others.
-func (tx *txn) checkTenantWildcards(in *intent.Object, clusters []intent.Path, v *field.Violations) {
-	host := tx.next.ExternalHost(in)
+func (f *conflictFinder) findTenantWildcards() {
+	host := f.set.ExternalHost(f.own)
 	check := func(wildcard, other *intent.Object) {
-		if other.Path.Project() == in.Path.Project() || tx.next.Project(wildcard.Path) == nil {
+		if other.Path.Project() == f.own.Path.Project() || f.set.Project(wildcard.Path) == nil {
 			return
 		}
-		if shared := firstCommon(clusters, tx.next.ServerClusters(other)); shared != "" {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, tx.next.ExternalHost(other), other.Path, shared.ClusterName())
-		}
+		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s, which is in another project: choose another externalName", host, f.set.ExternalHost(other), other.Path, cluster)
+		})
 	}
 	if domain, isWildcard := strings.CutPrefix(host, "*."); isWildcard {
-		for other := range tx.next.objectsAt(tx.next.lookup(byExternalDomain, domain)) {
-			check(in, other)
+		for other := range f.set.objectsAt(f.set.lookup(byExternalDomain, domain)) {
+			check(f.own, other)
 		}
 		return
 	}
 	for _, domain := range domainsAbove(host) {
-		for other := range tx.next.InboundsWithExternalHost("*." + domain) {
+		for other := range f.set.InboundsWithExternalHost("*." + domain) {
 			check(other, other)
 		}
 	}
@@ -131,60 +135,60 @@ func domainsAbove(host string) (domains []string) {
 	return domains
 }
 
-// checkWildcard refuses wildcards of which one covers the other. A gateway's server leaves out
+// findNestedWildcards finds wildcards of which one covers the other. A gateway's server leaves out
 // the hosts that its wildcard covers, and the narrower wildcard would take their connections.
-func (tx *txn) checkWildcard(in *intent.Object, clusters []intent.Path, v *field.Violations) {
-	host := tx.next.ExternalHost(in)
+func (f *conflictFinder) findNestedWildcards() {
+	host := f.set.ExternalHost(f.own)
 	if !strings.HasPrefix(host, "*") {
 		return
 	}
-	for other := range tx.next.objectsAt(tx.next.lookupPrefix(byExternal, "*")) {
-		theirs := tx.next.ExternalHost(other)
+	for other := range f.set.objectsAt(f.set.lookupPrefix(byExternal, "*")) {
+		theirs := f.set.ExternalHost(other)
 		if !intent.IsWithinWildcard(host, theirs) && !intent.IsWithinWildcard(theirs, host) {
 			continue
 		}
-		if shared := firstCommon(clusters, tx.next.ServerClusters(other)); shared != "" {
-			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: give one of them a full host name", host, theirs, other.Path, shared.ClusterName())
-		}
+		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
+			v.In("externalName").Add("%q overlaps %q of %s on cluster %s: give one of them a full host name", host, theirs, other.Path, cluster)
+		})
 	}
 }
 
-// checkExternalName is like checkExternal, but checks only a port at which
-// services are distinguished by name.
-func (tx *txn) checkExternalName(in *intent.Object, e *intent.Exposure, clusters []intent.Path, v *field.Violations) {
-	host, spec := tx.next.ExternalHost(in), in.Spec.(*intent.InboundSpec)
-	canDivide := dividesHostWith(in)
-	for other := range tx.next.InboundsWithExternalHost(host) {
-		if other.Path == in.Path {
+// findSameExternalName checks a port at which services are distinguished by name.
+func (f *conflictFinder) findSameExternalName(e *intent.Exposure) {
+	host, spec := f.set.ExternalHost(f.own), f.own.Spec.(*intent.InboundSpec)
+	canDivide := dividesHostWith(f.own)
+	for other := range f.set.InboundsWithExternalHost(host) {
+		if other.Path == f.own.Path {
 			continue
 		}
-		theirs, isSameService := other.Spec.(*intent.InboundSpec), intent.IsSameService(in, other)
+		theirs, isSameService := other.Spec.(*intent.InboundSpec), intent.IsSameService(f.own, other)
 		isDivisible := canDivide(other)
 		isDivided := isDivisible && spec.PathPrefix() != theirs.PathPrefix()
 		if !isSameService && !isDivided {
-			tx.checkPublished(host, clusters, other, v)
+			f.findSameZone(host, other)
 		}
-		shared := firstCommon(clusters, tx.next.ServerClusters(other))
-		claimed := func(port intent.IngressPort, remedy string) {
-			v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, shared.ClusterName(), other.Path, remedy)
-		}
-		isHTTP := e.Port.Protocol.IsHTTP()
-		switch {
-		case shared == "" || isSameService && tx.next.HasSameExposure(in, other, e):
-		case isDivided && isHTTP:
-			if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
-				v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", other.Path, host, shared.ClusterName())
+		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
+			claimed := func(port intent.IngressPort, remedy string) {
+				v.In("externalName").Add("%q at the %s port of the ingress gateways of cluster %s is claimed by %s: %s", host, port, cluster, other.Path, remedy)
 			}
-		case isHTTP && isDivisible:
-			claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
-		case claimsPort(theirs, e.IngressPort):
-			claimed(e.IngressPort, "choose another externalName")
-		case isHTTP && spec.RedirectsToHTTPS() && claimsPort(theirs, intent.IngressHTTP):
-			claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
-		case in.Path.Project() != other.Path.Project() && (claimsPort(theirs, intent.IngressHTTP) || claimsPort(theirs, intent.IngressHTTPS)):
-			// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
-			v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, shared.ClusterName(), other.Path)
-		}
+			isHTTP := e.Port.Protocol.IsHTTP()
+			switch {
+			case isSameService && f.set.HasSameExposure(f.own, other, e):
+			case isDivided && isHTTP:
+				if certificateText(spec) != certificateText(theirs) || spec.RedirectsToHTTPS() != theirs.RedirectsToHTTPS() {
+					v.In("external").Add("%s has other paths of %q on cluster %s: give the same externalCerts and httpsRedirect", other.Path, host, cluster)
+				}
+			case isHTTP && isDivisible:
+				claimed(e.IngressPort, "choose another externalName or external.pathPrefix")
+			case claimsPort(theirs, e.IngressPort):
+				claimed(e.IngressPort, "choose another externalName")
+			case isHTTP && spec.RedirectsToHTTPS() && claimsPort(theirs, intent.IngressHTTP):
+				claimed(intent.IngressHTTP, "choose another externalName, or leave external.httpsRedirect out")
+			case f.own.Path.Project() != other.Path.Project() && (claimsPort(theirs, intent.IngressHTTP) || claimsPort(theirs, intent.IngressHTTPS)):
+				// A browser tries the HTTP port of an HTTPS site first, and sends the site's cookies there.
+				v.In("externalName").Add("%q on cluster %s is claimed by %s, and a name belongs to one project at all ports: choose another externalName", host, cluster, other.Path)
+			}
+		})
 	}
 }
 
@@ -195,31 +199,39 @@ func claimsPort(spec *intent.InboundSpec, port intent.IngressPort) bool {
 		slices.ContainsFunc(exposures, func(e intent.Exposure) bool { return e.IngressPort == port })
 }
 
-// checkExternalPort is like checkExternal, but checks only a plain TCP port.
-func (tx *txn) checkExternalPort(in *intent.Object, e *intent.Exposure, clusters []intent.Path, v *field.Violations) {
-	at := v.In("port")
-	if i := slices.IndexFunc(in.Spec.(*intent.InboundSpec).Ports, func(p intent.ServicePort) bool { return p.Port == e.Port.Port }); i >= 0 {
-		at = v.In("ports").At(i).In("port")
-	}
-	for p := range tx.next.lookup(byExternalPort, strconv.Itoa(e.Port.Port)) {
-		other := tx.next.Get(p)
-		shared := firstCommon(clusters, tx.next.ServerClusters(other))
-		switch {
-		case shared == "" || p == in.Path:
-		case !intent.IsSameService(in, other):
-			at.Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", e.Port.Port, shared.ClusterName(), p)
-		case !tx.next.HasSameExposure(in, other, e):
-			at.Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", e.Port.Port, p)
+// findSameExternalPort checks a plain TCP port against other inbounds, and against the gateways' own ports.
+func (f *conflictFinder) findSameExternalPort(e *intent.Exposure) {
+	port := e.Port.Port
+	at := func(v *field.Violations) *field.Violations {
+		if i := slices.IndexFunc(f.own.Spec.(*intent.InboundSpec).Ports, func(p intent.ServicePort) bool { return p.Port == port }); i >= 0 {
+			v = v.In("ports").At(i)
 		}
+		return v.In("port")
 	}
-	for _, cluster := range clusters {
-		for _, g := range tx.next.Get(cluster).Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress) {
-			if use := purposeOfPort(g, e.Port.Port); use != "" {
-				at.Add("port %d is the %s port of gateway %s of cluster %s: choose another port, or give externalCerts", e.Port.Port, use, g.Name, cluster.ClusterName())
-				return
+	for other := range f.set.objectsAt(f.set.lookup(byExternalPort, strconv.Itoa(port))) {
+		f.compare(ExposurePart, other, func(v *field.Violations, cluster string) {
+			switch {
+			case !intent.IsSameService(f.own, other):
+				at(v).Add("port %d of the ingress gateways of cluster %s is claimed by %s, and nothing tells plain connections apart: choose another port, or give externalCerts", port, cluster, other.Path)
+			case !f.set.HasSameExposure(f.own, other, e):
+				at(v).Add("port %d of the same service is exposed by %s, too: give the same externalName and externalCerts there and here, because nothing tells plain connections apart", port, other.Path)
+			}
+		})
+	}
+
+	var clusters []intent.Path
+	var first *intent.Gateway
+	for _, cluster := range f.set.ServerClusters(f.own) {
+		for _, g := range f.set.Get(cluster).Spec.(*intent.ClusterSpec).GatewaysOf(intent.Ingress) {
+			if purposeOfPort(g, port) != "" {
+				clusters, first = append(clusters, cluster), cmp.Or(first, g)
+				break
 			}
 		}
 	}
+	f.compareOn(clusters, clusters, ExposurePart, nil, func(v *field.Violations, cluster string) {
+		at(v).Add("port %d is the %s port of gateway %s of cluster %s: choose another port, or give externalCerts", port, purposeOfPort(first, port), first.Name, cluster)
+	})
 }
 
 // purposeOfPort returns the name of the gateway's own port with that number, or "".
@@ -238,43 +250,37 @@ func purposeOfPort(g *intent.Gateway, port int) string {
 	return ""
 }
 
-// addAffectedByIngress marks the intents of a cluster as affected if the ports of
-// its ingress gateways or its DNS zone have changed.
-func (tx *txn) addAffectedByIngress(c Change, inbounds, resources affectedObjects) {
-	if c.Old == nil || sameIngress(c.Old.Spec.(*intent.ClusterSpec), c.New.Spec.(*intent.ClusterSpec)) {
+// findSameZone checks that another inbound does not publish the same external name in the same
+// DNS zone from another cluster. Callers of one service could then reach the other. All zones of a
+// provider that contain the name count as the same.
+func (f *conflictFinder) findSameZone(host string, other *intent.Object) {
+	publishers := map[string][]intent.Path{} // the clusters of the other inbound, by DNS provider
+	for _, theirs := range f.set.ServerClusters(other) {
+		if zone := f.set.publishedZone(theirs, host); zone != nil {
+			publishers[zone.Provider] = append(publishers[zone.Provider], theirs)
+		}
+	}
+	if len(publishers) == 0 {
 		return
 	}
-	for o := range tx.next.SelectingCluster(c.Path) {
-		tx.addAffected(o, c.Path, inbounds, resources)
-	}
-}
 
-// sameIngress reports whether two versions of a cluster's record expose
-// services in the same way.
-func sameIngress(a, b *intent.ClusterSpec) bool {
-	if (a.DNS == nil) != (b.DNS == nil) || a.DNS != nil && *a.DNS != *b.DNS || a.Delivery != b.Delivery {
-		return false
-	}
-	return slices.EqualFunc(a.GatewaysOf(intent.Ingress), b.GatewaysOf(intent.Ingress), func(g, h *intent.Gateway) bool {
-		return (g.Ports == nil) == (h.Ports == nil) && (g.Ports == nil || *g.Ports == *h.Ports)
-	})
-}
-
-// checkPublished requires that only one inbound publishes an external name in a
-// DNS zone. With two, callers of one service could reach the other.
-func (tx *txn) checkPublished(host string, clusters []intent.Path, other *intent.Object, v *field.Violations) {
-	for _, theirs := range tx.next.ServerClusters(other) {
-		zone := tx.next.publishedZone(theirs, host)
+	var clusters []intent.Path
+	var first intent.Path
+	for _, ours := range f.set.ServerClusters(f.own) {
+		zone := f.set.publishedZone(ours, host)
 		if zone == nil {
 			continue
 		}
-		for _, ours := range clusters {
-			if ours != theirs && isSameZone(zone, tx.next.publishedZone(ours, host)) {
-				v.In("externalName").Add("%q is published by %s, on cluster %s, in the DNS zone of cluster %s: choose another externalName", host, other.Path, theirs.ClusterName(), ours.ClusterName())
-				return
+		for _, theirs := range publishers[zone.Provider] {
+			if theirs != ours {
+				clusters, first = append(clusters, ours), cmp.Or(first, theirs)
+				break
 			}
 		}
 	}
+	f.compareOn(clusters, clusters, ExposurePart, other, func(v *field.Violations, cluster string) {
+		v.In("externalName").Add("%q is published by %s, on cluster %s, in the DNS zone of cluster %s: choose another externalName", host, other.Path, first.ClusterName(), cluster)
+	})
 }
 
 // publishedZone returns the DNS zone in which a cluster publishes an external
@@ -288,11 +294,6 @@ func (s *Set) publishedZone(cluster intent.Path, host string) *intent.DNSZone {
 		return nil
 	}
 	return record.DNS
-}
-
-// isSameZone reports whether two records of one name may be in the same DNS zone.
-func isSameZone(z *intent.DNSZone, other *intent.DNSZone) bool {
-	return other != nil && z.Provider == other.Provider
 }
 
 // HasSameExposure reports whether two inbounds of one service expose the same port of it

@@ -105,7 +105,7 @@ func (s *Set) SidecarScopeGroup(namespace string, cluster intent.Path) *intent.O
 func (tx *txn) checkGroup(c Change, spec *intent.GroupSpec) error {
 	var v field.Violations
 	for i, p := range spec.Placements {
-		tx.checkClusters(v.In("spec").In("placements").At(i).In("clusters"), p.Clusters)
+		tx.checkClusters(c.Path, v.In("spec").In("placements").At(i).In("clusters"), p.Clusters)
 	}
 	if err := conflictError(&v, "a placement names a cluster that does not exist: register it first"); err != nil {
 		return err

@@ -96,7 +96,8 @@ func (s *Set) VirtualServicesOf(in *intent.Object) iter.Seq2[*intent.Object, str
 // routes calls of an inbound's service.
 func (s *Set) HasVirtualService(in, cluster *intent.Object, namespaces []string) bool {
 	for o := range s.VirtualServicesOf(in) {
-		if slices.Contains(namespaces, s.ResourceNamespace(o)) && o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) {
+		isDelivered := o.Spec.(*intent.IstioResourceSpec).Clusters.Includes(cluster) && !s.IsLeftOut(o, WholeIntent, cluster.Path)
+		if isDelivered && slices.Contains(namespaces, s.ResourceNamespace(o)) {
 			return true
 		}
 	}

@@ -89,8 +89,7 @@ func (tx *txn) checkService(in *intent.Object, v *field.Violations) {
 }
 
 // checkInbound requires that the inbound's global host belongs to its service alone, that
-// no other inbound of the service contradicts it, and that no other group or
-// app has a Kubernetes service of that name on any of its clusters.
+// no other inbound of the service contradicts it, and that it has no new [Conflict].
 func (tx *txn) checkInbound(in *intent.Object) error {
 	if err := tx.checkServiceSize(in); err != nil {
 		return err
@@ -129,26 +128,28 @@ func (tx *txn) checkInbound(in *intent.Object) error {
 	for other := range tx.next.lookup(byOutboundService, service) {
 		v.In("spec").In("serviceName").Add("service %s is declared as an external service by %s", service, other)
 	}
-	for other := range tx.next.InboundsWithSameService(in) {
-		if intent.IsSameService(in, other) {
-			continue
-		}
-		if shared := firstCommon(tx.next.ServerClusters(in), tx.next.ServerClusters(other)); shared != "" {
-			v.In("spec").In("serviceName").Add("service %s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app", service, shared.ClusterName(), other.Path)
-		}
-	}
 	tx.checkService(in, v.In("spec"))
 	tx.checkKubernetesName(in, v.In("spec"))
-	tx.checkIssuerKeys(in, v.In("spec"))
-	tx.checkExternal(in, v.In("spec"))
-	tx.noteObstacles(&v)
-	if err := conflictError(&v, "it conflicts with another intent"); err != nil {
+	if err := tx.checkConflicts(in, &v); err != nil {
 		return err
 	}
 	if err := tx.checkScope(in); err != nil {
 		return err
 	}
 	return tx.checkRoutingRules(in)
+}
+
+// findSameServiceName finds the Kubernetes services of other groups or apps with the same name.
+func (f *conflictFinder) findSameServiceName() {
+	for other := range f.set.InboundsWithSameService(f.own) {
+		if intent.IsSameService(f.own, other) {
+			continue
+		}
+		f.compare(ServicePart, other, func(v *field.Violations, cluster string) {
+			v.In("serviceName").Add("service %s/%s on cluster %s is claimed by %s: intents that describe one service are in one group and have the same app",
+				f.set.Namespace(other.Path), other.Spec.(*intent.InboundSpec).ServiceName, cluster, other.Path)
+		})
+	}
 }
 
 // maxServiceSize limits the product of a service's lists. Each client namespace receives a copy of

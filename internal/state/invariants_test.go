@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/google/go-cmp/cmp"
@@ -79,6 +80,12 @@ func checkInvariants(t testingT, s *Set) {
 			if o.Revision() > s.Revision() || o.Revision() == 0 {
 				t.Fatalf("%s has revision %d, the set is at %d", o.Path, o.Revision(), s.Revision())
 			}
+			for _, c := range s.Conflicts(o) {
+				isReverse := func(theirs Conflict) bool { return theirs.Other == o.Path && theirs.IsLost != c.IsLost }
+				if c.Other != "" && !slices.ContainsFunc(s.Conflicts(s.Get(c.Other)), isReverse) {
+					t.Fatalf("%s conflicts with %s, which has no such conflict with the opposite outcome", o.Path, c.Other)
+				}
+			}
 			if k == intent.KindInbound {
 				if other, ok := hosts[s.Host(o)]; ok && !intent.IsSameService(s.Get(other), o) {
 					t.Fatalf("host %s belongs to %s and %s", s.Host(o), other, o.Path)
@@ -137,9 +144,6 @@ func checkRuleInvariants(t testingT, s *Set, p intent.Path, r *intent.RoutingRul
 			names = append(names, p.Inbound()+"/clients/"+intent.Path(c))
 		}
 	}
-	for i := range r.Split {
-		names = append(names, intent.ParseClusterName(r.Split[i].Cluster))
-	}
 	if other := r.MirrorTarget(p); other != "" {
 		names = append(names, other)
 	}
@@ -148,7 +152,7 @@ func checkRuleInvariants(t testingT, s *Set, p intent.Path, r *intent.RoutingRul
 			t.Fatalf("%s names %s, which does not exist", p, name)
 		}
 	}
-	if in := s.Get(p.Inbound()).Spec.(*intent.InboundSpec); !in.IsHTTP() && len(r.Match)+len(names)-len(r.Split) > 0 {
+	if in := s.Get(p.Inbound()).Spec.(*intent.InboundSpec); !in.IsHTTP() && len(r.Match)+len(names) > 0 {
 		t.Fatalf("%s matches calls of a service that speaks %s", p, in.Protocol)
 	}
 	for other := range s.rulesOfService(s.Get(p.Inbound())) {
@@ -167,6 +171,9 @@ func checkExternals(t testingT, s *Set) {
 	for in := range s.List(intent.KindInbound, "") {
 		exposures, _ := in.Spec.(*intent.InboundSpec).Exposures()
 		for _, c := range s.ServerClusters(in) {
+			if s.IsLeftOut(in, ExposurePart, c) {
+				continue
+			}
 			for _, e := range exposures {
 				claim := fmt.Sprint(c, e.IngressPort, s.ExternalHost(in))
 				if e.Port.Protocol.IsHTTP() {

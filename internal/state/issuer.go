@@ -40,24 +40,24 @@ func (tx *txn) checkIssuers(o *intent.Object, spec *intent.InboundSpec) error {
 	return conflictError(&v, "an access point needs an issuer's tokens")
 }
 
-// checkIssuerKeys requires that inbounds with the same pods on a cluster agree
+// findOtherIssuerKeys finds inbounds with the same pods that disagree
 // on the keys and audiences of an issuer. Istio accepts the tokens that any of
 // them accepts, so one inbound could add keys of its own for an issuer that
 // another one trusts.
-func (tx *txn) checkIssuerKeys(in *intent.Object, v *field.Violations) {
-	spec := in.Spec.(*intent.InboundSpec)
+func (f *conflictFinder) findOtherIssuerKeys() {
+	spec := f.own.Spec.(*intent.InboundSpec)
 	if len(spec.JWT) == 0 {
 		return
 	}
-	clusters := tx.next.ServerClusters(in)
-	for other := range tx.next.InboundsWithSamePods(in) {
-		shared := firstCommon(clusters, tx.next.ServerClusters(other))
-		for i, j := range spec.JWT {
-			differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
-			if shared != "" && slices.ContainsFunc(other.Spec.(*intent.InboundSpec).JWT, differs) {
-				v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", other.Path, shared.ClusterName(), field.Clip(j.Issuer))
+	for other := range f.set.InboundsWithSamePods(f.own) {
+		f.compare(JWTPart, other, func(v *field.Violations, cluster string) {
+			for i, j := range spec.JWT {
+				differs := func(t intent.JWTRule) bool { return t.Issuer == j.Issuer && !acceptsSameTokens(&t, &j) }
+				if slices.ContainsFunc(other.Spec.(*intent.InboundSpec).JWT, differs) {
+					v.In("jwt").At(i).Add("%s has the same pods on cluster %s and takes other tokens of issuer %q: give the same keys and audiences", other.Path, cluster, field.Clip(j.Issuer))
+				}
 			}
-		}
+		})
 	}
 }
 

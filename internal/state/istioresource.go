@@ -30,26 +30,10 @@ func (s *Set) ResourcesIn(apiGroup, kind, namespace string) iter.Seq[*intent.Obj
 func (tx *txn) checkResource(o *intent.Object) error {
 	spec := o.Spec.(*intent.IstioResourceSpec)
 	var v field.Violations
-	for other := range tx.next.lookup(byIstioResource, tx.next.istioResourceKey(o)) {
-		if other == o.Path {
-			continue
-		}
-		theirs := tx.next.Get(other).Spec.(*intent.IstioResourceSpec)
-		if shared := firstCommon(tx.next.SelectClusters(spec.Clusters), tx.next.SelectClusters(theirs.Clusters)); shared != "" {
-			v.In("spec").In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
-				spec.Resource.Kind, tx.next.ResourceNamespace(o), spec.Resource.Metadata.Name, shared.ClusterName(), other)
-		}
-	}
-	tx.checkSidecarScope(o, &v)
 	tx.checkAddresses(entryAddresses(&spec.Resource), v.In("spec").In("resource").In("spec").In("addresses"))
 	for i, h := range entryHosts(&spec.Resource) {
 		for other := range tx.next.inboundsClaiming(h) {
 			v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
-		}
-		for other := range tx.next.lookup(byOutboundHost, h) {
-			if firstCommon(tx.next.SelectClusters(spec.Clusters), tx.next.OutboundClusters(tx.next.Get(other))) != "" {
-				v.In("spec").In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", h, other)
-			}
 		}
 	}
 	for _, h := range ruleHosts(&spec.Resource) {
@@ -58,8 +42,25 @@ func (tx *txn) checkResource(o *intent.Object) error {
 				"set trafficPolicy in that intent, or give this rule a workloadSelector", h, other)
 		}
 	}
-	tx.noteObstacles(&v)
-	return conflictError(&v, "it conflicts with another intent")
+	return tx.checkConflicts(o, &v)
+}
+
+// findResourceConflicts finds the Istio resources with the same name, and the outbounds for the hosts of a ServiceEntry.
+func (f *conflictFinder) findResourceConflicts() {
+	resource := &f.own.Spec.(*intent.IstioResourceSpec).Resource
+	for other := range f.set.objectsAt(f.set.lookup(byIstioResource, f.set.istioResourceKey(f.own))) {
+		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
+			v.In("resource").In("metadata").In("name").Add("%s %s/%s on cluster %s is given by %s",
+				resource.Kind, f.set.ResourceNamespace(f.own), resource.Metadata.Name, cluster, other.Path)
+		})
+	}
+	for i, host := range entryHosts(resource) {
+		for other := range f.set.objectsAt(f.set.lookup(byOutboundHost, host)) {
+			f.compare(WholeIntent, other, func(v *field.Violations, _ string) {
+				v.In("resource").In("spec").In("hosts").At(i).Add("host %q is claimed by %s", host, other.Path)
+			})
+		}
+	}
 }
 
 // ResourcesWithAddress yields the Istio resources whose ServiceEntry has an address or a range of

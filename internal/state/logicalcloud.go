@@ -52,6 +52,5 @@ func (tx *txn) checkGroupsOfCloud(cloud *intent.Object, spec *intent.LogicalClou
 			v.In("spec").In("namespace").Add("the group %s names this logical cloud, and has the namespace %s", group, namespace)
 		}
 	}
-	tx.noteObstacles(&v)
 	return conflictError(&v, "a group of the logical cloud has another namespace")
 }

@@ -77,72 +77,68 @@ func (tx *txn) checkOutbound(o *intent.Object) error {
 		}
 	}
 	tx.checkAddresses(spec.Endpoints, v.In("spec").In("endpoints"))
-	clusters := tx.next.OutboundClusters(o)
-	for other := range tx.next.lookup(byEntryHost, host) {
-		theirs := tx.next.SelectClusters(tx.next.Get(other).Spec.(*intent.IstioResourceSpec).Clusters)
-		if shared := firstCommon(clusters, theirs); shared != "" {
-			at.Add("host %q on cluster %s is claimed by the ServiceEntry in %s", host, shared.ClusterName(), other)
-		}
+	return tx.checkConflicts(o, &v)
+}
+
+// findOutboundConflicts finds the intents that give an outbound's host or addresses another meaning.
+func (f *conflictFinder) findOutboundConflicts() {
+	spec := f.own.Spec.(*intent.OutboundSpec)
+	for other := range f.set.objectsAt(f.set.lookup(byEntryHost, spec.ExternalServiceName)) {
+		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
+			v.In("externalServiceName").Add("host %q on cluster %s is claimed by the ServiceEntry in %s", spec.ExternalServiceName, cluster, other.Path)
+		})
 	}
-	for other := range tx.next.OutboundsWithSameHost(o) {
-		if other.Path == o.Path {
-			continue
-		}
-		if shared := firstCommon(clusters, tx.next.OutboundClusters(other)); shared != "" {
-			checkSharedEntry(spec, v.In("spec"), other, shared)
-		}
+	for other := range f.set.OutboundsWithSameHost(f.own) {
+		f.compare(WholeIntent, other, func(v *field.Violations, cluster string) { checkSharedEntry(spec, v, other, cluster) })
 	}
-	tx.checkOutboundAddresses(v.In("spec").In("endpoints"), o, clusters)
-	tx.noteObstacles(&v)
-	return conflictError(&v, "it conflicts with another intent")
+	f.findSameAddresses(spec)
 }
 
 // checkSharedEntry compares the spec with another outbound of the same host in
 // the same namespace and cluster.
-func checkSharedEntry(o *intent.OutboundSpec, v *field.Violations, other *intent.Object, cluster intent.Path) {
+func checkSharedEntry(o *intent.OutboundSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.Spec.(*intent.OutboundSpec)
 	const together = "outbound intents of one host in one namespace share its ServiceEntry"
 	if o.Port == theirs.Port {
 		checkSharedPort(o, v, other, cluster)
 	}
 	if o.Resolution != theirs.Resolution {
-		v.In("resolution").Add("%s has %s on cluster %s: %s", other.Path, theirs.Resolution, cluster.ClusterName(), together)
+		v.In("resolution").Add("%s has %s on cluster %s: %s", other.Path, theirs.Resolution, cluster, together)
 	}
 	if !slices.Equal(o.Endpoints, theirs.Endpoints) {
-		v.In("endpoints").Add("%s has others on cluster %s: %s", other.Path, cluster.ClusterName(), together)
+		v.In("endpoints").Add("%s has others on cluster %s: %s", other.Path, cluster, together)
 	}
 	if o.EgressGateway != theirs.EgressGateway {
-		v.In("egressGateway").Add("%s has %t on cluster %s: %s", other.Path, theirs.EgressGateway, cluster.ClusterName(), together)
+		v.In("egressGateway").Add("%s has %t on cluster %s: %s", other.Path, theirs.EgressGateway, cluster, together)
 	}
 }
 
 // checkSharedPort compares the spec with another outbound of the same host and port in the same
 // namespace and cluster. Proxies tell the apps apart only by their labels.
-func checkSharedPort(o *intent.OutboundSpec, v *field.Violations, other *intent.Object, cluster intent.Path) {
+func checkSharedPort(o *intent.OutboundSpec, v *field.Violations, other *intent.Object, cluster string) {
 	theirs := other.Spec.(*intent.OutboundSpec)
 	switch {
 	case o.Protocol != theirs.Protocol:
-		v.In("protocol").Add("%s has %s for port %d on cluster %s: a port has one protocol in a namespace", other.Path, theirs.Protocol, o.Port, cluster.ClusterName())
+		v.In("protocol").Add("%s has %s for port %d on cluster %s: a port has one protocol in a namespace", other.Path, theirs.Protocol, o.Port, cluster)
 	case o.ServerName() != theirs.ServerName():
-		v.In("tls").Add("%s has other TLS for port %d on cluster %s: in a namespace, all outbound intents of a port originate TLS with the same sni, or none does", other.Path, o.Port, cluster.ClusterName())
+		v.In("tls").Add("%s has other TLS for port %d on cluster %s: in a namespace, all outbound intents of a port originate TLS with the same sni, or none does", other.Path, o.Port, cluster)
 	case o.AppLabel == theirs.AppLabel && !o.HasSameCredentials(theirs):
-		v.In("appLabel").Add("%s has other credentials for port %d on cluster %s: give each app a label of its own", other.Path, o.Port, cluster.ClusterName())
+		v.In("appLabel").Add("%s has other credentials for port %d on cluster %s: give each app a label of its own", other.Path, o.Port, cluster)
 	}
 }
 
-// checkOutboundAddresses refuses two hosts of a namespace whose calls proxies recognize by the same
+// findSameAddresses finds two hosts of a namespace whose calls proxies recognize by the same
 // address and port.
-func (tx *txn) checkOutboundAddresses(v *field.Violations, o *intent.Object, clusters []intent.Path) {
-	spec := o.Spec.(*intent.OutboundSpec)
+func (f *conflictFinder) findSameAddresses(spec *intent.OutboundSpec) {
 	for i, address := range spec.Addresses() {
-		for other := range tx.next.objectsAt(tx.next.lookup(byOutboundAddress, outboundAddressKey(tx.next.Namespace(o.Path), address, spec.Port))) {
+		for other := range f.set.objectsAt(f.set.lookup(byOutboundAddress, outboundAddressKey(f.set.Namespace(f.own.Path), address, spec.Port))) {
 			if other.Spec.(*intent.OutboundSpec).ExternalServiceName == spec.ExternalServiceName {
 				continue
 			}
-			if shared := firstCommon(clusters, tx.next.OutboundClusters(other)); shared != "" {
-				v.At(i).Add("port %d of %s on cluster %s belongs to another host in %s, and %s names no host: use the same externalServiceName for both",
-					spec.Port, address, shared.ClusterName(), other.Path, spec.Protocol)
-			}
+			f.compare(WholeIntent, other, func(v *field.Violations, cluster string) {
+				v.In("endpoints").At(i).Add("port %d of %s on cluster %s belongs to another host in %s, and %s names no host: use the same externalServiceName for both",
+					spec.Port, address, cluster, other.Path, spec.Protocol)
+			})
 		}
 	}
 }

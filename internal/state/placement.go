@@ -72,6 +72,25 @@ func (s *Set) SelectingByLabel(labels ...map[string]string) iter.Seq[*intent.Obj
 // its labels alone decide which of them choose it.
 func (s *Set) IsChosenByName(cluster intent.Path) bool { return s.has(byCluster, string(cluster)) }
 
+// MissingClusters returns the clusters that a group, an Istio resource or a routing rule names, but that don't exist.
+func (s *Set) MissingClusters(o *intent.Object) (missing []intent.Path) {
+	for _, choice := range clusterChoices(o) {
+		for _, ref := range choice.Clusters {
+			if ref.ClusterLabel == "" && s.Get(ref.Path()) == nil {
+				missing = append(missing, ref.Path())
+			}
+		}
+	}
+	if rule, ok := o.Spec.(*intent.RoutingRuleSpec); ok {
+		for _, split := range rule.Split {
+			if cluster := intent.ParseClusterName(split.Cluster); split.Cluster != "" && s.Get(cluster) == nil {
+				missing = append(missing, cluster)
+			}
+		}
+	}
+	return missing
+}
+
 // SelectingCluster yields the groups and Istio resources that choose a cluster,
 // by name or by label.
 func (s *Set) SelectingCluster(cluster intent.Path) iter.Seq[*intent.Object] {

@@ -35,8 +35,7 @@ func (c Change) ChangesQuarantine() bool {
 	return c.Old != nil && c.New != nil && c.Old.IsQuarantined() != c.New.IsQuarantined()
 }
 
-// changeQuarantine applies a Quarantine command. No other object can prevent a quarantine. A release is
-// validated like a write, because intents that choose the cluster may have come to conflict there.
+// changeQuarantine applies a Quarantine command. No other object can prevent it.
 func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	if q == nil || q.Cluster.Kind() != intent.KindCluster {
 		return intent.Errorf(intent.Malformed, "a quarantine needs the path of a cluster")
@@ -55,9 +54,6 @@ func (tx *txn) changeQuarantine(q *QuarantineChange) error {
 	}
 	tx.replace(q.Cluster, old, &record)
 	tx.revokeCredentials(q.Cluster) // a release, too: another CA may have issued certificates meanwhile
-	if q.IsRelease {
-		return tx.validateChanges(nil)
-	}
 	return nil
 }
 

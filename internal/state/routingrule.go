@@ -40,7 +40,7 @@ func (tx *txn) checkRule(o *intent.Object) error {
 		}
 	}
 	for i, s := range spec.Split {
-		if s.Cluster != "" && tx.next.Get(intent.ParseClusterName(s.Cluster)) == nil {
+		if s.Cluster != "" && tx.isUnknownCluster(intent.ParseClusterName(s.Cluster), byRoutedCluster, o.Path) {
 			at.In("split").At(i).In("cluster").Add("cluster %s does not exist: register it first", s.Cluster)
 		}
 	}
@@ -163,12 +163,6 @@ func (tx *txn) checkRoutingRules(in *intent.Object) error {
 			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to it, so it needs serviceMesh istio", rule)
 		}
 	}
-	if !tx.next.isRouted(in) {
-		return nil
-	}
-	if resource, host := tx.competingVirtualService(in); resource != "" {
-		return intent.Errorf(intent.Conflict, "the VirtualService in %s routes calls of %s in a namespace and on a cluster where routing rules do: take one of them away", tx.noteObstacle(resource), host)
-	}
 	return nil
 }
 
@@ -180,17 +174,43 @@ func (s *Set) isRouted(in *intent.Object) bool {
 	return false
 }
 
-// competingVirtualService returns an Istio resource that routes calls of an
-// inbound in a namespace and cluster where its routing rules do, too. If a
-// namespace has two VirtualServices for one host, proxies follow the older one.
-func (tx *txn) competingVirtualService(in *intent.Object) (resource intent.Path, host string) {
-	namespaces, clusters := tx.next.callers(in)
-	for o, host := range tx.next.VirtualServicesOf(in) {
-		if namespaces[tx.next.ResourceNamespace(o)] && firstCommon(tx.next.SelectClusters(o.Spec.(*intent.IstioResourceSpec).Clusters), clusters) != "" {
-			return o.Path, host
+// findCompetingVirtualServices finds the Istio resources that route calls of an inbound in a
+// namespace where its routing rules do, too. Proxies would follow only the older VirtualService.
+func (f *conflictFinder) findCompetingVirtualServices() {
+	for resource, host := range f.set.VirtualServicesOf(f.own) {
+		f.compareRoutes(f.own, resource, host)
+	}
+}
+
+// findCompetingRules is the reverse of findCompetingVirtualServices.
+func (f *conflictFinder) findCompetingRules() {
+	for _, p := range slices.Compact(slices.Sorted(slices.Values(f.set.InboundsRoutedBy(f.own)))) {
+		in := f.set.Get(p)
+		for resource, host := range f.set.VirtualServicesOf(in) {
+			if resource.Path == f.own.Path {
+				f.compareRoutes(in, resource, host)
+			}
 		}
 	}
-	return "", ""
+}
+
+// compareRoutes compares an inbound with a VirtualService for one of its hosts. Either may be the finder's intent.
+func (f *conflictFinder) compareRoutes(in, resource *intent.Object, host string) {
+	if !f.set.isRouted(in) {
+		return
+	}
+	namespaces, clusters := f.set.callers(in)
+	if !namespaces[f.set.ResourceNamespace(resource)] {
+		return
+	}
+
+	part, other := RoutingPart, resource
+	if resource.Path == f.own.Path {
+		part, other = WholeIntent, in
+	}
+	f.compareOn(clusters, f.set.placedClusters(resource), part, other, func(v *field.Violations, cluster string) {
+		v.Add("the VirtualService in %s and routing rules both route calls of %s in the same namespace on cluster %s: remove one of them", resource.Path, host, cluster)
+	})
 }
 
 // callers returns the namespaces and clusters from which the service of an inbound is
@@ -226,19 +246,15 @@ func (s *Set) rulesOfService(inbound *intent.Object) iter.Seq[*intent.Object] {
 // to.
 func (tx *txn) checkRouteReferences(gone intent.Path) error {
 	switch gone.Kind() {
-	case intent.KindCluster:
-		for rule := range tx.next.lookup(byRoutedCluster, string(gone)) {
-			return intent.Errorf(intent.Conflict, "the routing rule %s names this cluster: take it out there first", tx.noteObstacle(rule))
-		}
 	case intent.KindInbound:
 		for rule := range tx.next.MirroredBy(gone) {
-			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", tx.noteObstacle(rule))
+			return intent.Errorf(intent.Conflict, "the routing rule %s mirrors calls to this inbound intent: take it out there first", rule)
 		}
 	case intent.KindClient:
 		for rule := range tx.next.RoutingRules(gone.Inbound()) {
 			for _, m := range rule.Spec.(*intent.RoutingRuleSpec).Match {
 				if slices.Contains(m.Clients, gone.Name()) {
-					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", tx.noteObstacle(rule.Path))
+					return intent.Errorf(intent.Conflict, "the routing rule %s matches calls of this client: take it out there first", rule.Path)
 				}
 			}
 		}

@@ -253,3 +253,15 @@ func mergeClusters(long, short []intent.Path) []intent.Path {
 
 // HaveCommonCluster reports whether two lists in path order have a cluster in common.
 func HaveCommonCluster(a, b []intent.Path) bool { return firstCommon(a, b) != "" }
+
+// CommonClusters returns the clusters that two lists in path order have in common. It may return one
+// of the lists, so callers must not modify the result.
+func CommonClusters(a, b []intent.Path) []intent.Path {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	if slices.Equal(a, b) {
+		return a
+	}
+	return slices.DeleteFunc(slices.Clone(a), func(cluster intent.Path) bool { return !contains(b, cluster) })
+}

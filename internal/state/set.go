@@ -42,6 +42,7 @@ type Set struct {
 	leases       tree[string, intent.Lease]            // by name
 
 	selections *selections // of the clusters in objects
+	conflicts  *sync.Map   // the cache of [Set.Conflicts]
 
 	history        history         // the newest changes
 	pendingRestore *PendingRestore // nil unless a restore is in progress
@@ -76,6 +77,7 @@ func NewSet() *Set {
 		gaps:         newTree[intent.Path, intent.Revision](0),
 		leases:       newTree[string, intent.Lease](0),
 		staged:       &stagedSets{},
+		conflicts:    &sync.Map{},
 		selections:   &selections{},
 	}
 	for k := range s.objects {

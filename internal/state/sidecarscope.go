@@ -21,34 +21,41 @@ func selectsWorkloads(o *intent.KubernetesObject) bool {
 
 const networkingAPI = "networking.istio.io"
 
-// checkSidecarScope requires that a namespace has at most one Sidecar without a
-// workloadSelector on each cluster. Istio does not define the behavior of two.
-func (tx *txn) checkSidecarScope(o *intent.Object, v *field.Violations) {
-	spec := o.Spec.(*intent.IstioResourceSpec)
-	namespace := tx.next.ResourceNamespace(o)
-	if !isNamespaceSidecar(&spec.Resource) {
+// findCompetingSidecarScopes finds the groups that generate a Sidecar for the whole namespace, if
+// the Istio resource is such a Sidecar too. Istio does not define the behavior of two.
+func (f *conflictFinder) findCompetingSidecarScopes() {
+	if !isNamespaceSidecar(&f.own.Spec.(*intent.IstioResourceSpec).Resource) {
 		return
 	}
-	for group := range tx.next.SidecarScopeGroups(namespace) {
-		for _, choice := range clusterChoices(group) {
-			if cluster := firstCommon(tx.next.SelectClusters(spec.Clusters), tx.next.SelectClusters(choice)); cluster != "" {
-				v.In("spec").In("resource").In("spec").Add(
-					"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
-					namespace, cluster.ClusterName(), group.Path)
-				return
+	namespace := f.set.ResourceNamespace(f.own)
+	for group := range f.set.SidecarScopeGroups(namespace) {
+		f.compare(WholeIntent, group, func(v *field.Violations, cluster string) {
+			v.In("resource").In("spec").Add(
+				"a Sidecar without workloadSelector for namespace %s on cluster %s is made by %s, which asks for sidecarScope: give this one a workloadSelector, or take sidecarScope out there",
+				namespace, cluster, group.Path)
+		})
+	}
+}
+
+// findCompetingSidecars is the reverse of findCompetingSidecarScopes.
+func (f *conflictFinder) findCompetingSidecars() {
+	for other := range f.set.competingSidecars(f.own) {
+		f.compare(SidecarScopePart, other, func(v *field.Violations, cluster string) {
+			if isNamespaceSidecar(&other.Spec.(*intent.IstioResourceSpec).Resource) {
+				v.In("sidecarScope").Add("%s already has a Sidecar for the namespace on cluster %s", other.Path, cluster)
 			}
-		}
+		})
 	}
 }
 
 // competingSidecars yields the Istio resources that may conflict with the
 // Sidecar of a group.
-func (tx *txn) competingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
+func (s *Set) competingSidecars(group *intent.Object) iter.Seq[*intent.Object] {
 	spec := group.Spec.(*intent.GroupSpec)
 	if !spec.SidecarScope {
 		return func(func(*intent.Object) bool) {}
 	}
-	return tx.next.ResourcesIn(networkingAPI, "Sidecar", spec.Namespace)
+	return s.ResourcesIn(networkingAPI, "Sidecar", spec.Namespace)
 }
 
 // isNamespaceSidecar reports whether the resource is a Sidecar for all

@@ -60,7 +60,7 @@ func (s *Set) stageRollout(o *intent.Object) (*Set, error) {
 		cache.put(next)
 	}
 	out := *next.output
-	out.staged = &stagedSets{}
+	out.staged, out.conflicts = &stagedSets{}, &sync.Map{}
 	return &out, nil
 }
 

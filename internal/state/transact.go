@@ -26,11 +26,7 @@ func (tx *txn) transact(ops []intent.Op, r *Result) error {
 		r.Objects, r.Effects = append(r.Objects, o), append(r.Effects, effect)
 	}
 	tx.writeLimits(ops)
-	if err := tx.validateChanges(ops); err != nil {
-		return err
-	}
-	tx.writeEvictedLimits(ops)
-	return nil
+	return tx.validateChanges(ops)
 }
 
 // withOp adds to an [intent.Error] which operation it is about.

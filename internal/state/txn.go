@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/tidwall/btree"
@@ -18,10 +19,6 @@ type txn struct {
 	seen         map[intent.Path]bool
 	diverted     map[int]intent.Effect // see [divertedOps]
 
-	eviction  *Eviction                     // of the command, or nil
-	obstacles []intent.Path                 // the other objects for which the last check has failed
-	evicted   map[intent.Path]intent.Effect // the objects that the eviction has replaced or deleted
-
 	knownMatchKeys map[*intent.Object][]string // by routing rule, because each is compared with all others
 
 	wantedVIPs    map[intent.Path]intent.VIP // of new intents, which had them in another store
@@ -35,7 +32,7 @@ type txn struct {
 func begin(s *Set, at time.Time) *txn {
 	next := *s
 	next.revision++
-	next.staged = &stagedSets{}
+	next.staged, next.conflicts = &stagedSets{}, &sync.Map{}
 	next.renewJournal()
 	next.at = normalizeTime(at)
 	if next.at.Before(s.at) {
@@ -90,7 +87,7 @@ func (tx *txn) historyGaps() *btree.Map[intent.Path, intent.Revision] {
 func (tx *txn) changes() []Change {
 	var out []Change
 	for _, p := range tx.changedPaths {
-		c := Change{Path: p, Old: tx.base.Get(p), New: tx.next.Get(p), IsEviction: tx.evicted[p] != ""}
+		c := Change{Path: p, Old: tx.base.Get(p), New: tx.next.Get(p)}
 		if c.Old != c.New {
 			out = append(out, c)
 		}

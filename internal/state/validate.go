@@ -21,30 +21,22 @@ func conflictError(v *field.Violations, detail string) error {
 func (tx *txn) validateChanges(ops []intent.Op) error {
 	inbounds, resources := affectedObjects{}, affectedObjects{}
 	for _, c := range tx.changes() {
-		if err := tx.checkOrEvict(c.Path, ops, func() error { return tx.validateChange(c, inbounds, resources) }); err != nil {
+		if err := tx.validateChange(c, inbounds, resources); err != nil {
 			return withOp(err, lastOpOn(ops, c.Path), c.Path)
 		}
 	}
-	if err := tx.evictInvalid(ops); err != nil {
-		return err
-	}
 	for _, p := range slices.Sorted(maps.Keys(inbounds)) {
-		if err := tx.checkOrEvict(p, ops, func() error { return tx.checkInbound(tx.next.Get(p)) }); err != nil {
+		if err := tx.checkInbound(tx.next.Get(p)); err != nil {
 			return inbounds.attribute(err, ops, p)
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(resources)) {
-		if err := tx.checkOrEvict(p, ops, func() error { return tx.checkOutboundOrResource(tx.next.Get(p)) }); err != nil {
+		if err := tx.checkOutboundOrResource(tx.next.Get(p)); err != nil {
 			return resources.attribute(err, ops, p)
 		}
 	}
 	affected := inbounds
 	maps.Copy(affected, resources)
-	for p, effect := range tx.evicted {
-		if effect == intent.Deleted {
-			delete(affected, p)
-		}
-	}
 	if p, err := tx.allocateVIPs(affected); err != nil {
 		return affected.attribute(err, ops, p)
 	}
@@ -53,7 +45,7 @@ func (tx *txn) validateChanges(ops []intent.Op) error {
 
 // affectedObjects maps the objects that have to be validated again to the
 // change that is the reason: a change of the object itself, of its group, or of
-// a cluster.
+// another intent.
 type affectedObjects map[intent.Path]intent.Path
 
 // add marks p as affected by a change of cause. A change of p itself takes
@@ -95,20 +87,7 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 	}
 	switch spec := c.New.Spec.(type) {
 	case *intent.ClusterSpec:
-		if err := tx.checkAuthorities(c.New, spec); err != nil {
-			return err
-		}
-		tx.addAffectedByIngress(c, inbounds, resources)
-		if c.ChangesQuarantine() {
-			for o := range tx.next.SelectingCluster(c.Path) {
-				tx.addAffected(o, c.Path, inbounds, resources)
-			}
-		}
-		if c.Old == nil || !maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
-			for o := range tx.next.SelectingByLabel(c.New.Metadata.Labels) {
-				tx.addAffected(o, c.Path, inbounds, resources)
-			}
-		}
+		return tx.checkAuthorities(c.New, spec)
 	case *intent.GroupSpec:
 		if c.Old == nil || !samePlacement(c.Old.Spec.(*intent.GroupSpec), spec) {
 			tx.addAffected(c.New, c.Path, inbounds, resources)
@@ -133,7 +112,7 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 		inbounds.add(c.Path.Inbound(), c.Path)
 	case *intent.IstioResourceSpec:
 		var v field.Violations
-		tx.checkClusters(v.In("spec").In("clusters").In("clusters"), spec.Clusters.Clusters)
+		tx.checkClusters(c.Path, v.In("spec").In("clusters").In("clusters"), spec.Clusters.Clusters)
 		if err := conflictError(&v, "it names a cluster that does not exist: register it first"); err != nil {
 			return err
 		}
@@ -152,9 +131,6 @@ func (tx *txn) validateChange(c Change, inbounds, resources affectedObjects) err
 // cause.
 func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resources affectedObjects) {
 	if o.Kind() == intent.KindIstioResource {
-		if earlier, ok := resources[o.Path]; ok && earlier.Kind() == intent.KindCluster && cause.Kind() == intent.KindCluster {
-			return // each of many new clusters would decode it again
-		}
 		resources.add(o.Path, cause)
 		for _, in := range tx.next.InboundsRoutedBy(o) {
 			inbounds.add(in, cause)
@@ -173,29 +149,35 @@ func (tx *txn) addAffected(o *intent.Object, cause intent.Path, inbounds, resour
 	for r := range tx.next.List(intent.KindIstioResource, o.Path) {
 		tx.addAffected(r, cause, inbounds, resources)
 	}
-	for r := range tx.competingSidecars(o) {
+	for r := range tx.next.competingSidecars(o) {
 		resources.add(r.Path, cause)
 	}
 }
 
-// checkClusters requires that the referenced clusters exist.
-func (tx *txn) checkClusters(v *field.Violations, refs []intent.ClusterRef) {
+// checkClusters requires that the clusters which the object at p names exist.
+func (tx *txn) checkClusters(p intent.Path, v *field.Violations, refs []intent.ClusterRef) {
 	for i, r := range refs {
-		if r.ClusterLabel == "" && tx.next.Get(r.Path()) == nil {
+		if r.ClusterLabel == "" && tx.isUnknownCluster(r.Path(), byCluster, p) {
 			v.At(i).Add("cluster %s/%s does not exist", r.ClusterProvider, r.Cluster)
 		}
 	}
 }
 
-// checkUnreferenced refuses to delete an object that others refer to. A client of another project
+// isUnknownCluster reports whether the object at p starts to name a cluster that does not exist. An
+// object may keep the name of a cluster that was deleted. class is the index of these references.
+func (tx *txn) isUnknownCluster(cluster intent.Path, class indexClass, p intent.Path) bool {
+	return tx.next.Get(cluster) == nil && !slices.Contains(slices.Collect(tx.base.lookup(class, string(cluster))), p)
+}
+
+// checkUnreferenced refuses to delete an object that others refer to, except a cluster. A client of another project
 // does not count: while its group is missing, it is like a client whose app is placed nowhere.
 func (tx *txn) checkUnreferenced(c Change) error {
 	if err := tx.checkRouteReferences(c.Path); err != nil {
 		return err
 	}
-	class, reason := byCluster, "names this cluster: take it out there first"
+	var class indexClass
+	var reason string
 	switch c.Path.Kind() {
-	case intent.KindCluster:
 	case intent.KindGroup:
 		class, reason = byClientGroup, "has an app of this group as its client: delete that first"
 	case intent.KindLogicalCloud:
@@ -205,7 +187,7 @@ func (tx *txn) checkUnreferenced(c Change) error {
 	}
 	for p := range tx.next.lookup(class, string(c.Path)) {
 		if class != byClientGroup || p.Project() == c.Path.Project() {
-			return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), tx.noteObstacle(p), reason)
+			return intent.Errorf(intent.Conflict, "the %s %s %s", p.Kind().Noun(), p, reason)
 		}
 	}
 	return nil

@@ -35,9 +35,11 @@ var warners = map[intent.Kind][]func(set *state.Set, unit *intent.Object) []plan
 		podSettingWarnings,
 		failoverPortWarnings,
 		idleTimeoutWarnings,
+		deletedClusterWarnings,
 	},
+	intent.KindGroup:         {deletedClusterWarnings},
 	intent.KindOutbound:      {outboundPlacementWarnings, egressCallerWarnings},
-	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings},
+	intent.KindIstioResource: {istioResourceWarnings, sharedAddressWarnings, deletedClusterWarnings},
 }
 
 // A clusterWarner returns the messages about a unit on one cluster. They may depend only on the cluster's
@@ -119,4 +121,14 @@ func warnWhere(message string, appliesTo func(cluster *intent.Object) bool) clus
 		}
 		return []string{message}
 	}
+}
+
+// deletedClusterWarnings warns of the clusters that a unit or its routing rules still name after their deletion.
+func deletedClusterWarnings(set *state.Set, unit *intent.Object) (out []plan.Problem) {
+	for _, o := range slices.AppendSeq([]*intent.Object{unit}, set.RoutingRules(unit.Path)) {
+		for _, cluster := range set.MissingClusters(o) {
+			out = append(out, plan.NewProblem(o.Path, "it names cluster %s, which does not exist: remove the name, or it will apply to a new cluster of that name", cluster.ClusterName()))
+		}
+	}
+	return out
 }

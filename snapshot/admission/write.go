@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -25,7 +26,7 @@ import (
 func ValidateChanges(ctx context.Context, old, next *state.Set, changes []state.Change, canRead func(intent.Path) bool) (*ValidWrite, error) {
 	var paths []intent.Path
 	for _, c := range changes {
-		if c.Path.Kind() != intent.KindRetention && !c.IsEviction { // the units of an evicted tenant are only affected
+		if c.Path.Kind() != intent.KindRetention {
 			paths = append(paths, c.Path)
 		}
 	}
@@ -60,8 +61,8 @@ func ValidateChanges(ctx context.Context, old, next *state.Set, changes []state.
 		}
 		unitWarnings := warnings.fleet.warnings(unit, clustersOf)
 		warnings.add(unitWarnings)
-		if err := warnings.validateUnit(ctx, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
-			return nil, &UnitError{path, err}
+		if err := warnings.validateUnit(ctx, old, unit, clustersOf(next, unit), unitWarnings, isWritten(path)); err != nil {
+			return nil, err
 		}
 	}
 	warnings.add(unregisteredDomainWarnings(next, changes))
@@ -94,21 +95,13 @@ func (v *ValidWrite) analyze(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// A UnitError is the refusal of a write for the objects of one unit.
-type UnitError struct {
-	Unit intent.Path
-	error
-}
-
-// Unwrap returns the refusal.
-func (e *UnitError) Unwrap() error { return e.error }
-
 // validateUnit validates the objects of one unit. It adds the problems that some clusters
 // have with the unit to the warnings, except those that unitWarnings already has. If the
 // write changes the unit itself (isWritten), a field that the Istio release of a cluster
 // does not know is an error. Otherwise it is only a warning, because the cause is a
-// cluster's record or a related intent.
-func (w *writeWarnings) validateUnit(ctx context.Context, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) error {
+// cluster's record or a related intent. The same holds for oversized objects and unsupported
+// ambient pods, which also pass if the cluster had them before: they must not block a revocation.
+func (w *writeWarnings) validateUnit(ctx context.Context, old *state.Set, unit *intent.Object, clusters []intent.Path, unitWarnings []plan.Problem, isWritten bool) error {
 	set := w.fleet.set
 	isIstioResource := unit.Kind() == intent.KindIstioResource
 	isGeneratorResult := unit.Kind() == intent.KindGeneratorResult // a generator's objects must not prevent a write
@@ -123,8 +116,12 @@ func (w *writeWarnings) validateUnit(ctx context.Context, unit *intent.Object, c
 		}
 		cluster := equal[0]
 		if err := plan.ValidateAmbient(set, unit, set.Get(cluster)); err != nil {
-			return err
+			contradictsItself := set.Get(cluster).Spec.(*intent.ClusterSpec).DataPlane.HasZtunnel()
+			if (isWritten || contradictsItself) && !hasFault(old, unit.Path, cluster, plan.ValidateAmbient) {
+				return err
+			}
 		}
+		acceptsOversized := sync.OnceValue(func() bool { return !isWritten || hasFault(old, unit.Path, cluster, validateSizes) })
 		resources, problems := generate.Configs(plan.Build(set, unit, set.Get(cluster)))
 		for i := range resources {
 			config := &resources[i]
@@ -137,11 +134,31 @@ func (w *writeWarnings) validateUnit(ctx context.Context, unit *intent.Object, c
 			if isIstioResource || isGeneratorResult {
 				continue
 			}
+			if check.ValidateSize(config) != nil && acceptsOversized() {
+				continue // the problems report it
+			}
 			if err := check.ValidateForCluster(config, unit, cluster); err != nil {
 				return err
 			}
 		}
 		w.add(slices.DeleteFunc(problems, func(p plan.Problem) bool { return slices.Contains(unitWarnings, p) }), equal...)
+	}
+	return nil
+}
+
+// hasFault reports whether a cluster receives a unit in a Set, and the unit fails a validation there.
+func hasFault(set *state.Set, unit, cluster intent.Path, validate func(set *state.Set, unit, cluster *intent.Object) error) bool {
+	o, record := set.Get(unit), set.Get(cluster)
+	return o != nil && plan.Concerns(set, o, record) && validate(set, o, record) != nil
+}
+
+// validateSizes runs [check.ValidateSize] for the objects of a unit on a cluster.
+func validateSizes(set *state.Set, unit, cluster *intent.Object) error {
+	configs, _ := generate.Configs(plan.Build(set, unit, cluster))
+	for i := range configs {
+		if err := check.ValidateSize(&configs[i]); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -45,6 +45,7 @@ func ChangedClusters(old, next *state.Set, changes []state.Change) (units []inte
 		_, isEverywhere := slices.BinarySearch(everywhere, unit.Path)
 		if path := unit.Path; path.Kind() == intent.KindIstioResource {
 			isEverywhere = old.Get(path) != next.Get(path) || old.Get(path.Group()) != next.Get(path.Group())
+			isEverywhere = isEverywhere || len(old.Conflicts(unit))+len(next.Conflicts(unit)) > 0
 		}
 		if !isEverywhere {
 			if peers, areKnown := p.peersOf(unit); areKnown {

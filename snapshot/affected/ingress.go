@@ -4,6 +4,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
@@ -37,11 +38,25 @@ func (f *finder) addIngressNeighbors(old, next *state.Set) {
 	}
 }
 
+// addWildcardInbounds adds the inbounds with a wildcard name in a project that is created or deleted. Such
+// a name conflicts with the names of other projects only while its own project has grants.
+func (f *finder) addWildcardInbounds(set *state.Set, project state.Change) {
+	if project.Effect() == intent.Replaced {
+		return
+	}
+	for in := range set.List(intent.KindInbound, project.Path) {
+		if strings.HasPrefix(set.ExternalHost(in), "*") {
+			f.add(in.Path)
+		}
+	}
+}
+
 // A serverUse has the facts about an inbound on which others with its certificate depend.
 type serverUse struct {
 	host         string
 	certificates *intent.Certificates
 	clusters     []intent.Path
+	conflicts    []state.Conflict
 }
 
 // serverUseOf returns the zero value unless gateways serve HTTPS for an inbound.
@@ -54,5 +69,5 @@ func serverUseOf(set *state.Set, inbound intent.Path) serverUse {
 	if e := spec.HTTPExposure(); e == nil || !e.IsTerminated() {
 		return serverUse{}
 	}
-	return serverUse{set.ExternalHost(o), spec.Certificates(), set.ServerClusters(o)}
+	return serverUse{set.ExternalHost(o), spec.Certificates(), set.ServerClusters(o), set.Conflicts(o)}
 }

@@ -21,6 +21,7 @@ func Units(old, next *state.Set, changes []state.Change) (units []intent.Path, t
 		f.add(plan.ClusterUnits(next, cluster)...)
 	}
 	if len(f.clusters) > 0 { // An inbound's policies have the clients of all inbounds of its pods, in any cluster.
+		f.addConflictingUnits(old, next)
 		f.addRelatedUnits(old, next)
 		f.addSidecarGroups(old, next)
 	}
@@ -68,6 +69,8 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 			}
 		case intent.KindOutbound, intent.KindIstioResource, intent.KindGeneratorResult, intent.KindRetention:
 			f.units[c.Path] = true
+		case intent.KindProject:
+			f.addWildcardInbounds(next, c)
 		case intent.KindGenerator:
 			f.addGenerator(next, c)
 		case intent.KindKeySet:
@@ -86,6 +89,7 @@ func newFinder(old, next *state.Set, changes []state.Change) finder {
 	for group := range f.groups {
 		f.addGroup(old, next, group)
 	}
+	f.addConflictingUnits(old, next)
 	f.addRoutedInbounds(old, next)
 	f.addRetainedInbounds(old, next)
 	f.addRelatedUnits(old, next)
@@ -110,13 +114,14 @@ func (f *finder) addCluster(old, next *state.Set, c state.Change) (labels []map[
 			labels = append(labels, o.Metadata.Labels)
 		}
 	}
-	if c.Old != nil && c.New != nil {
+	isReplaced := c.Old != nil && c.New != nil
+	if c.ChangesQuarantine() || !isReplaced && next.IsChosenByName(c.Path) {
+		f.addChoosers(old.SelectingCluster(c.Path))
+		f.addChoosers(next.SelectingCluster(c.Path))
+	}
+	if isReplaced {
 		if !reflect.DeepEqual(c.Old.Spec, c.New.Spec) || c.ChangesQuarantine() {
 			f.clusters[c.Path] = true
-		}
-		if c.ChangesQuarantine() {
-			f.addChoosers(old.SelectingCluster(c.Path))
-			f.addChoosers(next.SelectingCluster(c.Path))
 		}
 		if maps.Equal(c.Old.Metadata.Labels, c.New.Metadata.Labels) {
 			return nil
@@ -187,6 +192,18 @@ func (f *finder) addRelatedUnits(sets ...*state.Set) {
 				for other := range set.OutboundsWithSameHost(o) {
 					f.units[other.Path] = true
 				}
+			}
+		}
+	}
+}
+
+// addConflictingUnits adds the units that conflict with an affected unit, because they may be left out
+// before or after the change.
+func (f *finder) addConflictingUnits(sets ...*state.Set) {
+	for _, unit := range slices.Collect(maps.Keys(f.units)) {
+		for _, set := range sets {
+			for _, c := range set.Conflicts(set.Get(unit)) {
+				f.add(c.Other)
 			}
 		}
 	}

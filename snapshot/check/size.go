@@ -23,13 +23,12 @@ const (
 	maxServerName = 255
 )
 
-// validateSize refuses an object that is too large for Kubernetes or Envoy.
-func validateSize(r *resource.Config) error {
+// ValidateSize refuses an object that is too large for Kubernetes, or too slow to validate.
+func ValidateSize(r *resource.Config) error {
 	if size := proto.Size(r.Spec); size > maxObject {
 		return fmt.Errorf("would generate an object of %d bytes, the limit is %d: split it into several services", size, maxObject)
 	}
-	switch spec := r.Spec.(type) {
-	case *networking.VirtualService:
+	if spec, ok := r.Spec.(*networking.VirtualService); ok {
 		matches := 0
 		for _, route := range spec.Http {
 			matches += len(route.Match)
@@ -37,7 +36,13 @@ func validateSize(r *resource.Config) error {
 		if matches > maxMatches {
 			return fmt.Errorf("would generate a VirtualService with %d matches, the limit is %d: each match of a routing rule counts once for every HTTP port", matches, maxMatches)
 		}
-	case *networking.DestinationRule:
+	}
+	return nil
+}
+
+// validateServerName refuses a DestinationRule whose server names are too long for Envoy.
+func validateServerName(r *resource.Config) error {
+	if spec, ok := r.Spec.(*networking.DestinationRule); ok {
 		if n := longestServerName(spec); n > maxServerName {
 			return fmt.Errorf("would have proxies ask for a server name of %d bytes, %d at most can be: choose a host name that is shorter by %d", n, maxServerName, n-maxServerName)
 		}

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"sync"
@@ -79,7 +80,7 @@ func RunValidator(r *resource.Config) (warning, refusal error) {
 
 // ValidateDeliverable refuses an object that is too large, or that Istio's validation refuses.
 func ValidateDeliverable(r *resource.Config) error {
-	if err := validateSize(r); err != nil {
+	if err := cmp.Or(ValidateSize(r), validateServerName(r)); err != nil {
 		return err
 	}
 	if err := Validate(r); err != nil {

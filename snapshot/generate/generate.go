@@ -19,6 +19,9 @@ func Configs(u *plan.Unit) ([]resource.Config, []plan.Problem) {
 		if err := check.ValidateRelease(r.Type, r.Spec, u.Cluster.Record); err != nil {
 			out.problem(u.Path, "%s: it has no effect there", err)
 		}
+		if err := check.ValidateSize(r); err != nil {
+			out.problem(u.Path, "this cluster may reject its %s, because the intent %s", r.Type.Kind, err)
+		}
 	}
 	slices.SortFunc(out.configs, func(a, b resource.Config) int {
 		return cmp.Or(cmp.Compare(a.Type.ID, b.Type.ID), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))

@@ -50,8 +50,21 @@ func editAtRandom(store *fleettest.MemoryStore, writes []intent.Op, roll fleette
 		if all := slices.Collect(store.Set().List(kinds[roll("kind", len(kinds))], "")); len(all) > 0 && roll("delete", 3) == 0 {
 			op = fleettest.RemoveOp(all[roll("object", len(all))].Path)
 		}
-		_ = store.Apply(op)
+		next, _, err := store.Set().Apply(state.Command{Kind: state.Transact, Ops: []intent.Op{op}})
+		if err == nil && !needsCleanup(next) {
+			_ = store.Apply(op)
+		}
 	}
+}
+
+// needsCleanup reports whether a write of a cluster has left intents that a new store would reject.
+func needsCleanup(set *state.Set) bool {
+	for o := range set.Exported() {
+		if len(set.Conflicts(o))+len(set.MissingClusters(o)) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // documentsOf returns a write for each object of a Set, with only the content that users can read.

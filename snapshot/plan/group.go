@@ -22,7 +22,8 @@ type Group struct {
 func planGroup(set *state.Set, group, cluster *intent.Object, out *report) *Group {
 	g := &Group{Namespace: group.Spec.(*intent.GroupSpec).Namespace}
 	g.OwnsNamespace = set.NamespaceOwner(g.Namespace, cluster.Path) == group.Path
-	if first := set.SidecarScopeGroup(g.Namespace, cluster.Path); first != nil && first.Path == group.Path {
+	first := set.SidecarScopeGroup(g.Namespace, cluster.Path)
+	if first != nil && first.Path == group.Path && !set.IsLeftOut(group, state.SidecarScopePart, cluster.Path) {
 		g.SidecarScope = planSidecarScope(set, group, cluster, out)
 	}
 	if set.MayUseAmbient() {
@@ -31,7 +32,7 @@ func planGroup(set *state.Set, group, cluster *intent.Object, out *report) *Grou
 			g.Waypoint = name
 		}
 	}
-	if err := ValidateAmbient(set, group, cluster); err != nil { // two writes were validated at the same time
+	if err := ValidateAmbient(set, group, cluster); err != nil { // the cluster's record has changed
 		out.problem(group.Path, "%s", err)
 	}
 	return g

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -56,7 +57,7 @@ func planIngress(p *service, out *report) *Ingress {
 		return nil
 	}
 	if x.AllowsGatewayAPI && x.VirtualHost != nil {
-		for _, other := range p.localInbounds(p.set.InboundsOfHost(p.inbound)) {
+		for _, other := range p.exposedInbounds(p.set.InboundsOfHost(p.inbound)) {
 			if other.Path == p.inbound.Path {
 				continue
 			}
@@ -100,7 +101,7 @@ func planIngressRoutes(p *service, out *report) *Ingress {
 // the ports that can't be exposed.
 func newIngress(p *service, out *report) *Ingress {
 	host := p.set.ExternalHost(p.inbound)
-	if host == "" || !p.IsLocal {
+	if host == "" || !p.IsLocal || p.isLeftOut(state.ExposurePart) {
 		return nil
 	}
 	x := &Ingress{Source: sourceOf(p.inbound), Host: host, Gateways: p.clusterSpec.GatewaysOf(intent.Ingress)}
@@ -136,6 +137,9 @@ func newIngress(p *service, out *report) *Ingress {
 // the remaining ones.
 func leaveToOthers(p *service, x *Ingress, exposures []intent.Exposure) []intent.Exposure {
 	for _, other := range p.set.InboundsOfService(p.inbound) {
+		if p.set.IsLeftOut(other, state.ExposurePart, p.cluster.Path) {
+			continue
+		}
 		isTheirs := func(e intent.Exposure) bool { return p.set.HasSameExposure(p.inbound, other, &e) }
 		if other.Path < p.inbound.Path {
 			exposures = slices.DeleteFunc(exposures, isTheirs)

@@ -5,12 +5,16 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // planJWT returns the token rules of an inbound, with the stored keys in the place of each jwksUri.
 // istiod keeps the keys that it fetches in memory only, so after a restart without a link to the
 // issuer it would refuse every token. A rule keeps its jwksUri until the store has keys for it.
 func planJWT(p *service, out *report) []intent.JWTRule {
+	if p.isLeftOut(state.JWTPart) {
+		return nil
+	}
 	rules := slices.Clone(p.spec.JWT)
 	for i, rule := range rules {
 		if !rule.HasKeySet() {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // A callerLocation describes where calls come from, which decides where they can be
@@ -33,8 +34,11 @@ func (p *service) usesCalledAddress() bool {
 }
 
 // hasOwnVirtualService reports whether an Istio resource routes the service's calls on this
-// cluster. The service has no routing rule then, and gets no route that would hide the resource.
+// cluster. The service then gets no route that would hide the resource.
 func (p *service) hasOwnVirtualService() bool {
+	if len(p.rules) > 0 {
+		return p.isLeftOut(state.RoutingPart)
+	}
 	namespaces := []string{p.Namespace}
 	for _, c := range p.Callers {
 		namespaces = append(namespaces, c.Namespace)
@@ -75,7 +79,7 @@ func canLeaveKubernetesHost(p *service, out *report) bool {
 		stay("calls", "they go to the address that the app has chosen")
 	case p.needsSimpleTLS():
 		stay("calls", "management.tlsType is SIMPLE")
-	case len(p.rules) == 0 && p.hasOwnVirtualService():
+	case p.hasOwnVirtualService():
 		stay("calls", "an Istio resource routes them")
 	default:
 		if connectionRule(p.rules) == defaultRule && slices.ContainsFunc(p.Ports, func(port intent.ServicePort) bool { return port.Protocol.IsTLS() }) {

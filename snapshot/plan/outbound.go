@@ -79,7 +79,7 @@ func (e *ExternalService) HasCredentials() bool {
 func newExternalService(set *state.Set, unit, cluster *intent.Object) *ExternalService {
 	e := &ExternalService{Namespace: set.Namespace(unit.Path), Host: unit.Spec.(*intent.OutboundSpec).ExternalServiceName}
 	for other := range set.OutboundsWithSameHost(unit) {
-		if Concerns(set, other, cluster) {
+		if Concerns(set, other, cluster) && (other.Path == unit.Path || !set.IsLeftOut(other, state.WholeIntent, cluster.Path)) {
 			spec := other.Spec.(*intent.OutboundSpec)
 			e.Outbounds = append(e.Outbounds, Outbound{sourceOf(other), spec, serviceAccountOf(set, other.Path.Group(), spec.App)})
 			e.wantsGateway = spec.EgressGateway

@@ -36,6 +36,13 @@ func sourceOf(o *intent.Object) Source { return Source{Path: o.Path, CreatedAt: 
 func Build(set *state.Set, unit, cluster *intent.Object) *Unit {
 	u := &Unit{Source: sourceOf(unit), Cluster: newCluster(cluster)}
 	out := &report{}
+	for _, c := range set.LostConflicts(unit, cluster.Path) {
+		out.problems = append(out.problems, ConflictProblem(unit.Path, &c))
+		if c.Part == state.WholeIntent {
+			u.Problems = out.problems
+			return u
+		}
+	}
 	switch unit.Spec.(type) {
 	case *intent.GroupSpec:
 		u.Group = planGroup(set, unit, cluster, out)

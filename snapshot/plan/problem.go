@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 )
 
 // Problem says why a cluster could not be given an intent in full, or warns of a
@@ -31,6 +32,14 @@ func NewProblem(about intent.Path, format string, args ...any) Problem {
 	}
 	p.Message = fmt.Sprintf(format, args...)
 	return p
+}
+
+// ConflictProblem describes a conflict because of which a part of an intent is left out on a cluster.
+func ConflictProblem(unit intent.Path, c *state.Conflict) Problem {
+	if c.Other == "" {
+		return NewProblem(unit, "%s is left out on this cluster, because %s conflicts with a port of the ingress gateway: change one of them", c.Part, c.Field())
+	}
+	return NewProblem(unit, "%s is left out on this cluster, because %s conflicts with %s, which is older: change one of them, or place them on different clusters", c.Part, c.Field(), c.Other)
 }
 
 // For returns the problem for a reader who may read only some intents. The message does not

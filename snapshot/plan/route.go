@@ -8,6 +8,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/routing"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
 
@@ -57,7 +58,7 @@ func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 	var hosts []string
 	caller := entryLocation(p, e)
 	needsRoutes := caller.host != p.Host && !e.SelectsPods || e.HasPodsAndGateways() && p.Locality.Mode == "weighted"
-	if len(p.rules) > 0 || needsRoutes && !p.hasOwnVirtualService() {
+	if (len(p.rules) > 0 || needsRoutes) && !p.hasOwnVirtualService() {
 		hosts = append(hosts, p.Host)
 	}
 	if alias := p.Alias(); alias != "" {
@@ -69,6 +70,9 @@ func entryRoutes(p *service, e *Entry, out *report) *RouteTable {
 // kubernetesHostRoutes returns the routes that all sidecars have for the Kubernetes name where
 // the service runs. There are none if no routing rule applies and all calls stay on this cluster.
 func kubernetesHostRoutes(p *service, out *report) *RouteTable {
+	if p.isLeftOut(state.RoutingPart) {
+		return nil
+	}
 	if p.Ambient.IsServed() {
 		return nil
 	}

@@ -180,7 +180,7 @@ func describeService(set *state.Set, inbound, cluster *intent.Object) *service {
 // service's inbound is the first that describes it; the problems concern all of them.
 func planService(p *service, out *report) *Service {
 	planRoutes(p, out)
-	if p.inbounds[0].Path != p.inbound.Path {
+	if p.inbounds[0].Path != p.inbound.Path || p.isLeftOut(state.ServicePart) {
 		return nil
 	}
 	if p.Ambient.IsServed() && p.hasRemoteClients {
@@ -194,6 +194,11 @@ func planService(p *service, out *report) *Service {
 		s.Others = append(s.Others, in.Path)
 	}
 	return &s
+}
+
+// isLeftOut reports whether a conflict leaves out a part of the inbound on this cluster.
+func (p *service) isLeftOut(part state.Part) bool {
+	return p.set.IsLeftOut(p.inbound, part, p.cluster.Path)
 }
 
 // planRoutes adds the entries and the routes that sidecars get.

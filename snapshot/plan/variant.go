@@ -52,7 +52,7 @@ const maxRelated = 64
 func VariantsOf(set *state.Set, unit *intent.Object) VariantFunc {
 	switch spec := unit.Spec.(type) {
 	case *intent.IstioResourceSpec:
-		if !spec.Clusters.IsSingle() {
+		if !spec.Clusters.IsSingle() && len(set.Conflicts(unit)) == 0 {
 			return func(cluster *intent.Object) Variant { return newTraits(make(traits, 0, 128), cluster).variant() }
 		}
 	case *intent.OutboundSpec:
@@ -153,6 +153,7 @@ func outboundVariants(set *state.Set, outbound *intent.Object) VariantFunc {
 	var placements placementList
 	hasGateway := false
 	for other := range set.OutboundsWithSameHost(outbound) {
+		placements.addConflicts(set, other)
 		if placements.add(set.OutboundClusters(other)); len(placements) > maxRelated {
 			return OwnVariant
 		}
@@ -208,7 +209,9 @@ func inboundVariants(set *state.Set, inbound *intent.Object) VariantFunc {
 		}
 		for o := range set.VirtualServicesOf(in) {
 			placements.add(UnitClusters(set, o))
+			placements.addConflicts(set, o)
 		}
+		placements.addConflicts(set, in)
 		for _, o := range set.Retentions(in) {
 			placements.add(o.Spec.(*intent.RetentionSpec).Servers)
 		}
@@ -307,6 +310,13 @@ func (l *placementList) add(clusters []intent.Path) {
 	isSame := func(other []intent.Path) bool { return len(other) == len(clusters) && &other[0] == &clusters[0] }
 	if len(clusters) > 0 && !slices.ContainsFunc(*l, isSame) {
 		*l = append(*l, clusters)
+	}
+}
+
+// addConflicts adds the clusters on which an intent has conflicts.
+func (l *placementList) addConflicts(set *state.Set, o *intent.Object) {
+	for _, c := range set.Conflicts(o) {
+		l.add(c.Clusters)
 	}
 }
 

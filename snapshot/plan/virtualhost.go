@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
 )
@@ -37,7 +38,7 @@ type Server struct {
 // planVirtualHost adds the virtual host of the HTTP exposure to an ingress.
 func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	all := p.set.InboundsOfHost(p.inbound)
-	local := p.localInbounds(all)
+	local := p.exposedInbounds(all)
 	h := &VirtualHost{PathPrefix: p.spec.PathPrefix(), RedirectsToHTTPS: p.spec.RedirectsToHTTPS() && local[0].Path == p.inbound.Path}
 	isServed := map[string]bool{}
 	for _, o := range local {
@@ -56,7 +57,7 @@ func planVirtualHost(p *service, x *Ingress, e *intent.Exposure, out *report) {
 	s := &h.Server
 	var hosts []string
 	for in := range inbounds {
-		if !p.isLocal(in) {
+		if !p.isExposedHere(in) {
 			continue
 		}
 		if s.Owner == "" {
@@ -102,12 +103,13 @@ func pathPrefixOf(inbound *intent.Object) string {
 	return inbound.Spec.(*intent.InboundSpec).PathPrefix()
 }
 
-// isLocal reports whether another inbound's service runs on the cluster that is being planned.
-func (p *service) isLocal(inbound *intent.Object) bool {
-	return p.set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, p.cluster)
+// isExposedHere reports whether an exposed inbound runs on this cluster, and no conflict leaves it out.
+func (p *service) isExposedHere(inbound *intent.Object) bool {
+	return p.set.IsAppOnCluster(inbound.Path.Group(), inbound.Spec.(*intent.InboundSpec).App, p.cluster) &&
+		!p.set.IsLeftOut(inbound, state.ExposurePart, p.cluster.Path)
 }
 
-// localInbounds returns those of some inbounds whose services run on the cluster that is being planned.
-func (p *service) localInbounds(inbounds []*intent.Object) []*intent.Object {
-	return slices.DeleteFunc(slices.Clone(inbounds), func(o *intent.Object) bool { return !p.isLocal(o) })
+// exposedInbounds returns the inbounds for which [service.isExposedHere] is true.
+func (p *service) exposedInbounds(inbounds []*intent.Object) []*intent.Object {
+	return slices.DeleteFunc(slices.Clone(inbounds), func(o *intent.Object) bool { return !p.isExposedHere(o) })
 }

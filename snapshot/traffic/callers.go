@@ -47,7 +47,7 @@ func ListCallers(ctx context.Context, sources Inquiry, q Question) (*response.Ca
 			return nil, err
 		}
 		if q.Cluster != "" {
-			c.clusters = commonClusters(c.clusters, []intent.Path{q.Cluster})
+			c.clusters = state.CommonClusters(c.clusters, []intent.Path{q.Cluster})
 		}
 		kinds, rest := in.divideByConfirmed(c.clusters)
 		for _, set := range sets {

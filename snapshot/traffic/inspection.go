@@ -236,7 +236,7 @@ func (c *inspection) addSelected(policy rawPolicy, clusters []intent.Path, add f
 				if other.Namespace == policy.Namespace && other.Type.ID != resource.NetworkPolicy {
 					addIfSelected(allNamespaces, other.labels, meshWide)
 				} else {
-					addIfSelected(other.Namespace, other.labels, commonClusters(plan.UnitClusters(c.old, unit), meshWide))
+					addIfSelected(other.Namespace, other.labels, state.CommonClusters(plan.UnitClusters(c.old, unit), meshWide))
 				}
 			}
 		}
@@ -253,20 +253,9 @@ func (c *inspection) addSelected(policy rawPolicy, clusters []intent.Path, add f
 			continue
 		}
 		for inbound := range c.old.List(intent.KindInbound, group.Path) {
-			addIfSelected(namespace, []string{inbound.Spec.(*intent.InboundSpec).AppLabel}, commonClusters(c.old.ServerClusters(inbound), on))
+			addIfSelected(namespace, []string{inbound.Spec.(*intent.InboundSpec).AppLabel}, state.CommonClusters(c.old.ServerClusters(inbound), on))
 		}
 	}
-}
-
-// commonClusters returns the clusters that two lists in path order have in common.
-func commonClusters(a, b []intent.Path) []intent.Path {
-	if len(a) > len(b) {
-		a, b = b, a
-	}
-	if slices.Equal(a, b) {
-		return a
-	}
-	return slices.DeleteFunc(slices.Clone(a), func(cluster intent.Path) bool { _, ok := slices.BinarySearch(b, cluster); return !ok })
 }
 
 func rootOf(cluster *intent.Object) string {
@@ -357,7 +346,7 @@ func (u *contributor) numberOf(cluster *intent.Object) int {
 func (c *inspection) contributorsOf(set *state.Set, t *target, root string) []*contributor {
 	out := []*contributor{}
 	add := func(unit *intent.Object, clusters []intent.Path) {
-		out = append(out, &contributor{clusters: commonClusters(clusters, t.clusters), variantOf: plan.VariantsOf(set, unit), numbers: map[plan.Variant]int{}})
+		out = append(out, &contributor{clusters: state.CommonClusters(clusters, t.clusters), variantOf: plan.VariantsOf(set, unit), numbers: map[plan.Variant]int{}})
 	}
 	for _, inbound := range selectingInbounds(set, t) {
 		add(inbound, set.ServerClusters(inbound))
@@ -432,7 +421,7 @@ func (c *inspection) protectionOf(set *state.Set, t *target, cluster intent.Path
 	}
 	revision := revisionOf(record)
 	for _, policy := range append(c.resourcesOf(set, t, rootOf(record)), c.generatedPolicies(set, t, record)...) {
-		if plan.Concerns(set, set.Get(policy.unit), record) && cmp.Or(policy.Labels[resource.RevisionLabel], revision) == revision {
+		if isDelivered(set, set.Get(policy.unit), record) && cmp.Or(policy.Labels[resource.RevisionLabel], revision) == revision {
 			p.policies = append(p.policies, policy.object)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/meshwright/meshwright/api/document"
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/affected"
@@ -18,13 +19,14 @@ import (
 const maxLosses = 20
 
 // Losses returns a sentence for each way in which the changes between two Sets take protection from pods,
-// or leave clusters without intents. Pods are taken to keep running wherever policies have selected them.
+// displace an intent by a conflict, or leave clusters without intents. Pods are taken to keep running
+// wherever policies have selected them.
 // Clusters that a rollout has reached, or will reach, are also judged with its change. The sentences name
 // only the intents and clusters that canSee allows; nil allows all.
 // It fails only if ctx ends.
 func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, canSee func(cluster intent.Path, intents ...intent.Path) bool) ([]string, error) {
-	if !slices.ContainsFunc(changes, func(c state.Change) bool { return c.Path.Kind() != intent.KindCluster || c.Old != nil }) {
-		return nil, nil // a new cluster has nothing to lose
+	if !slices.ContainsFunc(changes, mayCauseLoss) {
+		return nil, nil
 	}
 	if canSee == nil {
 		canSee = func(intent.Path, ...intent.Path) bool { return true }
@@ -38,6 +40,12 @@ func Losses(ctx context.Context, old, next *state.Set, changes []state.Change, c
 		return nil, err
 	}
 	return found.sentences(old), nil
+}
+
+// mayCauseLoss is false for a new cluster, which has nothing to lose. Only through a shared DNS zone
+// can it cause a conflict on other clusters.
+func mayCauseLoss(c state.Change) bool {
+	return c.Path.Kind() != intent.KindCluster || c.Old != nil || c.New.Spec.(*intent.ClusterSpec).DNS != nil
 }
 
 // A loss is a sentence without its clusters. One about pods has them between its two parts.
@@ -111,6 +119,11 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 	keep := func(clusters []intent.Path) []intent.Path {
 		return slices.DeleteFunc(clusters, func(cluster intent.Path) bool { return !counts(cluster) })
 	}
+	for _, unit := range units {
+		for found, clusters := range c.undeliveredParts(unit, touched) {
+			l.record(found, []intent.Path{unit}, keep(clusters))
+		}
+	}
 	for _, t := range c.targets(units) {
 		if ctx.Err() != nil {
 			return
@@ -131,6 +144,43 @@ func (l *losses) add(ctx context.Context, old, next *state.Set, changes []state.
 		}
 		l.record(emptied, []intent.Path{witness}, keep(clusters))
 	}
+}
+
+// undeliveredParts returns the clusters that keep a unit, but can no longer use a part of it: because
+// of a new conflict, or because the record of a touched cluster no longer supports ambient mode.
+func (c *inspection) undeliveredParts(unit intent.Path, touched []intent.Path) map[loss][]intent.Path {
+	was, is := c.old.Get(unit), c.next.Get(unit)
+	if was == nil || is == nil {
+		return nil
+	}
+	out := map[loss][]intent.Path{}
+	for _, conflict := range c.next.Conflicts(is) {
+		if !conflict.IsLost {
+			continue
+		}
+		had := plan.UnitClusters(c.old, was)
+		if unit.Kind() == intent.KindInbound && conflict.Part != state.RoutingPart && conflict.Part != state.ServicePart {
+			had = c.old.ServerClusters(was)
+		}
+		losing := slices.DeleteFunc(slices.Clone(conflict.Clusters), func(cluster intent.Path) bool {
+			return !contains(had, cluster) || c.old.IsLeftOut(was, conflict.Part, cluster)
+		})
+		found := loss{opening: fmt.Sprintf("%s would have a conflict in %s, so %s would be left out", document.Name(unit), conflict.Field(), conflict.Part)}
+		out[found] = state.UniteClusters(out[found], losing)
+	}
+
+	if unit.Kind() != intent.KindGroup {
+		return out
+	}
+	for _, cluster := range touched {
+		before, after := c.old.Get(cluster), c.next.Get(cluster)
+		wasEnforced := plan.Concerns(c.old, was, before) && plan.ValidateAmbient(c.old, was, before) == nil
+		if wasEnforced && plan.Concerns(c.next, is, after) && plan.ValidateAmbient(c.next, is, after) != nil {
+			found := loss{opening: "the ambient pods of " + document.Name(unit) + " would lose their policies, because of the cluster's delivery or Istio version"}
+			out[found] = append(out[found], cluster)
+		}
+	}
+	return out
 }
 
 // emptiedClusters returns the clusters that lose all their units, by one of the affected units that each

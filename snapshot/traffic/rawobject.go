@@ -9,6 +9,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
+	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/generate"
 	"github.com/meshwright/meshwright/snapshot/internal/ambient"
 	"github.com/meshwright/meshwright/snapshot/internal/sorted"
@@ -49,11 +50,16 @@ type rawKey struct {
 	clusterDomain string
 }
 
+// isDelivered reports whether a cluster receives the objects of an Istio resource or a generator.
+func isDelivered(set *state.Set, unit, cluster *intent.Object) bool {
+	return plan.Concerns(set, unit, cluster) && !set.IsLeftOut(unit, state.WholeIntent, cluster.Path)
+}
+
 // rawObjects returns the objects that a cluster gets from some Istio resources and from all generators.
 func (s *survey) rawObjects(cluster intent.Path, resources []*intent.Object) (out []object) {
 	record := s.set.Get(cluster)
 	for _, unit := range slices.AppendSeq(resources, s.set.GeneratorResults(cluster)) {
-		if !plan.Concerns(s.set, unit, record) {
+		if !isDelivered(s.set, unit, record) {
 			continue
 		}
 		key := rawKey{unit.Path, record.Spec.(*intent.ClusterSpec).ClusterDomain}

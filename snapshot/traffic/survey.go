@@ -142,6 +142,9 @@ func (s *survey) addOutbound(unit *intent.Object) {
 		if reason := plan.CredentialRefusal(s.set, unit, s.set.Get(cluster)); reason != "" {
 			way.Possible, way.Problems = false, append(way.Problems, reason)
 		}
+		if s.set.IsLeftOut(unit, state.WholeIntent, cluster) {
+			way.Possible, way.Problems = false, append(way.Problems, "the intent is left out because of a conflict")
+		}
 		s.add(key, unit.Path, spec.Protocol, cluster, way)
 	}
 }

@@ -42,7 +42,27 @@ func (t *trial) run() *trial {
 	default:
 		t.result = t.followCall(s)
 	}
+	t.noteConflicts()
 	return t
+}
+
+// noteConflicts makes the result unknown if a conflict leaves out a part of the service on a cluster
+// along the way. The call then depends on the intent that has won, which a trial does not follow.
+func (t *trial) noteConflicts() {
+	for _, cluster := range t.judged {
+		set := t.surveyOn(cluster).set
+		for _, c := range set.LostConflicts(set.Get(t.servicePath()), cluster) {
+			if c.Part == state.ExposurePart { // calls inside the mesh don't use it
+				continue
+			}
+			t.result = t.newHop(response.HopName, cluster, response.Outcome{
+				Verdict: response.VerdictUnknown, Cause: response.CauseNotEvaluated, DecidedBy: t.servicePath(),
+				Message: fmt.Sprintf("%s has a conflict in %s, so %s is left out on %s", t.name(t.servicePath()), c.Field(), c.Part, cluster.ClusterName()),
+				Fix:     t.editFix("Resolve the conflict", t.servicePath()),
+			})
+			return
+		}
+	}
 }
 
 // surveyOn returns the survey of the configuration by which a cluster is judged.

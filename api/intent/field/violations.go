@@ -26,7 +26,6 @@ type Violations struct {
 	above  *Violations // nil for the root
 	member string
 	found  []Violation // only in the root
-	args   []any       // of their messages
 }
 
 var pointerEscape = strings.NewReplacer("~", "~0", "/", "~1")
@@ -44,7 +43,6 @@ func (v *Violations) Add(format string, args ...any) {
 		pointer = "/" + pointerEscape.Replace(root.member) + pointer
 	}
 	root.found = append(root.found, Violation{Field: pointer, Message: fmt.Sprintf(format, args...)})
-	root.args = append(root.args, args...)
 }
 
 // Check adds a violation unless the message is empty.
@@ -65,9 +63,6 @@ func (v *Violations) OneOf(got string, want ...string) {
 
 // All returns the violations in the order in which they were added. Call it on the root.
 func (v *Violations) All() []Violation { return v.found }
-
-// Arguments returns the values that the messages were formatted with. Call it on the root.
-func (v *Violations) Arguments() []any { return v.args }
 
 // maxLabels bounds the labels of one object.
 const maxLabels = 64

@@ -61,7 +61,6 @@ func writeQuarantine(w io.Writer, q response.Quarantine) {
 }
 
 func newRelease(conn *cli.Connection) *cobra.Command {
-	var evict bool
 	cmd := &cobra.Command{
 		Use:     "release CLUSTER",
 		Short:   "End the quarantine of a cluster",
@@ -73,7 +72,7 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			done, err := c.Release(cmd.Context(), cluster, evict)
+			done, err := c.Release(cmd.Context(), cluster)
 			if err != nil {
 				return err
 			}
@@ -82,6 +81,5 @@ func newRelease(conn *cli.Connection) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&evict, "evict", false, "Remove the tenants' objects that have come to conflict on the cluster.")
 	return cli.TakeCluster(conn, cmd)
 }

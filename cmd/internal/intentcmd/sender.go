@@ -19,7 +19,6 @@ type sender struct {
 	rollout strategyFlag
 	dryRun  bool
 	confirm bool
-	evict   bool
 	show    func(preview *response.Preview) error // prints the answer to a dry run
 	running []string                              // the rollouts that showPreview has named
 }
@@ -32,7 +31,6 @@ func (s *sender) addTo(cmd *cobra.Command, moreFormats ...cli.Format) {
 	}
 	s.rollout.addTo(cmd)
 	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "Change nothing, and show how each cluster's objects would change.")
-	cmd.Flags().BoolVar(&s.evict, "evict", false, "Remove the tenants' objects that stand in the way. Only an admin may.")
 	cli.AddOutputFlag(cmd, &s.report.Format, "The output format of the changes.", moreFormats...)
 }
 
@@ -57,7 +55,7 @@ func (s *sender) send(ctx context.Context, ops []client.Operation) error {
 		fmt.Fprintf(s.report.Stderr, "The %d objects need %d transactions. %s\n", len(ops), len(transactions), consequence)
 	}
 	for _, t := range transactions {
-		if t.Confirm, t.Evict = s.confirm, s.evict; s.dryRun {
+		if t.Confirm = s.confirm; s.dryRun {
 			err = s.preview(ctx, t)
 		} else {
 			err = s.report.Apply(ctx, s.client, t)

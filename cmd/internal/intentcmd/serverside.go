@@ -44,7 +44,7 @@ func (a *applier) applyFields(ctx context.Context, ops []client.Operation) (left
 }
 
 func (a *applier) applyObject(ctx context.Context, op client.Operation, confirm bool) error {
-	written, err := a.client.ApplyFields(ctx, op, a.manager, a.forceConflicts, client.WriteOptions{DryRun: a.dryRun, Confirm: confirm, Evict: a.evict})
+	written, err := a.client.ApplyFields(ctx, op, a.manager, a.forceConflicts, client.WriteOptions{DryRun: a.dryRun, Confirm: confirm})
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (a *applier) createWithoutCalls(ctx context.Context, op client.Operation) (
 	if op.Body, err = json.Marshal(body); err != nil {
 		return false, err
 	}
-	_, err = a.client.ApplyFields(ctx, op, a.manager, a.forceConflicts, client.WriteOptions{Confirm: a.confirm, Evict: a.evict})
+	_, err = a.client.ApplyFields(ctx, op, a.manager, a.forceConflicts, client.WriteOptions{Confirm: a.confirm})
 	return true, err
 }
 

@@ -1,0 +1,200 @@
+package state
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/api/intent/field"
+)
+
+// Some intents conflict only on a cluster that receives both, such as two services with the same
+// external name. A write of an intent is rejected if it creates such a conflict. A write of a
+// cluster is accepted, and the newer intent is then left out on that cluster.
+// See docs/design/conflicts.md.
+
+// A Part is the part of an intent that a conflict can leave out. Its value is for messages.
+type Part string
+
+// The parts. None of them contains the authorization policies of a service.
+const (
+	WholeIntent      Part = "this intent" // an outbound or an Istio resource
+	ServicePart      Part = "the service, except its policies,"
+	ExposurePart     Part = "the external exposure"
+	RoutingPart      Part = "the routing"
+	JWTPart          Part = "the JWT validation"
+	SidecarScopePart Part = "the sidecar scope"
+)
+
+// A Conflict says that a part of an intent contradicts another intent on some clusters.
+type Conflict struct {
+	Part     Part
+	Other    intent.Path   // "" if the intent contradicts the records of the clusters
+	Clusters []intent.Path // in path order
+	IsLost   bool          // the part is left out on these clusters
+
+	violations []field.Violation
+}
+
+// Field returns the first conflicting field of the intent, such as spec.externalName.
+func (c *Conflict) Field() string {
+	return strings.ReplaceAll(strings.TrimPrefix(c.violations[0].Field, "/"), "/", ".")
+}
+
+// Conflicts returns the conflicts of an object of the Set, which may be nil. Callers must not modify them.
+func (s *Set) Conflicts(o *intent.Object) []Conflict {
+	if known, ok := s.conflicts.Load(o); ok {
+		return known.([]Conflict)
+	}
+	f := s.findConflicts(o)
+	if f.hasCompared { // most intents have no candidate, and are not worth the memory
+		s.conflicts.Store(o, f.found)
+	}
+	return f.found
+}
+
+// LostConflicts returns the conflicts because of which parts of an intent are left out on a cluster.
+func (s *Set) LostConflicts(o *intent.Object, cluster intent.Path) (lost []Conflict) {
+	for _, c := range s.Conflicts(o) {
+		if c.IsLost && contains(c.Clusters, cluster) {
+			lost = append(lost, c)
+		}
+	}
+	return lost
+}
+
+// IsLeftOut reports whether a part of an intent is left out on a cluster.
+func (s *Set) IsLeftOut(o *intent.Object, part Part, cluster intent.Path) bool {
+	return slices.ContainsFunc(s.LostConflicts(o, cluster), func(c Conflict) bool {
+		return c.Part == part || c.Part == ServicePart && part == ExposurePart
+	})
+}
+
+// checkConflicts returns an error with the violations in v, and those of the conflicts that a
+// transaction gives an intent. Existing conflicts pass, so that they never block a revocation.
+func (tx *txn) checkConflicts(o *intent.Object, v *field.Violations) error {
+	violations := v.All()
+	if conflicts := tx.next.findConflicts(o).found; len(conflicts) > 0 {
+		existing := tx.base.findConflicts(tx.base.Get(o.Path)).found
+		for _, c := range conflicts {
+			if !slices.ContainsFunc(existing, c.isWithin) {
+				violations = append(violations, c.violations...)
+			}
+		}
+	}
+	if len(violations) == 0 {
+		return nil
+	}
+	return &intent.Error{Kind: intent.Conflict, Detail: "it conflicts with another intent", Violations: violations}
+}
+
+// isWithin reports whether another conflict is the same, on at least the same clusters.
+func (c *Conflict) isWithin(other Conflict) bool {
+	isSame := c.Other == other.Other && c.Field() == other.Field()
+	return isSame && len(CommonClusters(c.Clusters, other.Clusters)) == len(c.Clusters)
+}
+
+// A conflictFinder collects the conflicts of one intent. Each kind of conflict must be found from both sides.
+type conflictFinder struct {
+	set         *Set
+	own         *intent.Object
+	clusters    []intent.Path // of the intent
+	found       []Conflict
+	hasCompared bool
+}
+
+// findConflicts is [Set.Conflicts] without the cache, for a Set that may still change.
+func (s *Set) findConflicts(o *intent.Object) *conflictFinder {
+	f := &conflictFinder{set: s, own: o}
+	if o == nil {
+		return f
+	}
+	switch o.Kind() {
+	case intent.KindGroup:
+		f.findCompetingSidecars()
+	case intent.KindInbound:
+		f.findSameServiceName()
+		f.findOtherIssuerKeys()
+		f.findExposureConflicts()
+		f.findCompetingVirtualServices()
+	case intent.KindOutbound:
+		f.findOutboundConflicts()
+	case intent.KindIstioResource:
+		f.findResourceConflicts()
+		f.findCompetingSidecarScopes()
+		f.findCompetingRules()
+	}
+	return f
+}
+
+// A conflictCheck adds violations below the intent's spec if it finds a conflict. cluster is the
+// name of the first cluster that has both intents.
+type conflictCheck func(spec *field.Violations, cluster string)
+
+// compare runs a check if the intent and another one have a cluster in common.
+func (f *conflictFinder) compare(part Part, other *intent.Object, check conflictCheck) {
+	if other.Path == f.own.Path {
+		return
+	}
+	if f.clusters == nil {
+		f.clusters = f.set.placedClusters(f.own)
+	}
+	f.compareOn(f.clusters, f.set.placedClusters(other), part, other, check)
+}
+
+// compareOn is like compare, for the given clusters of the two intents. other is nil for a conflict
+// with the records of the clusters.
+func (f *conflictFinder) compareOn(ours, theirs []intent.Path, part Part, other *intent.Object, check conflictCheck) {
+	f.hasCompared = true
+	first := firstCommon(ours, theirs)
+	if first == "" {
+		return
+	}
+	var v field.Violations
+	check(v.In("spec"), first.ClusterName())
+	if len(v.All()) == 0 {
+		return
+	}
+
+	c := Conflict{Part: part, Clusters: CommonClusters(ours, theirs), IsLost: true, violations: v.All()}
+	if other != nil {
+		c.Other = other.Path
+		c.IsLost = compareAge(f.set.oldestClaim(f.own, other), f.set.oldestClaim(other, f.own)) > 0
+	}
+	f.found = append(f.found, c)
+}
+
+// oldestClaim returns the object whose age counts for an intent in a conflict with another. The
+// inbounds of a service win or lose together, and a VirtualService competes with their routing rules.
+func (s *Set) oldestClaim(o, other *intent.Object) *intent.Object {
+	switch {
+	case o.Kind() != intent.KindInbound:
+		return o
+	case other.Kind() == intent.KindIstioResource:
+		return slices.MinFunc(slices.Collect(s.rulesOfService(o)), compareAge)
+	case intent.IsSameService(o, other):
+		return o
+	}
+	return slices.MinFunc(s.InboundsOfService(o), compareAge)
+}
+
+// compareAge orders objects by their creation time, and then by path.
+func compareAge(a, b *intent.Object) int {
+	return cmp.Or(a.Metadata.CreatedAt.Compare(b.Metadata.CreatedAt), cmp.Compare(a.Path, b.Path))
+}
+
+// placedClusters returns the clusters that run the app of an intent, or that the intent selects.
+func (s *Set) placedClusters(o *intent.Object) []intent.Path {
+	switch o.Kind() {
+	case intent.KindInbound:
+		return s.ServerClusters(o)
+	case intent.KindOutbound:
+		return s.OutboundClusters(o)
+	}
+	var lists [][]intent.Path
+	for _, choice := range clusterChoices(o) {
+		lists = append(lists, s.SelectClusters(choice))
+	}
+	return UniteClusters(lists...)
+}
