@@ -14,9 +14,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/wait"
+	"github.com/meshwright/meshwright/raftstore"
 	"github.com/meshwright/meshwright/snapshot"
 )
 
@@ -52,6 +54,28 @@ func TestIsolationNeedsGrants(t *testing.T) {
 		t.Fatal("an editor of all projects did no harm")
 	}
 	t.Log(breach)
+}
+
+// TestPerClusterNamesShareNoAddress checks that two services never have an address in common, which
+// ztunnel would route to either of them.
+func TestPerClusterNamesShareNoAddress(t *testing.T) {
+	for vips, want := range map[string][]string{
+		"240.241.0.0/16": {"240.0.0.1", "240.0.0.2", "240.241.0.1", "240.241.0.2"},
+		"240.0.0.0/16":   {"240.0.0.1", "240.0.0.2", "240.1.0.1", "240.1.0.2"},
+	} {
+		s := start(t, func(_ *intentapi.Config, c *raftstore.Config) { c.Settings.VIPv4 = netip.MustParsePrefix(vips) })
+		s.transact(200, "", chainClusters("dc", 9000, 1), chainClusters("shop", 0, 1), placeChainApps("shop", "dc"))
+		for _, service := range []string{chainService + "1", chainService + "2"} {
+			s.transact(200, "", chainInbound(service, `,"perClusterNames":true`), chainClients(service, 1, 0))
+		}
+		var addresses []string
+		for _, o := range s.watchObjects(clustersPath + "/dc-9000")() {
+			if strings.HasSuffix(strings.Join(hostsOf(o.Spec), ""), ".mesh.internal") {
+				addresses = append(addresses, textsAt(o.Spec, "addresses")...)
+			}
+		}
+		diff(t, vips, want, slices.Sorted(slices.Values(addresses)))
+	}
 }
 
 // sharedClusters are the clusters of both tenants.
@@ -152,7 +176,7 @@ type victimView struct {
 }
 
 var (
-	allocatedRE = regexp.MustCompile(`240\.241\.\d+\.\d+|fd6d:6573:6877::[0-9a-f:]+`)
+	allocatedRE = regexp.MustCompile(`240\.(0|241)\.\d+\.\d+|(fd6d:6573:6877|100)::[0-9a-f:]+`)
 	momentRE    = regexp.MustCompile(`"(name|\w*[rR]evision)":"?\d+"?|"\d{4}-\d\d-\d\dT[^"]*"|"by":"[^"]*"|revision \d+`)
 )
 

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"encoding/binary"
 	"maps"
 	"net/netip"
 	"slices"
@@ -120,6 +121,24 @@ func (tx *txn) nextFreeVIP() (intent.VIP, error) {
 // vipRangeSize returns the number of addresses in the store's range.
 func vipRangeSize(settings intent.Settings) uint32 {
 	return 1 << min(settings.VIPv4.Addr().BitLen()-settings.VIPv4.Bits(), 24)
+}
+
+// The ranges of [Set.InstanceVIP]. 240.0.0.0/4 is reserved (RFC 1112), and 100::/64 is for discarding (RFC 6666).
+var instanceRangeV4, instanceRangeV6 = netip.MustParsePrefix("240.0.0.0/8"), netip.MustParsePrefix("100::/64")
+
+// InstanceVIP returns the address that all per-cluster names of a global host resolve to. Sidecars
+// tell the names apart by the Host header.
+//
+// It differs from the host's own address, so that a request to that address does not go to just one
+// instance. It also differs between hosts: ztunnel routes by address and ignores exportTo, so with a
+// common address it could send one project's request to the service of another.
+func (s *Set) InstanceVIP(host string) intent.VIP {
+	own, size := s.VIP(host).V4.As16(), vipRangeSize(s.settings)
+	offset := binary.BigEndian.Uint32(own[12:]) % size
+	if s.settings.VIPv4.Contains(instanceRangeV4.Addr()) {
+		offset += size
+	}
+	return intent.VIP{V4: addrAt(instanceRangeV4, offset), V6: addrAt(instanceRangeV6, offset)}
 }
 
 // addrAt returns the address at an offset into a prefix.

@@ -144,6 +144,8 @@ func withoutVIPs(t *testing.T, set *state.Set, cluster *intent.Object) []string 
 		host := set.HostWithVIP(o)
 		hosts[set.VIP(host).V4.String()] = "v4 of " + host
 		hosts[set.VIP(host).V6.String()] = "v6 of " + host
+		hosts[set.InstanceVIP(host).V4.String()] = "v4 of the instances of " + host
+		hosts[set.InstanceVIP(host).V6.String()] = "v6 of the instances of " + host
 	}
 	resources, problems := clusterObjects(set, set.Get(cluster.Path))
 	var out []string
@@ -160,4 +162,4 @@ func withoutVIPs(t *testing.T, set *state.Set, cluster *intent.Object) []string 
 	return out
 }
 
-var vipRE = regexp.MustCompile(`240\.241\.[0-9]+\.[0-9]+|fd6d:6573:6877:[0-9a-f:]+`)
+var vipRE = regexp.MustCompile(`240\.(0|241)\.[0-9]+\.[0-9]+|(fd6d:6573:6877|100:):[0-9a-f:]+`)

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"net/netip"
-
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/field"
 	"github.com/meshwright/meshwright/snapshot/internal/naming"
@@ -17,11 +15,6 @@ type Instance struct {
 	Identities []Identity // of its pods, if known
 	Entries    []Entry    // one for each namespace of callers
 }
-
-// instanceAddress is the address of all per-cluster names, which proxies tell apart by the Host header. No
-// service has it: the first address of a range is never allocated, and 100::/64 is for discarding (RFC 6666).
-// With the service's own address, a request that names only that address would go to one of the instances.
-var instanceAddress = intent.VIP{V4: netip.MustParseAddr("240.0.0.0"), V6: netip.MustParseAddr("100::")}
 
 // planInstances returns the instances that callers on this cluster reach by per-cluster names. Callers that
 // reach only their own cluster need none.
@@ -43,7 +36,7 @@ func planInstances(p *service, out *report) (instances []Instance) {
 			out.clusterProblem(p.inbound.Path, "the instance on cluster %s has no name of its own, which %s: choose a shorter globalName", endpoint.Cluster.ClusterName(), msg)
 			continue
 		}
-		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(instanceAddress, p.IPFamilies)}
+		instance := Instance{Cluster: endpoint.Cluster, Addresses: virtualAddresses(p.set.InstanceVIP(p.Host), p.IPFamilies)}
 		if account != "" {
 			domain := p.set.Get(endpoint.Cluster).Spec.(*intent.ClusterSpec).TrustDomain
 			instance.Identities = []Identity{{domain, p.Namespace, account}}

@@ -62,7 +62,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.0.0.0
+  - 240.0.0.1
   endpoints:
   - address: 192.0.2.2
     labels:
@@ -94,7 +94,7 @@ metadata:
   namespace: shop
 spec:
   addresses:
-  - 240.0.0.0
+  - 240.0.0.1
   endpoints:
   - address: 192.0.2.3
     labels:
