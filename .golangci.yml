@@ -1,6 +1,7 @@
 version: "2"
+formatters:
+  enable: [gofumpt]
 linters:
-  disable: [govet, staticcheck, unused] # `make check` runs these.
   enable:
     - bodyclose
     - copyloopvar
@@ -16,6 +17,9 @@ linters:
       # compared as they are.
       comparison: false
       asserts: false
+    staticcheck:
+      # The defaults of staticcheck itself.
+      checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, -ST1023]
     revive:
       rules:
         - name: exported

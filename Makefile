@@ -1,4 +1,4 @@
-# `make` lists the targets. CI calls the same ones (.ci/run).
+# `make` lists the targets. .ci/run calls some of them, and `make test-all` runs every test.
 
 BIN     := $(CURDIR)/bin
 BINARY  := $(BIN)/meshwright
@@ -15,16 +15,17 @@ export PATH := $(BIN)/conda/bin:$(BIN):$(PATH)
 RELEASE := $(shell sed -n 's/^appVersion: //p' deploy/helm/meshwright/Chart.yaml)
 IMAGE   ?= localhost/meshwright:$(RELEASE)
 GOBUILD  = go build -ldflags='-s -w -X main.version=$(VERSION)'
-BUF     := go tool -modfile=proto.mod buf generate --path api --path internal
+BUF     := go tool -modfile=tools/proto.mod buf generate --path api --path internal
+LINT    := go tool -modfile=tools/lint.mod golangci-lint
 PACK    := GOOS= GOARCH= go run ./deploy/pack
 
-# With TEST_RESULTS, a folder, the targets that CI calls record their results there for check-results.
-# They must run tests with GOTEST or GOTEST_VERBOSE.
+# With TEST_RESULTS, a folder, the targets record their results there for check-results.
+# They must run tests with GOTEST or GOTEST_VERBOSE. The lint targets run vet.
 GOTESTSUM      = $(BIN)/gotestsum --jsonfile="$$(mktemp $(TEST_RESULTS)/$@.XXXXXX)" --hide-summary=skipped
-GOTEST         = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-quiet --,go test)
-GOTEST_VERBOSE = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-verbose --,go test -v)
+GOTEST         = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-quiet --,go test) -vet=off
+GOTEST_VERBOSE = $(if $(TEST_RESULTS),$(GOTESTSUM) --format=standard-verbose --,go test -v) -vet=off
 
-# The tests that CI does not run have the build tag manual.
+# The tests that test-all does not run have the build tag manual.
 MANUAL := -tags=nomsgpack,manual
 
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
@@ -34,6 +35,9 @@ BENCHTIME ?= 1s
 DURATION  ?= 30m
 HISTORIES ?= 1000
 KILLS     ?= 500
+
+# The packages in which goroutines share the most.
+RACE_PACKAGES := ./raftstore ./server/... ./snapshot ./clusters ./cmd/meshwright/node
 
 TEST_SYSTEM = cd test && TEST_MESHWRIGHT=$(BINARY) TEST_ISTIOD=$(BIN)/istiod $(GOTEST)
 TEST_BENCH = mkdir -p $(BIN)/bench && $(subst cd test,cd test/bench,$(TEST_SYSTEM)) $(MANUAL) -v -count 1 -timeout 0 . -out $(BIN)/bench $(BENCHFLAGS)
@@ -85,17 +89,24 @@ demo: build-demo ## Start the example's two clusters with real proxies, and a sh
 
 ##@ Before you commit
 
-.PHONY: check
-check: check-tidy check-generated ## Run gofumpt, go vet and staticcheck, and check go.mod and the generated code.
-	@unformatted=$$(go tool gofumpt -l . ); test -z "$$unformatted" || { echo "run gofumpt on: $$unformatted"; exit 1; }
-	go vet ./...
-	go tool staticcheck ./...
-	cd test && go vet $(MANUAL) ./...
-	cd test/bench && go vet $(MANUAL) ./...
+.PHONY: test
+test: ## Run the short tests of PACKAGES (all) with fixed seeds, and the commands in the documentation.
+	RAPID_SEED=1 $(GOTEST) -short -timeout=30m $(TESTFLAGS) $(PACKAGES)
 
-.PHONY: check-tidy
-check-tidy:
-	for module in . test test/bench; do go -C $$module mod tidy -diff || { echo "run go mod tidy in $$module"; exit 1; }; done
+.PHONY: lint
+lint: ## Check the format, go.mod and the workflows, and run golangci-lint. The first run takes minutes.
+	go mod tidy -diff
+	go tool -modfile=tools/ci.mod actionlint
+	$(LINT) fmt --diff test
+	$(LINT) run ./...
+
+.PHONY: lint-system-tests
+lint-system-tests:
+	for module in test test/bench; do go -C $$module mod tidy -diff && go -C $$module vet $(MANUAL) ./... || exit 1; done
+
+.PHONY: vulncheck
+vulncheck: ## Look for known vulnerabilities in the code that the program calls. This needs the internet.
+	go tool -modfile=tools/ci.mod govulncheck ./cmd/meshwright
 
 .PHONY: check-generated
 check-generated:
@@ -106,18 +117,9 @@ check-generated:
 generate: ## Generate the Go code of the .proto files. The first build of the tools takes minutes.
 	$(BUF)
 
-.PHONY: test
-test: ## Run the tests of PACKAGES (all), and the commands in the documentation. The random tests are short.
-	$(GOTEST) -short -vet=off -timeout=30m $(PACKAGES)
-
-.PHONY: test-long
-test-long: ## Run the same tests at their full length, with the race detector. This needs a C compiler.
-	CGO_ENABLED=1 $(GOTEST) -race -vet=off -timeout=40m $(PACKAGES)
-	$(GOTEST) -run '^TestPlatforms$$' .
-
-.PHONY: lint
-lint: ## Run golangci-lint. Its first build takes minutes.
-	go tool -modfile=lint.mod golangci-lint run ./...
+.PHONY: test-race
+test-race: ## Run the short tests of the concurrent packages with the race detector. This needs a C compiler.
+	RAPID_SEED=1 CGO_ENABLED=1 $(GOTEST) -race -short -timeout=30m $(RACE_PACKAGES)
 
 .PHONY: diagrams
 diagrams: ## Draw the diagrams of the documentation again. This needs Graphviz.
@@ -125,6 +127,19 @@ diagrams: ## Draw the diagrams of the documentation again. This needs Graphviz.
 	for f in docs/images/*.dot; do dot -Tsvg "$$f" -o "$${f%.dot}.svg"; done
 
 ##@ Test the whole system
+
+ALL_TESTS := lint lint-system-tests check-generated test test-long test-linearizability test-simulation test-alerts \
+  test-istiod test-traffic test-demo test-kubernetes test-pods test-emco test-console test-integrations test-faults
+
+.PHONY: test-all
+test-all: build-gotestsum install-kubernetes ## Run all tests at full length, with new seeds. This needs Linux and root, and takes over an hour.
+	rm -rf $(BIN)/results && mkdir $(BIN)/results
+	@TEST_RESULTS=$(BIN)/results ./tools/timed-make.sh $(ALL_TESTS) check-results
+
+.PHONY: test-long
+test-long: ## Run the tests of PACKAGES at full length, with new seeds and the race detector. This needs a C compiler.
+	CGO_ENABLED=1 $(GOTEST) -race -count=1 -timeout=40m $(PACKAGES)
+	$(GOTEST) -run '^TestPlatforms$$' .
 
 .PHONY: build-istiod
 build-istiod: ## Build the istiod that the tests use (10 CPU minutes the first time).
@@ -181,16 +196,22 @@ screenshots: build install-chromium ## Take the pictures of the web console in d
 	export TEST_SCREENSHOTS=$(BIN)/screenshots && $(TEST_SYSTEM) $(MANUAL) -count=1 -run '^TestScreenshots$$' ./console
 	for page in fleet services rollout; do cp $(BIN)/screenshots/$$page-1400-light.webp docs/images/console-$$page.webp; done
 
-.PHONY: e2e
-e2e: build build-istiod build-telemetry install-cosign test-alerts test-traffic test-kubernetes test-pods test-emco test-console ## Test the whole path, from REST to real istiods and their proxies, and to real pods.
-	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -v -e /console -e /demo -e /faults -e /kubernetes -e /pods -e /traffic)
-	$(GOTEST) -count=1 -run '^TestKill$$' ./server/agent -kills $(KILLS)
+.PHONY: test-istiod
+test-istiod: build build-istiod install-kubernetes ## Test the path from REST to real istiods.
+	$(TEST_SYSTEM) -count=1 -timeout=20m .
+
+.PHONY: test-integrations
+test-integrations: build build-istiod build-telemetry install-cosign install-kubernetes install-prometheus install-chromium ## Test with Prometheus, Jaeger, cosign, a name server and an OpenID provider.
+	$(TEST_SYSTEM) -count=1 -timeout=20m $$(go list ./... | grep -Ev '/(test|console|demo|faults|kubernetes|pods|traffic)$$')
 
 .PHONY: test-traffic
-test-traffic: build-demo ## Judge the intents by real calls, through Envoy sidecars and gateways on a stock Istio. This needs root.
+test-traffic: build install-mesh ## Make real calls through Envoy on a stock Istio. This needs root. TESTFLAGS=-short uses only the shared mesh.
 	@./test/install.sh apt ipset /usr/sbin/named=bind9 dig=bind9-dnsutils
 	cd test && go build -ldflags='-s -w' -o $(BIN)/firewall ./mesh/firewall
-	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=40m ./traffic
+	$(TEST_SYSTEM) -count=1 -parallel=8 -timeout=40m $(TESTFLAGS) ./traffic
+
+.PHONY: test-demo
+test-demo: build-demo ## Run the commands of the quickstart in the demo. This needs root.
 	$(TEST_SYSTEM) -count=1 -timeout=20m ./demo
 
 .PHONY: test-silent-link
@@ -227,6 +248,7 @@ test-emco: install-kubernetes ## Test the contract with EMCO's orchestrator with
 .PHONY: test-faults
 test-faults: build ## Kill, stop and disconnect real nodes, and break their disks (4 minutes).
 	$(TEST_FAULTS)
+	$(GOTEST) -count=1 -run '^TestKill$$' ./server/agent -kills $(KILLS)
 
 .PHONY: test-linearizability
 test-linearizability: ## Check HISTORIES (1000) random histories of the store for linearizability.
@@ -255,7 +277,7 @@ fuzz: ## Run each fuzz test for FUZZTIME (10s).
 
 .PHONY: build-gotestsum
 build-gotestsum:
-	go build -modfile=ci.mod -o $(BIN)/gotestsum gotest.tools/gotestsum
+	go build -modfile=tools/ci.mod -o $(BIN)/gotestsum gotest.tools/gotestsum
 
 .PHONY: check-results
 check-results: ## Fail if a test has passed in none of the targets that recorded their results in TEST_RESULTS.

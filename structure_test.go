@@ -241,3 +241,23 @@ func listFiles(t *testing.T, extensions ...string) []string {
 	}
 	return files
 }
+
+// TestModulesShareVersions checks that the system tests and the benchmarks use the product's versions
+// of its dependencies. Otherwise they would test other code, and compile all of it again.
+func TestModulesShareVersions(t *testing.T) {
+	requirements := func(file string) map[string]string {
+		versions := map[string]string{}
+		for _, match := range regexp.MustCompile(`(?m)^\t(\S+) (v\S+)`).FindAllStringSubmatch(testfile.Read(t, file), -1) {
+			versions[match[1]] = match[2]
+		}
+		return versions
+	}
+	product := requirements("go.mod")
+	for _, file := range []string{"test/go.mod", "test/bench/go.mod"} {
+		for dependency, version := range requirements(file) {
+			if want, ok := product[dependency]; ok && version != want {
+				t.Errorf("%s has %s %s, but go.mod has %s", file, dependency, version, want)
+			}
+		}
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
+	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
 // childEnv names the data directory to the process that is to be killed.
@@ -62,11 +62,12 @@ func child(dir string) {
 // TestKill kills the process again and again. After each restart, every acknowledged
 // write must be there at its revision.
 func TestKill(t *testing.T) {
+	random := seeds.Rand(t)
 	dir := t.TempDir()
 	acknowledged := map[string]string{} // name → revision
 	for round := range 24 {
 		// From "killed at once" to "after a few snapshots".
-		lines := []int{0, 1, 2 + rand.IntN(20), rand.IntN(200)}[round%4]
+		lines := []int{0, 1, 2 + random.IntN(20), random.IntN(200)}[round%4]
 		killChild(t, dir, lines, acknowledged)
 		c := killConfig(dir)
 		c.SnapshotInterval = time.Hour

@@ -21,6 +21,7 @@ import (
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/state"
+	"github.com/meshwright/meshwright/internal/testing/seeds"
 )
 
 // call is an operation on one object: a read, a write, or a write on condition that the
@@ -319,15 +320,14 @@ func TestHistories(t *testing.T) {
 		checkHistory(t, *historySeed)
 		return
 	}
-	cores := runtime.GOMAXPROCS(0)
+	cores, firstSeed := runtime.GOMAXPROCS(0), seeds.New(1)[0]
 	var made, operations atomic.Int64
 	t.Run("all", func(t *testing.T) { // returns when the parallel ones are done
 		for core := range cores {
 			t.Run(fmt.Sprint(core), func(t *testing.T) {
 				t.Parallel()
 				for range rounds(t, (*histories+cores-1)/cores) {
-					operations.Add(int64(checkHistory(t, rand.Uint64())))
-					made.Add(1)
+					operations.Add(int64(checkHistory(t, firstSeed+uint64(made.Add(1)))))
 				}
 			})
 		}

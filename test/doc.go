@@ -2,5 +2,5 @@
 // istiods, without Kubernetes, and make calls with a proxyless gRPC client. For the
 // cases that package traffic can't call, such as IPv6, they read the configuration of proxies.
 // They are a module of their own, so that the product does not depend on modules that only
-// the tests need. Run them with "make e2e".
+// the tests need. Run them with "make test-all".
 package test

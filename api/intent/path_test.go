@@ -90,13 +90,14 @@ func TestParsePath(t *testing.T) {
 func TestParsePathRefuses(t *testing.T) {
 	tree := "is not the path of an object: see the OpenAPI document for the resource tree"
 	for in, want := range map[string]string{
-		"":                                      `"" ` + tree,
-		"/v2/cluster-providers/a/clusters":      `"/v2/cluster-providers/a/clusters" ` + tree,
-		"/v3/cluster-providers/a/clusters/b":    `"/v3/cluster-providers/a/clusters/b" ` + tree,
-		"/v2/cluster-providers//clusters/b":     "path segment {provider}: must not be empty",
-		"/v2/cluster-providers/a/clusters/b%2f": `path segment {cluster}: "b%2f" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
-		"/v2/cluster-providers/a/clusters/..":   `path segment {cluster}: ".." must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
-		"/v2/cluster-providers/a/clusters/b\n":  `path segment {cluster}: "b\n" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
+		"": `"" ` + tree,
+
+		"/v2/cluster-providers/a/clusters":                            `"/v2/cluster-providers/a/clusters" ` + tree,
+		"/v3/cluster-providers/a/clusters/b":                          `"/v3/cluster-providers/a/clusters/b" ` + tree,
+		"/v2/cluster-providers//clusters/b":                           "path segment {provider}: must not be empty",
+		"/v2/cluster-providers/a/clusters/b%2f":                       `path segment {cluster}: "b%2f" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
+		"/v2/cluster-providers/a/clusters/..":                         `path segment {cluster}: ".." must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
+		"/v2/cluster-providers/a/clusters/b\n":                        `path segment {cluster}: "b\n" must start and end with a letter or digit and hold only letters, digits, '-', '_' and '.'`,
 		"/v2/cluster-providers/a/clusters/" + strings.Repeat("b", 64): "path segment {cluster}: must be at most 63 characters, has 64",
 		testGroup + "web/traffic-group-intents/t/security/x":          `"` + testGroup + `web/traffic-group-intents/t/security/x" ` + tree,
 		strings.Repeat("/x", 150):                                     `"` + strings.Repeat("/x", 100) + `…" ` + tree,

@@ -25,7 +25,7 @@ var otherPrograms = strings.Fields("apt-get bash cosign ctr curl docker gh git g
 // otherFlags are flags of other programs that may stand alone in a paragraph with the given word.
 var otherFlags = map[string]string{
 	"--force-conflicts": "helm", "--reuse-values": "helm", "--set": "helm", "--take-ownership": "helm",
-	"--from-file": "kubectl", "--source": "external-dns", "--wait": "visual",
+	"--from-file": "kubectl", "--no-print-directory": "make", "--source": "external-dns", "--wait": "visual",
 }
 
 // TestProse checks the commands, flags and make targets that are named in the documentation, the

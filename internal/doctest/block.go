@@ -76,7 +76,7 @@ func Blocks(t *testing.T, file string) []*Block {
 		t.Fatalf("%s has no block that is marked with <!-- run by: %s -->", file, t.Name())
 	}
 	t.Cleanup(func() {
-		if t.Failed() {
+		if t.Failed() || t.Skipped() {
 			return
 		}
 		for _, b := range blocks {

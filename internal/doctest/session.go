@@ -174,6 +174,7 @@ func (s *Session) Exec(t *testing.T, command string) string {
 // it has started.
 func (s *Session) Try(t *testing.T, command string) (output string, code int) {
 	t.Helper()
+	skipWithoutPrograms(t, command)
 	command = s.toReal(command)
 	if isServer(command) {
 		return s.startServer(t, command)
@@ -182,6 +183,29 @@ func (s *Session) Try(t *testing.T, command string) (output string, code int) {
 		server.waitUntilReady(t)
 	}
 	return s.execute(t, "{ "+command+"\n} </dev/null")
+}
+
+// optionalPrograms are the programs that pages use, but that `make test` must not require.
+var optionalPrograms = []struct {
+	usedBy  *regexp.Regexp
+	version []string // the command that prints the version
+	name    string   // how its output begins
+}{
+	{regexp.MustCompile(`\bcurl\b`), []string{"curl", "--version"}, "curl"},
+	{regexp.MustCompile(`\b(openssl|ca\.sh)\b`), []string{"openssl", "version"}, "OpenSSL 3"},
+}
+
+// skipWithoutPrograms skips the rest of a short test if a command needs a program that is not installed.
+func skipWithoutPrograms(t *testing.T, command string) {
+	t.Helper()
+	for _, p := range optionalPrograms {
+		if !testing.Short() || !p.usedBy.MatchString(command) {
+			continue
+		}
+		if version, err := exec.Command(p.version[0], p.version[1:]...).Output(); err != nil || !strings.HasPrefix(string(version), p.name) {
+			t.Skipf("the remaining commands need %s", p.name)
+		}
+	}
 }
 
 // Save writes a file into the session's directory, with the real values in place of the

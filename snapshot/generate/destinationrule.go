@@ -289,7 +289,7 @@ func loadBalancerSettings(lb *routing.LoadBalancing) *networking.LoadBalancerSet
 	if lb.WarmupSeconds > 0 {
 		// Every supported release reads this field. Releases before 1.25 don't know
 		// its successor.
-		//lint:ignore SA1019 for the older releases
+		//nolint:staticcheck // Older releases have only the deprecated field.
 		out.WarmupDurationSecs = durationpb.New(time.Duration(lb.WarmupSeconds) * time.Second)
 	}
 	return out

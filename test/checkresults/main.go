@@ -55,6 +55,6 @@ func check(repository, resultsDir string) error {
 		lines = append(lines, fmt.Sprintf("  %s %s: %s", id.Package, id.Test, r))
 	}
 	slices.Sort(lines)
-	return fmt.Errorf("these tests have passed in no target:\n%s\nRun each in a target that .ci/run calls, or give its file the line %q and a target of its own",
+	return fmt.Errorf("these tests have passed in no target:\n%s\nRun each in a target of make test-all, or give its file the line %q and a target of its own",
 		strings.Join(lines, "\n"), manualConstraint)
 }

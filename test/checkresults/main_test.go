@@ -62,7 +62,7 @@ func TestCheck(t *testing.T) {
   example.com/shop TestTable/row: skipped
   example.com/shop TestTagged: never selected
   example.com/system/cart TestPasses: never selected
-Run each in a target that .ci/run calls, or give its file the line "//go:build manual" and a target of its own`
+Run each in a target of make test-all, or give its file the line "//go:build manual" and a target of its own`
 	err = check(repository, results)
 	if err == nil {
 		t.Fatal("tests were left out, and the check passes")

@@ -18,6 +18,7 @@ const localAgentAddr = "127.0.0.1:15030"
 // reports the facts that it reads from istiod and the API server.
 func NewWithFacts(t testing.TB) *Mesh {
 	t.Helper()
+	skipIfShort(t)
 	m := newMesh(t, t.Cleanup)
 	cert, key := accesstest.NewAuthority(t).ServerFiles()
 	m.hasFacts = true

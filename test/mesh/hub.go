@@ -13,6 +13,7 @@ import (
 // NewReplicated is like [New], with a hub of three nodes that also serves agents.
 func NewReplicated(t testing.TB) *Mesh {
 	t.Helper()
+	skipIfShort(t)
 	m := newMesh(t, t.Cleanup)
 	authority := accesstest.NewAuthority(t)
 	cert, key := authority.ServerFiles()

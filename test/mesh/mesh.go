@@ -57,7 +57,16 @@ func Shared(t testing.TB) *Mesh {
 // New starts a mesh without clusters that ends with the test. The flags are for its hub.
 func New(t testing.TB, flags ...string) *Mesh {
 	t.Helper()
+	skipIfShort(t)
 	return start(t, t.Cleanup, flags...)
+}
+
+// skipIfShort leaves only the tests of the shared mesh in a run with -short.
+func skipIfShort(t testing.TB) {
+	t.Helper()
+	if testing.Testing() && testing.Short() {
+		t.Skip("this test starts its own mesh: make test-traffic runs it")
+	}
 }
 
 func start(t testing.TB, atEnd func(func()), flags ...string) *Mesh {

@@ -123,6 +123,6 @@ func (m objectMap) marshal() (string, error) {
 
 // unifiedDiff compares two texts line by line.
 func unifiedDiff(oldName, newName, before, after string) (string, error) {
-	//lint:ignore SA1019 The other algorithm compares letters, so it shows equal lines as changed.
+	//nolint:staticcheck // The other algorithm compares letters, so it shows equal lines as changed.
 	return udiff.ToUnified(oldName, newName, before, myers.ComputeEdits(before, after), udiff.DefaultContextLines)
 }

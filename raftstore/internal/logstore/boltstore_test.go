@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/meshwright/meshwright/internal/testing/seeds"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -27,23 +28,24 @@ func mustOpen(t testing.TB, dir string) *BoltStore {
 }
 
 // randomLog returns an entry with random content, now and then a large one.
-func randomLog(index uint64) *raft.Log {
-	size := 1 + rand.IntN(300)
-	if rand.IntN(50) == 0 {
-		size += rand.IntN(40_000)
+func randomLog(random *rand.Rand, index uint64) *raft.Log {
+	size := 1 + random.IntN(300)
+	if random.IntN(50) == 0 {
+		size += random.IntN(40_000)
 	}
 	l := &raft.Log{
-		Index: index, Term: 1 + index/100, Type: raft.LogType(rand.IntN(6)), Data: make([]byte, size),
-		Extensions: []byte("more"), AppendedAt: time.Unix(0, rand.Int64()),
+		Index: index, Term: 1 + index/100, Type: raft.LogType(random.IntN(6)), Data: make([]byte, size),
+		Extensions: []byte("more"), AppendedAt: time.Unix(0, random.Int64()),
 	}
 	for i := range l.Data {
-		l.Data[i] = byte(rand.Uint32())
+		l.Data[i] = byte(random.Uint32())
 	}
 	return l
 }
 
 // Whatever raft does to its log, the store holds the same entries as a map.
 func TestBoltStoreKeepsEntries(t *testing.T) {
+	random := seeds.Rand(t)
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	want := map[uint64]*raft.Log{}
@@ -58,8 +60,8 @@ func TestBoltStoreKeepsEntries(t *testing.T) {
 	}
 	appendSome := func() {
 		var logs []*raft.Log
-		for range 1 + rand.IntN(60) {
-			logs = append(logs, randomLog(next))
+		for range 1 + random.IntN(60) {
+			logs = append(logs, randomLog(random, next))
 			want[next] = logs[len(logs)-1]
 			next++
 		}
@@ -68,24 +70,24 @@ func TestBoltStoreKeepsEntries(t *testing.T) {
 		}
 	}
 	for round := range 200 {
-		switch what := rand.IntN(20); {
+		switch what := random.IntN(20); {
 		case what < 14:
 			appendSome()
 		case what < 16 && next > first: // another leader's entries replace them
-			from := max(first, next-min(next, 1+rand.Uint64N(40)))
+			from := max(first, next-min(next, 1+random.Uint64N(40)))
 			remove(from, next-1)
 			next = from
 		case what < 18 && next > first: // behind a snapshot
-			to := first + rand.Uint64N(next-first)
+			to := first + random.Uint64N(next-first)
 			remove(first, to)
 			first = to + 1
 		case what == 18: // a snapshot came from the leader
-			next += 1 + rand.Uint64N(1000)
+			next += 1 + random.Uint64N(1000)
 			first = next
 			clear(want) // with the next entry
 			appendSome()
 		default:
-			if err := s.SetUint64([]byte(TermKey), rand.Uint64()); err != nil {
+			if err := s.SetUint64([]byte(TermKey), random.Uint64()); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -136,11 +138,12 @@ func TestBoltStoreValues(t *testing.T) {
 
 // Whichever byte of a file flips: it is as it was, or damaged, and says so.
 func TestFlippedBytes(t *testing.T) {
+	random := seeds.Rand(t)
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	want := []*raft.Log{nil}
 	for i := range uint64(60) {
-		want = append(want, randomLog(i+1))
+		want = append(want, randomLog(random, i+1))
 		if err := s.StoreLog(want[i+1]); err != nil {
 			t.Fatal(err)
 		}
@@ -153,11 +156,11 @@ func TestFlippedBytes(t *testing.T) {
 	opened := 0
 	for range 300 {
 		data := slices.Clone(sound)
-		at := rand.IntN(len(data))
-		if rand.IntN(2) == 0 {
-			at = at/4096*4096 + rand.IntN(128) // heads and elements have the most ways to go wrong
+		at := random.IntN(len(data))
+		if random.IntN(2) == 0 {
+			at = at/4096*4096 + random.IntN(128) // heads and elements have the most ways to go wrong
 		}
-		data[at] ^= 1 << rand.IntN(8)
+		data[at] ^= 1 << random.IntN(8)
 		testfile.Write(t, path, data)
 		s, err := Open(dir)
 		if err != nil {
@@ -271,8 +274,9 @@ func TestDeleteLongRange(t *testing.T) {
 
 // The checksum has the time in nanoseconds, which overflow.
 func TestEntryOfAbsurdTime(t *testing.T) {
+	random := seeds.Rand(t)
 	s := mustOpen(t, t.TempDir())
-	l := randomLog(1)
+	l := randomLog(random, 1)
 	l.AppendedAt = time.Unix(l.AppendedAt.Unix()+1<<58, 0)
 	if err := errors.Join(s.StoreLog(l), s.GetLog(1, new(raft.Log))); !errors.Is(err, ErrDamaged) {
 		t.Errorf("an entry from the year %d: %v", l.AppendedAt.Year(), err)

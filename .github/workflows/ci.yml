@@ -1,0 +1,49 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5.5.0
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/*.sum"
+      - uses: mamba-org/setup-micromamba@v2.0.5
+        with:
+          init-shell: none
+      # The tests create network namespaces and run a kubelet, so they need root.
+      - name: Run the gate
+        if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: sudo --preserve-env env "PATH=$PATH" .ci/run
+      - name: Run all tests
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: sudo --preserve-env env "PATH=$PATH" make test-all
+
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5.5.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache: false
+      - run: make vulncheck
