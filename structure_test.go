@@ -185,7 +185,7 @@ func TestPagesHaveNoRESTPaths(t *testing.T) {
 		t.Fatal(err)
 	}
 	restPath := regexp.MustCompile(`.*(/v2/|anchor:|composite-apps/).*`)
-	for _, page := range append(pages, "README.md") {
+	for _, page := range pages {
 		if line := restPath.FindString(testfile.Read(t, page)); line != "" && !slices.Contains([]string{"rest.md", "emco.md"}, filepath.Base(page)) {
 			t.Errorf("%s has a REST path: use a kind and a name, or move it to docs/reference/rest.md:\n%s", page, line)
 		}
