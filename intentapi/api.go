@@ -100,7 +100,6 @@ type API struct {
 	Config
 	server       *rest.Server
 	decoder      codec.Decoder
-	merger       *codec.Merger
 	engine       *gin.Engine
 	repositories *lru.Cache[intent.Path, *bundle.Repository] // by cluster
 	restoring    atomic.Bool                                 // a restore is running
@@ -126,7 +125,7 @@ func newAPI(config Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, merger: codec.NewMerger(doc), repositories: repositories}
+	a := &API{Config: config, server: rest.New(config.Config, doc), decoder: codec.Decoder{Document: doc}, repositories: repositories}
 	a.engine = a.newEngine()
 	return a, nil
 }

@@ -441,7 +441,7 @@ func TestWriteAfterRoleRemoval(t *testing.T) {
 			before := store.Store.Set().Revision()
 			var headers []string
 			if method == "PATCH" {
-				headers = []string{"Content-Type: application/apply-patch+yaml"}
+				headers = []string{mergePatchHeader}
 			}
 			r := caller(role).do(method, path, body, headers...)
 			if r.status != 403 || !strings.Contains(r.body, "may not do this: the role") {
@@ -480,7 +480,9 @@ func (s *server) writeExample(operation map[string]any, template, method string)
 	case method == "patch": // takes the same fields as a PUT
 		put := s.openapi.tree["paths"].(map[string]any)[template].(map[string]any)["put"].(map[string]any)
 		_, body = s.openapi.example(put, template, "put")
-		path += "?fieldManager=test&force=true"
+		if s.status("GET", path, "") == 404 {
+			s.must(201, "PUT", path, body)
+		}
 	case template == "/v2/transactions":
 		body = tx(op("DELETE", accessPath)) // the example needs an admin
 	case strings.HasSuffix(template, "/{cluster}/add"):

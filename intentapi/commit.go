@@ -1,7 +1,6 @@
 package intentapi
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi/codec"
 	"github.com/meshwright/meshwright/intentapi/internal/rest"
-	"github.com/meshwright/meshwright/internal/conflict"
 	"github.com/meshwright/meshwright/internal/state"
 	"github.com/meshwright/meshwright/snapshot/admission"
 	"github.com/meshwright/meshwright/snapshot/grant"
@@ -19,27 +17,10 @@ import (
 // commit proposes the operations of a command as one transaction. With dryRun=true it
 // commits nothing, and returns a preview. Raft's part begins in raftstore/propose.go, and each
 // node then applies the command in internal/state/apply.go.
-//
-// If it is known who manages the fields of an object, the author manages those that the
-// command changes. That depends on the current object, so it is worked out again if somebody
-// else changes the object meanwhile.
 func (r *request) commit(command state.Command) (commitResult, error) {
 	command.Kind = state.Transact
-	var done commitResult
-	var refusal error // of the caller's own conditions, which another attempt would not meet either
-	err := conflict.Retry(r.Store, func(set *state.Set) error {
-		r.Set = set
-		managed, isConditional, err := r.setManagers(command)
-		if err != nil {
-			return err
-		}
-		if done, err = r.commitJudged(managed); isConditional {
-			return err
-		}
-		refusal = err
-		return nil
-	})
-	return done, r.hideOtherProjects(cmp.Or(err, refusal))
+	done, err := r.commitJudged(command)
+	return done, r.hideOtherProjects(err)
 }
 
 // commitOnce is one attempt of [request.commit], with the current objects.

@@ -20,7 +20,7 @@ func startWithViewer(t *testing.T) (c *tenants, viewer *server, normalize func(r
 	s, issuer := startWithAccess(t)
 	c = addTenants(t, s, issuer, "games")
 	c.root.put(201, "/v2/role-bindings/reviewer", "", `"role":"viewer","project":"games","subjects":[{"user":"`+issuer.URL+`#reviewer"}]`)
-	varying := regexp.MustCompile(`"requestId":"\w+"|"\d{4}-\d\d-\d\dT[^"]*"|#(gamer|reviewer)|"managedFields":.*?"resourceVersion"`)
+	varying := regexp.MustCompile(`"requestId":"\w+"|"\d{4}-\d\d-\d\dT[^"]*"|#(gamer|reviewer)`)
 	return c, s.withToken(issuer.Token("reviewer")), func(r reply) string { return fmt.Sprint(r.status, " ", varying.ReplaceAllString(r.body, "")) }
 }
 
@@ -42,7 +42,7 @@ func TestViewerDryRun(t *testing.T) {
 		}
 		headers := []string{fmt.Sprint("Idempotency-Key: key-", i)}
 		if method == "PATCH" {
-			headers = append(headers, "Content-Type: application/apply-patch+yaml")
+			headers = append(headers, mergePatchHeader)
 		}
 		dryRun := strings.Replace(path+"&dryRun=true", "app-intents&", "app-intents?", 1)
 		request := method + " " + dryRun + " " + body
@@ -83,7 +83,7 @@ func TestViewerChangesNothing(t *testing.T) {
 			}
 			var headers []string
 			if method == "PATCH" {
-				headers = []string{"Content-Type: application/apply-patch+yaml"}
+				headers = []string{mergePatchHeader}
 			}
 			before := s.store.Set()
 			for _, query := range []string{"dryRun=true", "dryRun=false", "dryRun=1", "dryRun=true&dryRun=false", "dryRun=true;x", "dryrun=true"} {

@@ -252,13 +252,13 @@ func TestGrantsHoldAtEachDoor(t *testing.T) {
 		r    reply
 		want string
 	}{
-		"POST":              {tenant.do("POST", bankTG+"/inbound-intents", strings.ReplaceAll(taken, `"ledger"`, `"other"`)), "/spec/globalName " + host},
-		"confirmed":         {tenant.do("PUT", bankInbound+"?confirm=true", taken), "/spec/globalName " + host},
-		"transaction":       {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankInbound, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
-		"rollout":           {tenant.do("PUT", bankInbound+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
-		"server-side apply": {tenant.do("PATCH", bankInbound+"?fieldManager=ci", taken, "Content-Type: application/apply-patch+yaml"), "/spec/globalName " + host},
-		"rollback":          {tenant.do("POST", bankInbound+"/rollback", `{"resourceVersion":`+earlier+`}`), "/resourceVersion /spec/globalName: " + host},
-		"restore":           {tenant.do("POST", bankGroup+"/restore", `{"to":`+earlier+`}`), " " + bankInbound + "#/spec/globalName: " + host},
+		"POST":        {tenant.do("POST", bankTG+"/inbound-intents", strings.ReplaceAll(taken, `"ledger"`, `"other"`)), "/spec/globalName " + host},
+		"confirmed":   {tenant.do("PUT", bankInbound+"?confirm=true", taken), "/spec/globalName " + host},
+		"transaction": {tenant.do("POST", "/v2/transactions", tx(op("PUT", bankTG, `,"body":`+bodyAt(bankTG, "")), op("PUT", bankInbound, `,"body":`+taken))), "/operations/1/body/spec/globalName " + host},
+		"rollout":     {tenant.do("PUT", bankInbound+"?rollout="+url.QueryEscape(`{"waves":[{"percent":50}]}`), taken), "/spec/globalName " + host},
+		"PATCH":       {tenant.do("PATCH", bankInbound, taken, mergePatchHeader), "/spec/globalName " + host},
+		"rollback":    {tenant.do("POST", bankInbound+"/rollback", `{"resourceVersion":`+earlier+`}`), "/resourceVersion /spec/globalName: " + host},
+		"restore":     {tenant.do("POST", bankGroup+"/restore", `{"to":`+earlier+`}`), " " + bankInbound + "#/spec/globalName: " + host},
 		"EMCO's app intent": {
 			tenant.do("POST", bankGroup+"/generic-placement-intents/p/app-intents", `{"metadata":{"name":"a"},"spec":{"app":"a","intent":{"allOf":[{"clusterProvider":"acme","cluster":"edge-2"}]}}}`),
 			"/spec/placements/1/clusters/0 " + cluster,

@@ -77,7 +77,7 @@ func TestGuardedWrites(t *testing.T) {
 	}{
 		"PUT": {func(*server) write { return write{"PUT", shopPath, mistyped, asJSON} }, both},
 		"PATCH": {func(*server) write {
-			return write{"PATCH", shopPath + "?fieldManager=test&force=true", mistyped, "Content-Type: application/apply-patch+yaml"}
+			return write{"PATCH", shopPath, mistyped, mergePatchHeader}
 		}, both},
 		"registration": {func(*server) write { return write{"POST", shopPath + "/bundle", mistyped, asJSON} }, both},
 		"rollout": {func(*server) write {

@@ -216,7 +216,7 @@ func (h *hostileTenant) write(s *server, key string) (request string, r reply) {
 		headers = append(headers, "Idempotency-Key: "+key)
 	}
 	if method == "PATCH" {
-		headers = append(headers, "Content-Type: application/apply-patch+yaml")
+		headers = append(headers, mergePatchHeader)
 	}
 	r = s.raw(method, path, body, headers...)
 	if isForged {
@@ -270,7 +270,7 @@ func (h *hostileTenant) nextRequest(s *server) (method, path, body string, isFor
 		other := h.forge(pick(h.roll, candidates))
 		return "POST", "/v2/transactions" + query, tx(op("PUT", path, `,"body":`+body), op("PUT", string(other.Path), `,"body":`+encode(h.t, other))), true
 	case door <= 10:
-		return "PATCH", path + query + "&fieldManager=hostile&force=true", body, true
+		return "PATCH", path + query, body, true
 	case door == 11:
 		o.Metadata.Name = fmt.Sprint("new-", revision)
 		return "POST", o.Path.Collection() + query, encode(h.t, o), true

@@ -45,15 +45,14 @@ func TestRepeatedWrite(t *testing.T) {
 	folder := []string{putOp(inboundPath, inboundBody), putOp(canaryPath, canary), putOp(accessPath, widerRead), op("DELETE", guestPath, `,"prune":true`)}
 	rollout := s.pausedRollout(folder...)
 	bundles, revision, running := s.bundles(""), s.currentRevision(), []any{path.Base(rollout)}
-	const apply = "Content-Type: application/apply-patch+yaml"
 	for name, reply := range map[string]reply{
-		"the folder":                  s.must(200, "POST", "/v2/transactions", tx(folder...)),
-		"the folder in waves":         s.must(202, "POST", "/v2/transactions"+serverFirst, tx(folder...)),
-		"a PUT":                       s.must(202, "PUT", canaryPath, canary),
-		"a POST":                      s.must(202, "POST", path.Dir(canaryPath), canary),
-		"a DELETE in waves":           s.must(202, "DELETE", guestPath+serverFirst, ""),
-		"server-side apply":           s.must(202, "PATCH", accessPath+"?fieldManager=a", widerRead, apply),
-		"the fields of another owner": s.must(202, "PATCH", accessPath+"?fieldManager=b", `{"metadata":{"name":"read"},"spec":{"access":["GET"]}}`, apply),
+		"the folder":          s.must(200, "POST", "/v2/transactions", tx(folder...)),
+		"the folder in waves": s.must(202, "POST", "/v2/transactions"+serverFirst, tx(folder...)),
+		"a PUT":               s.must(202, "PUT", canaryPath, canary),
+		"a POST":              s.must(202, "POST", path.Dir(canaryPath), canary),
+		"a DELETE in waves":   s.must(202, "DELETE", guestPath+serverFirst, ""),
+		"a PATCH":             s.must(202, "PATCH", accessPath, widerRead, mergePatchHeader),
+		"a partial PATCH":     s.must(202, "PATCH", accessPath, `{"metadata":{"name":"read"},"spec":{"access":["GET"]}}`, mergePatchHeader),
 	} {
 		diff(t, name, running, reply.member(t, "running"))
 	}

@@ -124,7 +124,7 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	for _, r := range [][3]string{
 		{"POST", edge1 + "/bundle", cluster},
 		{"PUT", edge1, cluster},
-		{"PATCH", edge1 + "?fieldManager=x&force=true", cluster},
+		{"PATCH", edge1, cluster},
 		{"POST", clustersPath, cluster},
 		{"POST", edge1 + "/rollback", `{"resourceVersion":"1"}`},
 		{"POST", edge1 + "/add", `{"cluster":` + cluster + `}`},

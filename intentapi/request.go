@@ -15,10 +15,9 @@ import (
 type request struct {
 	*rest.Request
 	*API
-	knowsManagers bool // the objects say who manages their fields
-	isExempt      bool // the write needs no confirmation, see guard.go
-	isClaim       bool // the write is an installer's, see proposal.go
-	isAlone       bool // see [request.commitAlone]
+	isExempt bool // the write needs no confirmation, see guard.go
+	isClaim  bool // the write is an installer's, see proposal.go
+	isAlone  bool // see [request.commitAlone]
 
 	children childLists // of a transaction
 }

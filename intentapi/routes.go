@@ -136,7 +136,7 @@ func routes() []route {
 			route{rest.Route{Method: "POST", Template: collection, Kind: k, WithFile: k == intent.KindCluster}, create},
 			route{rest.Route{Method: "GET", Template: item, Kind: k}, get},
 			route{rest.Route{Method: "PUT", Template: item, Kind: k}, putObject},
-			route{rest.Route{Method: "PATCH", Template: item, Kind: k}, applyFields},
+			route{rest.Route{Method: "PATCH", Template: item, Kind: k}, patchObject},
 			route{rest.Route{Method: "DELETE", Template: item, Kind: k}, remove},
 			route{rest.Route{Method: "GET", Template: item + "/history", Kind: k}, getHistory},
 			route{rest.Route{Method: "POST", Template: item + "/rollback", Kind: k}, rollBackObject},

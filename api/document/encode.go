@@ -151,7 +151,6 @@ func (e *encoder) encodeEntry(form *Form, o *Object) (any, error) {
 
 // userMetadata returns the [MetadataFields] of an object.
 func userMetadata(m intent.Metadata) map[string]any {
-	m.ManagedFields = nil
 	fields, _ := toMap(m) // strings and valid times always encode
 	maps.DeleteFunc(fields, func(name string, _ any) bool { return !slices.Contains(MetadataFields, name) })
 	return fields

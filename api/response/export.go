@@ -34,7 +34,7 @@ type Document struct {
 // Document returns the object at a path without the metadata that the server sets.
 func (o *Object) Document(path intent.Path) Document {
 	m := o.Metadata
-	m.ResourceVersion, m.Generation, m.ManagedFields = "", 0, nil
+	m.ResourceVersion, m.Generation = "", 0
 	m.CreatedAt, m.UpdatedAt, m.QuarantinedAt = time.Time{}, time.Time{}, time.Time{}
 	return Document{Anchor: path, Metadata: m, Spec: o.Spec}
 }

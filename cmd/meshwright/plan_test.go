@@ -49,7 +49,6 @@ func TestViewerPlansPullRequest(t *testing.T) {
 		{changed, "diff -f - --set shop --prune -o markdown", cli.ExitRefused, outputs[1]},
 		{stored, "diff -f - --set shop -o markdown", cli.ExitOK, "### Meshwright plan\n\nNothing changes.\n"},
 		{changed, "diff -f -", cli.ExitRefused, "+  authorization: open\n"},
-		{changed, "apply -f - --dry-run --server-side --force-conflicts", cli.ExitOK, "cluster edge/shop-1\n"},
 		{"", "delete service cart --dry-run", cli.ExitOK, "would delete service shop/prod/cart\n"},
 		{strings.Replace(changed, "authorization: open", "globalName: bank.example", 1), "apply -f - --dry-run -o markdown", cli.ExitRefused, "**There is no plan, because the dry run has failed.**\n\n#### Error\n\n```\n403 Forbidden"},
 		{changed, "apply -f - -o markdown", cli.ExitUsage, ""},

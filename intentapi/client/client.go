@@ -65,7 +65,6 @@ type Request struct {
 	Query  url.Values
 	Accept string  // media type; "" for JSON
 	Body   []byte  // JSON; nil for none
-	Type   string  // media type of the body; "" for JSON
 	Upload *Upload // a body that is too long for memory
 }
 
@@ -119,7 +118,7 @@ func (c *Client) Send(ctx context.Context, r Request) (*http.Response, error) {
 		c.onWrite()
 	}
 	if r.Body != nil {
-		req.Header.Set("Content-Type", cmp.Or(r.Type, "application/json"))
+		req.Header.Set("Content-Type", "application/json")
 	}
 	if r.Upload != nil {
 		req.Header.Set("Content-Type", r.Upload.MediaType)

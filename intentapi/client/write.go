@@ -3,10 +3,7 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"net/http"
-	"net/url"
-	"strconv"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
@@ -42,14 +39,6 @@ func (c *Client) transact(ctx context.Context, t *Transaction, dryRun bool) (Wri
 	return result, withPlaces(err, t.locate)
 }
 
-// ApplyFields merges the body of an operation into its object by server-side apply. With force,
-// the manager takes over conflicting fields.
-func (c *Client) ApplyFields(ctx context.Context, op Operation, manager string, force bool, o WriteOptions) (WriteResult, error) {
-	query := url.Values{"fieldManager": {manager}, "force": {strconv.FormatBool(force)}}
-	result, err := c.write(ctx, Request{Method: http.MethodPatch, Path: op.Path, Query: query, Body: op.Body, Type: "application/apply-patch+yaml"}, o)
-	return result, withPlaces(err, op.Locate)
-}
-
 // Rollback writes an object again as it was at an earlier resourceVersion.
 func (c *Client) Rollback(ctx context.Context, path intent.Path, version string, o WriteOptions) (WriteResult, error) {
 	body, _ := json.Marshal(map[string]string{"resourceVersion": version}) // strings always encode
@@ -65,7 +54,6 @@ func (c *Client) RestoreIntent(ctx context.Context, path intent.Path, moment str
 
 func (c *Client) write(ctx context.Context, r Request, o WriteOptions) (result WriteResult, err error) {
 	query := newQuery(map[string]string{"rollout": o.Rollout})
-	maps.Copy(query, r.Query)
 	r.Query = query
 	if o.Confirm {
 		query.Set("confirm", "true")

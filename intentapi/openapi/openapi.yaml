@@ -26,9 +26,8 @@ info:
     project without groups is empty, because the segments above a group are not objects. Each page shows the store at the
     time of its request. To hear of the changes since then, watch from the `Meshwright-Revision` of the first page.
 
-    **Server-side apply.** A `PATCH` with `application/apply-patch+yaml` has the fields that one writer manages, as in
-    Kubernetes. Fields that the writer no longer sends go, unless another one manages them. If another writer has set a
-    field to something else, the answer is a 409 that names both. Aliases of fields are not accepted.
+    **Patches.** A `PATCH` takes a JSON merge patch (RFC 7396), which is applied to the object as `GET` returns it.
+    Fields that the patch omits keep their values, `null` removes a field, and a list is replaced as a whole.
 
     **Private keys** are never shown. Responses, events and previews have a fingerprint instead. If a client sends the
     fingerprint back in a `PUT`, the object keeps its key.
@@ -282,17 +281,6 @@ components:
       name: documents
       in: query
       description: 'Give each row its document in the short form.'
-      schema: { type: boolean }
-    fieldManager:
-      name: fieldManager
-      in: query
-      required: true
-      description: 'The name of the writer: at most 128 bytes. It manages the fields that the body has.'
-      schema: { type: string, maxLength: 128 }
-    force:
-      name: force
-      in: query
-      description: 'Take over the fields that others have set to something else.'
       schema: { type: boolean }
     exportPath:
       name: path
@@ -769,19 +757,6 @@ components:
         createdAt: { type: string, format: date-time, readOnly: true, description: Ignored in a write. }
         updatedAt: { type: string, format: date-time, readOnly: true, description: Ignored in a write. }
         quarantinedAt: { type: string, format: date-time, readOnly: true, description: 'Since when a cluster is quarantined. Ignored in a write.' }
-        managedFields:
-          type: array
-          readOnly: true
-          description: >-
-            Who has set which fields, once somebody has used server-side apply on the object. Ignored in a write.
-          items:
-            type: object
-            required: [manager, operation, fieldsV1]
-            additionalProperties: false
-            properties:
-              manager: { type: string }
-              operation: { type: string, enum: [Apply, Update] }
-              fieldsV1: { type: object, description: 'The fields, in the format of Kubernetes.' }
     Port: { type: integer, minimum: 1, maximum: 65535 }
     Duration: { type: string, description: 'From 1ms to 24h, such as 1.5s or 2m.' }
     Protocol:
@@ -858,7 +833,7 @@ components:
         trustDomain: { type: string, default: cluster.local, description: 'The trust domain in the certificates of the cluster''s pods. Policies can tell callers of two clusters apart only if these differ.' }
         clusterDomain: { type: string, default: cluster.local, description: 'The DNS suffix of the cluster''s Kubernetes services, as in NAME.NAMESPACE.svc.cluster.local.' }
         istio: { $ref: '#/components/schemas/IstioInstall', description: 'The Istio installation of the cluster.' }
-        gateways: { type: array, x-list-map-keys: [name], items: { $ref: '#/components/schemas/Gateway' }, description: 'The Istio gateways that run in the cluster: for calls between clusters, from outside the mesh, and to outside services.' }
+        gateways: { type: array, items: { $ref: '#/components/schemas/Gateway' }, description: 'The Istio gateways that run in the cluster: for calls between clusters, from outside the mesh, and to outside services.' }
         authorities:
           type: array
           items: { type: string }
@@ -1061,7 +1036,6 @@ components:
             placements:
               type: array
               description: 'The clusters on which each app runs. An app without a placement runs nowhere, so nothing is generated for it.'
-              x-list-map-keys: [app]
               items:
                 type: object
                 required: [app]
@@ -1168,7 +1142,6 @@ components:
         ports:
           type: array
           description: 'More ports of the Kubernetes service, besides `port`.'
-          x-list-map-keys: [port]
           items:
             type: object
             required: [port, protocol]

@@ -17,9 +17,8 @@ type Schema struct {
 	Properties    map[string]*Schema `yaml:"-"`
 	PropertyNames []string           `yaml:"-"` // in the order of the document
 	Required      []string
-	Items         *Schema   `yaml:"-"`               // of a list
-	Keys          []string  `yaml:"x-list-map-keys"` // identify the items of a list that server-side apply merges
-	AnyOf         []*Schema `yaml:"-"`               // only in the short form, which Check is not for
+	Items         *Schema   `yaml:"-"` // of a list
+	AnyOf         []*Schema `yaml:"-"` // only in the short form, which Check is not for
 
 	Description, Pattern      string
 	Enum                      []string

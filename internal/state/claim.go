@@ -122,7 +122,6 @@ func (s *Set) splitClaim(c Command) (*intent.Object, *intent.Proposal) {
 	next := *old
 	if !isRollingOut {
 		next.Metadata = claimed.Metadata
-		next.Metadata.ManagedFields = old.Metadata.ManagedFields // an installer never stands in the way of an admin's apply
 	}
 	if len(allowed) > 0 {
 		next.Spec = record.WithFields(claim, allowed)

@@ -71,10 +71,6 @@ func examples() map[string]Command {
 		"authorize": {Kind: Transact, At: at, By: "ann", Ops: []intent.Op{{Method: intent.Delete, Path: lengthen("G/web")}}, Authorization: &Authorization{
 			Groups: []string{"ops"}, Required: []intent.RoleRequirement{{Roles: []intent.Role{intent.Editor, intent.Admin}, Project: "p"}, {Roles: []intent.Role{intent.Installer, intent.Admin}, Cluster: "acme/a"}},
 		}},
-		"managed": {Kind: Transact, At: at, Ops: []intent.Op{{Method: intent.Put, Path: cluster.Path, Object: &intent.Object{
-			Path: cluster.Path, Spec: cluster.Spec,
-			Metadata: intent.Metadata{Name: "a", ManagedFields: []intent.FieldManager{{Manager: "ci", Operation: "Apply", Fields: json.RawMessage(`{"f:spec":{}}`)}}},
-		}}}},
 		"state": {Kind: Transact, At: at, Ops: []intent.Op{
 			{Method: intent.Put, Path: cluster.Path, Object: cluster, State: &intent.ObjectState{CreatedAt: at}},
 			{Method: intent.Put, Path: resource.Path, Object: resource, State: &intent.ObjectState{

@@ -77,16 +77,12 @@ func covers(op intent.Op, p intent.Path) bool {
 	return op.Path == p || op.Method == intent.Delete && p.IsDeletedWith(op.Path)
 }
 
-// hasContent reports whether the object of an operation exists with the same content, whoever
-// manages its fields.
+// hasContent reports whether the object of an operation exists with the same content.
 func (s *Set) hasContent(op intent.Op) bool {
-	old := s.Get(op.Path)
-	if old == nil || op.Object == nil {
+	if s.Get(op.Path) == nil || op.Object == nil {
 		return false
 	}
-	o := *op.Object
-	o.Metadata.ManagedFields = old.Metadata.ManagedFields
-	_, effect, _ := begin(s, s.at).applyOp(intent.Op{Method: intent.Put, Path: op.Path, Object: &o})
+	_, effect, _ := begin(s, s.at).applyOp(intent.Op{Method: intent.Put, Path: op.Path, Object: op.Object})
 	return effect == intent.Unchanged
 }
 

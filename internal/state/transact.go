@@ -187,8 +187,7 @@ func (tx *txn) put(op intent.Op, old *intent.Object) *intent.Object {
 
 func sameUserMetadata(a, b intent.Metadata) bool {
 	return a.Name == b.Name && a.Description == b.Description &&
-		a.UserData1 == b.UserData1 && a.UserData2 == b.UserData2 && maps.Equal(a.Labels, b.Labels) &&
-		slices.EqualFunc(a.ManagedFields, b.ManagedFields, func(a, b intent.FieldManager) bool { return reflect.DeepEqual(a, b) })
+		a.UserData1 == b.UserData1 && a.UserData2 == b.UserData2 && maps.Equal(a.Labels, b.Labels)
 }
 
 // delete removes an object, and with Cascade everything below it. Objects that Meshwright

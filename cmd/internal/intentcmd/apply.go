@@ -41,9 +41,6 @@ describes any more are deleted in the same transaction. An object leaves the set
 label. A prune is refused if it would miss documents: in a subdirectory without -R, in a file with another extension,
 or in an empty file.
 
-With --server-side, several writers can share an object, as in Kubernetes. Each manages the fields that its documents
-have. A field that a writer no longer has goes, unless another one manages it. Objects are then applied one by one.
-
 Documents that a rollout is delivering are left to it, so the same files can be applied again while it runs.
 
 Files of EMCO's emcoctl (version: emco/v2) can be applied as they are. With --values their {{ .Name }} placeholders
@@ -74,7 +71,6 @@ func newApply(conn *cli.Connection) *cobra.Command {
 	a.addTo(cmd)
 	a.sender.addTo(cmd, formatMarkdown)
 	cli.AddConfirmFlag(cmd.Flags(), &a.confirm)
-	cmd.MarkFlagsMutuallyExclusive("rollout", "server-side")
 	return conn.AddTo(cmd)
 }
 
@@ -88,10 +84,6 @@ type applier struct {
 	prune    bool   // delete the objects of the set that no document describes
 
 	replaced replacements
-
-	serverSide     bool   // merge the fields that the documents have, each object by itself
-	manager        string // of these fields
-	forceConflicts bool
 }
 
 // addTo gives a command the flags that select the objects to apply.
@@ -99,9 +91,6 @@ func (a *applier) addTo(cmd *cobra.Command) {
 	a.files.addTo(cmd)
 	cmd.Flags().StringVar(&a.set, "set", "", "The `name` of a set to which the objects will belong.")
 	cmd.Flags().BoolVar(&a.prune, "prune", false, "Delete the objects of the set that no document describes any more.")
-	cmd.Flags().BoolVar(&a.serverSide, "server-side", false, "Change only the fields that the documents have, or had when the same manager last applied them.")
-	cmd.Flags().StringVar(&a.manager, "field-manager", "meshwright", "The `name` of the writer who manages the fields, with --server-side.")
-	cmd.Flags().BoolVar(&a.forceConflicts, "force-conflicts", false, "Take over fields that others have set to something else, with --server-side.")
 	cmd.Flags().StringVar(&a.identity, "identity", "", "The `file` with the age identity that opens the private keys of an export.")
 }
 
@@ -138,17 +127,7 @@ func (a *applier) apply(ctx context.Context, docs []documents.Document) error {
 			return err
 		}
 	}
-	if a.serverSide {
-		deletions, err := a.deleteUndescribed(ctx, docs)
-		if err != nil {
-			return err
-		}
-		if ops, err = a.applyFields(ctx, append(ops, deletions...)); err != nil {
-			return err
-		}
-	} else {
-		ops = a.replaced.keepTogether(ops)
-	}
+	ops = a.replaced.keepTogether(ops)
 	a.report.Add(unchanged...)
 	err = a.send(ctx, append(ops, parts...))
 	if client.HasStatus(err, http.StatusConflict) && a.wasOvertaken(ctx, ops) {

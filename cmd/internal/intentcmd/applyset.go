@@ -51,15 +51,6 @@ func (a *applier) joinSet(ctx context.Context, docs []documents.Document, ops []
 			stays = append(stays, path)
 			continue
 		}
-		other, err := a.otherManager(ctx, path)
-		if err != nil {
-			return nil, err
-		}
-		if other != "" {
-			fmt.Fprintf(cli.WithNames(a.report.Stderr), "kept %s: %s manages fields of it\n", path, other)
-			stays = append(stays, path)
-			continue
-		}
 		ops = append(ops, client.Operation{Method: intent.Delete, Path: string(path), Prune: true})
 	}
 	return ops, nil

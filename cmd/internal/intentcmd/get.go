@@ -41,11 +41,10 @@ func (f *getFormat) isDocument() bool {
 
 // getter runs the command get.
 type getter struct {
-	conn         *cli.Connection
-	resolver     *cli.Resolver
-	format       getFormat
-	selector     string
-	showManagers bool
+	conn     *cli.Connection
+	resolver *cli.Resolver
+	format   getFormat
+	selector string
 }
 
 func newGet(conn *cli.Connection) *cobra.Command {
@@ -62,7 +61,6 @@ func newGet(conn *cli.Connection) *cobra.Command {
 	}
 	cli.AddOutputFlag(cmd, &g.format.Format, "The output format. The default is table.", formatWide, formatName)
 	cmd.Flags().StringVarP(&g.selector, "selector", "l", "", "List only the objects that have these `labels`: key=value,...")
-	cmd.Flags().BoolVar(&g.showManagers, "show-managed-fields", false, "Print the named objects as they are stored, and who has set which fields by server-side apply.")
 	return g.resolver.AddTo(cmd)
 }
 
@@ -112,7 +110,7 @@ func (g *getter) run(cmd *cobra.Command, args []string) error {
 		return cli.Usagef("give objects of one kind")
 	case kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, paths)
-	case kind == intent.KindAgentAuthority, kind == intent.KindAgent, g.showManagers, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
+	case kind == intent.KindAgentAuthority, kind == intent.KindAgent, g.format.isDocument() && documents.IsObject(documents.RESTPath(args[0])):
 		return g.printStored(cmd, c, paths)
 	}
 	return g.printNamed(cmd, c, paths)
@@ -137,8 +135,6 @@ func (g *getter) tableOptions(path intent.Path) client.TableOptions {
 // list prints the objects of a kind in a collection, or for "" in all of them.
 func (g *getter) list(cmd *cobra.Command, c *client.Client, noun document.Noun, collection intent.Path) error {
 	switch {
-	case g.showManagers:
-		return cli.Usagef("--show-managed-fields needs the name of an object")
 	case noun.Kind == intent.KindRollout:
 		return g.printRollouts(cmd, c, nil)
 	case !slices.Contains(intent.Kinds, noun.Kind):
@@ -258,9 +254,6 @@ func (g *getter) printStored(cmd *cobra.Command, c *client.Client, paths []inten
 			return err
 		}
 		objects[i]["anchor"] = p
-		if metadata, ok := objects[i]["metadata"].(map[string]any); ok && !g.showManagers {
-			delete(metadata, "managedFields")
-		}
 	}
 	var value any = objects
 	if len(objects) == 1 {

@@ -3,8 +3,6 @@ package intentcmd
 import (
 	"context"
 	"encoding/json"
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/meshwright/meshwright/api/document"
@@ -70,51 +68,6 @@ func needsOtherService(op client.Operation) bool {
 		Spec struct{ Mirror struct{ Inbound string } }
 	}
 	return json.Unmarshal(op.Body, &body) == nil && body.Spec.Mirror.Inbound != ""
-}
-
-// deleteUndescribed returns the deletions that replacements stand for. A server-side apply needs them, because it has
-// no transaction in which the server could find them. It leaves the objects that others manage.
-func (a *applier) deleteUndescribed(ctx context.Context, docs []documents.Document) ([]client.Operation, error) {
-	if len(a.replaced) == 0 {
-		return nil, nil
-	}
-	pending, err := a.client.PendingWrites(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var paths []intent.Path
-	for _, change := range pending {
-		paths = append(paths, change.Path)
-	}
-	isDescribed := map[intent.Path]bool{}
-	for _, d := range docs {
-		if isDescribed[d.Path] = true; d.IsWhole {
-			stored, err := readWithin(ctx, a.client, d.Path)
-			if err != nil {
-				return nil, err
-			}
-			for _, o := range stored {
-				paths = append(paths, o.Path)
-			}
-		}
-	}
-	paths = slices.DeleteFunc(paths, func(p intent.Path) bool { return isDescribed[p] || !a.replaced.covers(p) })
-	slices.Sort(paths)
-	var ops []client.Operation
-	var kept []intent.Path
-	for _, p := range slices.Backward(slices.Compact(paths)) {
-		other, err := a.otherManager(ctx, p)
-		if err != nil {
-			return nil, err
-		}
-		if other != "" {
-			fmt.Fprintf(a.report.Stderr, "kept %s: %s manages fields of it\n", document.Name(p), other)
-			kept = append(kept, p)
-		} else if !slices.ContainsFunc(kept, func(k intent.Path) bool { return k.IsWithin(p) }) {
-			ops = append(ops, client.Operation{Method: intent.Delete, Path: string(p), Prune: true})
-		}
-	}
-	return ops, nil
 }
 
 // readWithin returns a service or client and the objects within it, without their states.

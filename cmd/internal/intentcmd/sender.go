@@ -20,7 +20,7 @@ type sender struct {
 	dryRun  bool
 	confirm bool
 	show    func(preview *response.Preview) error // prints the answer to a dry run
-	running []string                              // the rollouts that showPreview has named
+	running []string                              // the rollouts that preview has named
 }
 
 // addTo gives a command the flags that say how to send, and how to print.
@@ -67,16 +67,12 @@ func (s *sender) send(ctx context.Context, ops []client.Operation) error {
 	return nil
 }
 
+// preview prints the result of a dry run, and names each rollout once that the write repeats.
 func (s *sender) preview(ctx context.Context, t *client.Transaction) error {
 	preview, err := s.client.Preview(ctx, t)
 	if err != nil {
 		return err
 	}
-	return s.showPreview(preview)
-}
-
-// showPreview prints the answer to a dry run, and names each rollout once that the write repeats.
-func (s *sender) showPreview(preview *response.Preview) error {
 	for _, name := range preview.Running {
 		if !slices.Contains(s.running, name) {
 			s.running = append(s.running, name)

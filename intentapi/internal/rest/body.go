@@ -97,8 +97,8 @@ func bodyTooLarge(limit int64) *problem.Problem {
 	return problem.New(http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has more than %d bytes: split the request", limit))
 }
 
-// applyPatch is the media type of server-side apply. JSON is YAML, too.
-const applyPatch = "application/apply-patch+yaml"
+// mergePatch is the media type of a JSON merge patch (RFC 7396).
+const mergePatch = "application/merge-patch+json"
 
 // isYAMLBody tells YAML from JSON by the Content-Type. Without one, a body is JSON.
 func isYAMLBody(method, contentType string) (bool, error) {
@@ -107,10 +107,10 @@ func isYAMLBody(method, contentType string) (bool, error) {
 	}
 	media, params, err := mime.ParseMediaType(contentType)
 	if method == http.MethodPatch {
-		if media == applyPatch {
-			return true, nil
+		if media == mergePatch {
+			return false, nil
 		}
-		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be "+applyPatch)
+		return false, problem.New(http.StatusUnsupportedMediaType, "the body must be "+mergePatch)
 	}
 	if charset := params["charset"]; err == nil && (charset == "" || strings.EqualFold(charset, "utf-8")) {
 		switch media {
