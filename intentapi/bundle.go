@@ -169,7 +169,7 @@ func postBundle(r *request) (*rest.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	resp.Warnings = proposalWarnings(r.Store.Set(), p)
+	resp.Warnings = claimWarnings(r.Store.Set(), p)
 	if done.Effects[0] == intent.Created {
 		resp.Status, resp.Location = http.StatusCreated, string(p)
 	}

@@ -67,7 +67,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	done.warnings = append(done.warnings, grant.Warnings(next, result.Changes)...)
 	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
 	if r.isClaim {
-		done.warnings = append(done.warnings, proposalWarnings(next, command.Ops[0].Path)...)
+		done.warnings = append(done.warnings, claimWarnings(next, command.Ops[0].Path)...)
 	}
 	if err := r.planRollout(&command, next, &done); err != nil {
 		return done, err

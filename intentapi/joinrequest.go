@@ -11,28 +11,21 @@ import (
 	"github.com/meshwright/meshwright/internal/state"
 )
 
-// listJoinRequests returns the agents and the proposals that wait for approval, and those that were denied.
+// listJoinRequests returns the agents that wait for approval, and those that were denied.
 func listJoinRequests(r *request) (*rest.Response, error) {
 	all := delivery.JoinRequests(r.Set, intent.JoinRequestsPath, r.Now())
 	page := append([]response.JoinRequest{}, all[:min(len(all), r.MaxPage)]...)
-	proposals := delivery.Proposals(r.Set)
-	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{
-		Requests: page, Total: len(all), Proposals: proposals[:min(len(proposals), r.MaxPage)], TotalProposals: len(proposals),
-	}}, nil
+	return &rest.Response{Status: http.StatusOK, Body: response.JoinRequests{Requests: page, Total: len(all)}}, nil
 }
 
 // approveAgent lets the key of a join request have a certificate. It registers the cluster of a
-// new site. In a registered cluster, the agent takes the place of the earlier ones. The key of a proposal
-// approves that instead.
+// new site. In a registered cluster, the agent takes the place of the earlier ones.
 func approveAgent(r *request) (*rest.Response, error) {
 	canReplace, err := r.BoolParameter("replace")
 	if err != nil {
 		return nil, err
 	}
 	return r.decide(func(p intent.Path) ([]intent.Op, error) {
-		if r.hasProposal(p) {
-			return r.approveProposal(p.RequestedCluster())
-		}
 		request, err := r.joinRequest(p)
 		if err != nil {
 			return nil, err
@@ -67,18 +60,8 @@ func (r *request) withApproval(tokens []intent.JoinToken, key string) []intent.J
 	return append(tokens, intent.JoinToken{ExpiresAt: now.Add(maxTokenLifetime), UsedAt: now, UsedBy: key})
 }
 
-// denyAgent marks a join request or a proposal as denied. It stays, so that the agent learns of it.
+// denyAgent marks a join request as denied. It stays, so that the agent learns of it.
 func denyAgent(r *request) (*rest.Response, error) {
-	p, err := r.Path()
-	if err == nil {
-		err = r.catchUp()
-	}
-	if err != nil {
-		return nil, err
-	}
-	if r.hasProposal(p) {
-		return r.denyProposal(p.RequestedCluster(), p.Name())
-	}
 	return r.decide(func(p intent.Path) ([]intent.Op, error) {
 		request, err := r.joinRequest(p)
 		request.Denied = true
@@ -92,10 +75,10 @@ func (r *request) joinRequest(p intent.Path) (intent.JoinRequestSpec, error) {
 		return *request, nil
 	}
 	return intent.JoinRequestSpec{}, intent.Errorf(intent.NotFound,
-		"no agent or proposal of cluster %s waits with the key %s: see `meshwright cluster requests`", p.RequestedCluster().ClusterName(), p.Name())
+		"no agent of cluster %s waits with the key %s: see `meshwright cluster requests`", p.RequestedCluster().ClusterName(), p.Name())
 }
 
-// decide commits the decision on the join request or the proposal in the request's URL.
+// decide commits the decision on the join request in the request's URL.
 func (r *request) decide(decision func(intent.Path) ([]intent.Op, error)) (*rest.Response, error) {
 	p, err := r.Path()
 	if err != nil {

@@ -31,9 +31,6 @@ func postKeyValues(r *request) (*rest.Response, error) {
 	}
 	r.isExempt = true
 	done, err := r.updateObject(p, []any{"kv-pairs", p, pairs}, func(old *intent.Object) (*intent.Object, error) {
-		if r.isClaim && old != nil { // the pairs add to the installer's earlier claims
-			old = &intent.Object{Path: p, Metadata: old.Metadata, Spec: r.Set.ProposedRecord(old)}
-		}
 		return setKeyValues(p, old, pairs, fields)
 	})
 	if err != nil || !done.isStored() {

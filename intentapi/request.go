@@ -16,7 +16,7 @@ type request struct {
 	*rest.Request
 	*API
 	isExempt bool // the write needs no confirmation, see guard.go
-	isClaim  bool // the write is an installer's, see proposal.go
+	isClaim  bool // the write is an installer's, see claim.go
 	isAlone  bool // see [request.commitAlone]
 
 	children childLists // of a transaction

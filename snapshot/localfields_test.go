@@ -9,14 +9,16 @@ import (
 	"github.com/meshwright/meshwright/internal/fleettest"
 )
 
-// TestLocalFieldsChangeNoOtherCluster changes, in random fleets, the fields that an installer may write without approval.
+// TestLocalFieldsChangeNoOtherCluster changes, in random fleets, the fields that an installer may always write.
 func TestLocalFieldsChangeNoOtherCluster(t *testing.T) {
 	const clusters = 5
 	claim := &intent.ClusterSpec{
 		IPFamilies: []intent.IPFamily{intent.IPv6}, Istio: &intent.IstioInstall{Revision: "other", PathNormalization: "NONE"},
 	}
-	if changes := new(intent.ClusterSpec).ChangesTo(claim); len(changes) != len(intent.LocalClusterFields) {
-		t.Fatalf("the claim has %v, want a value for each of %v", changes, intent.LocalClusterFields)
+	for _, name := range intent.LocalClusterFields {
+		if claim.FieldDigest(name) == new(intent.ClusterSpec).FieldDigest(name) {
+			t.Fatalf("the claim has no value for %s", name)
+		}
 	}
 	for _, seed := range fleettest.FleetSeeds() {
 		roll := fleettest.SeededDice(seed)

@@ -30,7 +30,7 @@ type Acknowledgment struct {
 
 	Facts *ClusterFacts `json:"facts,omitempty"` // for the type [FactsType]
 
-	Proposal *Proposal `json:"proposal,omitempty"` // for the type [ProposalType]
+	Claim *ClaimStatus `json:"claim,omitempty"` // for the type [ClaimType]
 }
 
 // BundleType is the type of the acknowledgment for a whole bundle.

@@ -3,7 +3,6 @@ package intent
 import (
 	"net/netip"
 	"slices"
-	"strings"
 
 	"github.com/meshwright/meshwright/api/intent/field"
 )
@@ -11,7 +10,7 @@ import (
 // LocalClusterFields shape only the objects of their own cluster, so its installer may always change them.
 var LocalClusterFields = []string{"ipFamilies", "istio.pathNormalization", "istio.revision"}
 
-// Allowance names the other changes of its cluster's record that an installer may make without approval.
+// Allowance names the other changes of its cluster's record that an installer may make.
 // It is part of the role binding, which only admins write.
 type Allowance struct {
 	Fields       []string `json:"fields,omitempty"`       // of [ClusterFields]
@@ -48,10 +47,14 @@ func (a *Allowance) Allows(name string, record, claim *ClusterSpec) bool {
 
 // differsInAddressesOnly reports whether two records have the same gateways, apart from their addresses.
 func differsInAddressesOnly(record, claim *ClusterSpec) bool {
-	return !slices.ContainsFunc(record.ChangesTo(claim), func(c FieldChange) bool {
-		_, inGateway, _ := strings.Cut(c.Field, ".")
-		return c.IsWithin("gateways") && inGateway != "addresses"
-	})
+	digestWithoutAddresses := func(c ClusterSpec) string {
+		c.Gateways = slices.Clone(c.Gateways)
+		for i := range c.Gateways {
+			c.Gateways[i].Addresses = nil
+		}
+		return c.FieldDigest("gateways")
+	}
+	return digestWithoutAddresses(*record) == digestWithoutAddresses(*claim)
 }
 
 // coversNewAddresses reports whether each address of the claim's gateways is in a range, or is that of the same

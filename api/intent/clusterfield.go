@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,7 +11,7 @@ import (
 )
 
 // ClusterFields are the names of the fields of a cluster's record, with istio.version for a field of istio.
-// They come from the type, so a new field needs approval without further ado.
+// They come from the type, so installers can't change a new field by default.
 var ClusterFields = slices.Sorted(maps.Keys(fieldsOf(&ClusterSpec{Istio: &IstioInstall{}})))
 
 // fieldsOf returns the settable fields of a record by name. Its Istio must not be nil.
@@ -49,57 +50,8 @@ func (c *ClusterSpec) withOwnIstio() *ClusterSpec {
 	return &out
 }
 
-// FieldChange is one value in which two records of a cluster differ. The values are JSON, or "" if there is none.
-type FieldChange struct {
-	Field string `json:"field"` // such as region, or gateways[0].addresses
-	From  string `json:"from,omitempty"`
-	To    string `json:"to,omitempty"`
-}
-
-// IsWithin reports whether the value belongs to one of the [ClusterFields].
-func (c FieldChange) IsWithin(name string) bool {
-	return c.Field == name || strings.HasPrefix(c.Field, name+".") || strings.HasPrefix(c.Field, name+"[")
-}
-
-// ChangesTo returns all differences to another record, ordered by field.
-func (c *ClusterSpec) ChangesTo(next *ClusterSpec) (out []FieldChange) {
-	from, to := c.values(), next.values()
-	names := slices.AppendSeq(slices.Collect(maps.Keys(from)), maps.Keys(to))
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
-		if from[name] != to[name] {
-			out = append(out, FieldChange{name, from[name], to[name]})
-		}
-	}
-	return out
-}
-
-// values returns the values of the record as JSON, by their places.
-func (c *ClusterSpec) values() map[string]string {
-	var tree map[string]any
-	text, _ := json.Marshal(c.WithFields(c, nil)) //nolint:errchkjson // A record has only texts and numbers.
-	_ = json.Unmarshal(text, &tree)               // it was just encoded
-	out := map[string]string{}
-	for name, v := range tree {
-		addValues(out, name, v)
-	}
-	return out
-}
-
-// addValues adds a decoded value. It splits objects, and lists of objects.
-func addValues(out map[string]string, place string, v any) {
-	if members, _ := v.(map[string]any); len(members) > 0 {
-		for name, member := range members {
-			addValues(out, place+"."+name, member)
-		}
-		return
-	}
-	if items, _ := v.([]any); len(items) > 0 && reflect.ValueOf(items[0]).Kind() == reflect.Map {
-		for i, item := range items {
-			addValues(out, fmt.Sprintf("%s[%d]", place, i), item)
-		}
-		return
-	}
-	text, _ := json.Marshal(v) //nolint:errchkjson // It was JSON.
-	out[place] = string(text)
+// FieldDigest returns a hash of the value of one of the [ClusterFields].
+func (c *ClusterSpec) FieldDigest(name string) string {
+	text, _ := json.Marshal(new(ClusterSpec).WithFields(c, []string{name})) //nolint:errchkjson // A record has only texts and numbers.
+	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

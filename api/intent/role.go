@@ -13,7 +13,7 @@ type Role string
 const (
 	Viewer    Role = "viewer"    // reads a project
 	Editor    Role = "editor"    // reads and writes a project
-	Installer Role = "installer" // proposes a cluster's record and installs its bundle
+	Installer Role = "installer" // sends a cluster's record and installs its bundle
 	Edge      Role = "edge"      // receives a cluster's configuration
 	Admin     Role = "admin"     // does everything
 )

@@ -14,10 +14,10 @@ type ClusterStatus struct {
 	Revision intent.Revision `json:"revision"`          // at which its configuration last changed
 	Delivery intent.Delivery `json:"delivery"`
 	XDSStatus
-	Installer     *InstallerStatus `json:"installer,omitempty"`    // nil: none has reported
-	Agent         *AgentStatus     `json:"agent,omitempty"`        // nil: none has reported
-	JoinRequests  []JoinRequest    `json:"joinRequests,omitempty"` // of agents that the hub refuses
-	Proposal      *Proposal        `json:"proposal,omitempty"`     // of its installer
+	Installer     *InstallerStatus `json:"installer,omitempty"`     // nil: none has reported
+	Agent         *AgentStatus     `json:"agent,omitempty"`         // nil: none has reported
+	JoinRequests  []JoinRequest    `json:"joinRequests,omitempty"`  // of agents that the hub refuses
+	IgnoredFields []string         `json:"ignoredFields,omitempty"` // that its installer sent, but was not allowed to change
 	Lag           Lag              `json:"lag"`
 	Pending       *PendingChanges  `json:"pending,omitempty"` // nil: it has confirmed its current configuration
 	Problems      []IntentProblem  `json:"problems"`

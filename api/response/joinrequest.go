@@ -18,7 +18,4 @@ type JoinRequest struct {
 type JoinRequests struct {
 	Requests []JoinRequest `json:"requests"` // at most one page; the denied ones come last
 	Total    int           `json:"total"`
-
-	Proposals      []Proposal `json:"proposals,omitempty"` // of installers, likewise
-	TotalProposals int        `json:"totalProposals,omitempty"`
 }

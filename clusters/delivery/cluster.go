@@ -38,7 +38,7 @@ func (o *Observer) Cluster(ctx context.Context, set *state.Set, cluster intent.P
 	out := e.status(len(problems))
 	out.SilentMembers = v.silent
 	out.JoinRequests = JoinRequests(set, intent.JoinRequestsOf(cluster), e.now)
-	out.Proposal = Proposal(set, cluster)
+	out.IgnoredFields = set.IgnoredFields(cluster)
 	for i, t := range out.Types {
 		out.Types[i].State = e.typeState(t)
 	}

@@ -26,20 +26,18 @@ func (o *Observer) Findings(set *state.Set, status *response.ClusterStatus, read
 	return o.diagnose(set, status, reader, nil).Findings
 }
 
-// Diagnose is like Findings. It also has the facts, and findings if the cluster lacks its configuration
-// or has a proposal.
+// Diagnose is like Findings. It also has the facts, and a finding if the cluster lacks its configuration.
 func (o *Observer) Diagnose(set *state.Set, status *response.ClusterStatus, reader Reader) response.Diagnosis {
 	f := response.ClusterFinding{Level: response.LevelUnknown, Check: "Delivery", Intent: intent.ParseClusterName(status.Cluster)}
-	found := proposalFindings(status.Proposal)
 	switch status.State {
 	case response.StateInSync, response.StateMisconfigured:
-		return o.diagnose(set, status, reader, found)
+		return o.diagnose(set, status, reader, nil)
 	case response.StateRejected, response.StateIncomplete:
 		f.Level = response.LevelError
 	}
 	f.Message = strings.TrimSuffix(fmt.Sprintf("The cluster is %s: %s", status.State, status.Message), ": ") + "."
 	f.Fix = "See `meshwright status " + status.Cluster + "`."
-	return o.diagnose(set, status, reader, append(found, f))
+	return o.diagnose(set, status, reader, []response.ClusterFinding{f})
 }
 
 func (o *Observer) diagnose(set *state.Set, status *response.ClusterStatus, reader Reader, all []response.ClusterFinding) response.Diagnosis {

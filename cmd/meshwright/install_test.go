@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -86,8 +85,8 @@ func TestDeletedClusterStaysDeleted(t *testing.T) {
 	}
 }
 
-// TestInstallerProposesItsRecord lets an installer send its record, and an admin approve it.
-func TestInstallerProposesItsRecord(t *testing.T) {
+// TestInstallerSendsItsRecord lets an installer send one allowed field, and one that an admin must set.
+func TestInstallerSendsItsRecord(t *testing.T) {
 	t.Parallel()
 	authority, issuer := accesstest.NewAuthority(t), accesstest.NewIssuer(t)
 	cert, key := authority.ServerFiles()
@@ -98,27 +97,15 @@ func TestInstallerProposesItsRecord(t *testing.T) {
 	admin := envOf("root")
 	mustRun(t, `{anchor: /v2/role-bindings/shop-1, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop-1"}], allow: {fields: [zone]}}}`, admin, "apply", "-f", "-")
 	install := []string{"install", "edge/shop-1", "--once", "--kubeconfig", startRestrictedAPIServer(t), "--cluster-configuration", testfile.Temp(t, "spec: {region: eu-north, zone: a}")}
-	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != "warning: the installer's change of region waits for an admin's approval\n" {
+	const warning = "warning: ignored the installer's change to region: an admin can update the cluster's record, or allow the change in the installer's role binding\n"
+	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != warning {
 		t.Fatalf("the first install: %+v", got)
 	}
-	const change = "  region: none -> \"eu-north\"\n"
-	shown := regexp.MustCompile(`PROPOSAL +KEY +STATE +SINCE\nedge/shop-1 +([0-9a-f]{40}) +Waiting +\S+\n` + change)
-	var proposal string
-	for _, command := range [][]string{{"status", "edge/shop-1"}, {"cluster", "requests"}} {
-		out := mustRun(t, "", admin, command...)
-		found := shown.FindStringSubmatch(out)
-		if found == nil {
-			t.Fatalf("%v does not show the proposal:\n%s", command, out)
-		}
-		proposal = found[1]
+	if out := mustRun(t, "", admin, "status", "edge/shop-1"); !strings.Contains(out, "\nIgnored fields from the installer: region\n") {
+		t.Errorf("status does not list the ignored field:\n%s", out)
 	}
-	if got := meshwright("", admin, "doctor", "edge/shop-1"); !strings.Contains(got.Stdout, "the installer's change of region") {
-		t.Errorf("doctor does not show the proposal: %+v", got)
-	}
-	if got, want := mustRun(t, "", admin, "cluster", "approve", "edge/shop-1", proposal), "edge/shop-1: approved the proposal with the key "+proposal+"\n"+change; got != want {
-		t.Errorf("approve prints %q, want %q", got, want)
-	}
+	mustRun(t, "{anchor: /v2/cluster-providers/edge/clusters/shop-1, spec: {region: eu-north, zone: a}}", admin, "apply", "-f", "-")
 	if got := meshwright("", envOf("shop-1"), install...); got.Code != 0 || got.Stderr != "" {
-		t.Errorf("the install after the approval: %+v", got)
+		t.Errorf("the install after the admin's write: %+v", got)
 	}
 }

@@ -111,7 +111,7 @@ func TestSharedToken(t *testing.T) {
 	site.stop()
 	h.checkRequests(response.JoinRequest{Cluster: "edge/shop-7", Key: key, Reason: reason, SharedToken: id})
 	h.mustFail("does not exist", "status", "edge/shop-7")
-	h.mustFail("no agent or proposal of cluster edge/shop-7 waits with the key", "cluster", "approve", "edge/shop-7", strings.Repeat("0", 32))
+	h.mustFail("no agent of cluster edge/shop-7 waits with the key", "cluster", "approve", "edge/shop-7", strings.Repeat("0", 32))
 	h.mustRun("", "cluster", "approve", "edge/shop-7", key)
 	site = h.startSite(dir, tokenOf(script, "shop-7"))
 	site.waitUntilConnected("edge/shop-7")
@@ -141,7 +141,7 @@ func TestSharedToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.mustRun("", "restore", backup, "--store", store)
-	h.mustFail("no agent or proposal of cluster edge/shop-9 waits", "cluster", "approve", "edge/shop-9", key)
+	h.mustFail("no agent of cluster edge/shop-9 waits", "cluster", "approve", "edge/shop-9", key)
 	checkFailure(t, late.wait(), cli.ExitRefused, "the join token is not known")
 	namesake.waitUntilConnected("edge/shop-7")
 }

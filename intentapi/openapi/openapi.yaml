@@ -1897,7 +1897,7 @@ components:
         Gives a role to users and groups. `x-roles` lists for each operation the roles that allow it:
 
         - A `viewer` reads its project, and may send dry runs for it. An `editor` also writes to it. Both see the records and the status of clusters.
-        - An `installer` proposes the record of its cluster, and installs its bundle.
+        - An `installer` sends the record of its cluster, and installs its bundle.
         - An `edge` receives the configuration of its cluster.
         - An `admin` may do everything.
 
@@ -2186,7 +2186,7 @@ components:
       type: object
       additionalProperties: false
       description: >-
-        The changes of its cluster's record that an installer may make without approval. It may always change ipFamilies,
+        The changes of its cluster's record that an installer may make. It may always change ipFamilies,
         istio.revision and istio.pathNormalization.
       properties:
         fields:
@@ -2197,27 +2197,6 @@ components:
           type: array
           items: { type: string }
           description: "The ranges in which the record's gateways may get new addresses. They also bound the field gateways."
-    Proposal:
-      type: object
-      required: [cluster, key, changes, since]
-      additionalProperties: false
-      description: "The changes of a cluster's record that its installer has asked for, and that need an admin's approval."
-      properties:
-        cluster: { type: string, description: provider/cluster }
-        key: { type: string, description: 'A hash of the changes, by which an admin approves or denies exactly these.' }
-        changes:
-          type: array
-          description: 'Each value that would change.'
-          items:
-            type: object
-            required: [field]
-            additionalProperties: false
-            properties:
-              field: { type: string, description: 'Its place in the spec, such as gateways[0].addresses.' }
-              from: { type: string, description: 'The value in the record, as JSON. It is missing if there is none.' }
-              to: { type: string, description: 'The proposed value, as JSON. It is missing if there is none.' }
-        since: { type: string, format: date-time, description: 'When the installer first asked for it.' }
-        denied: { type: boolean, description: 'Whether an admin has denied it.' }
     JoinRequest:
       type: object
       required: [cluster, key, reason, address, since]
@@ -3160,7 +3139,7 @@ components:
         installer: { $ref: '#/components/schemas/InstallerReport' }
         agent: { $ref: '#/components/schemas/AgentReport' }
         joinRequests: { type: array, items: { $ref: '#/components/schemas/JoinRequest' }, description: 'The agents of the cluster that the hub refuses.' }
-        proposal: { $ref: '#/components/schemas/Proposal' }
+        ignoredFields: { type: array, items: { type: string }, description: "The fields that were ignored in the installer's last write of the record, and that still have a different value." }
         pending:
           type: object
           required: [confirmedRevision, objects]

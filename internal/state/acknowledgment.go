@@ -16,7 +16,7 @@ func acknowledgmentKey(cluster intent.Path, typ string) string { return string(c
 
 // isReport reports whether the acknowledgments of a type say anything of a cluster's configuration.
 func isReport(typ string) bool {
-	return typ != deletionType && typ != intent.ProposalType && typ != intent.DenialType
+	return typ != deletionType && typ != intent.ClaimType
 }
 
 // Acknowledged returns the acknowledgments of a cluster, by type. It is empty
@@ -154,7 +154,7 @@ func (s *Set) IsDeletedCluster(cluster intent.Path) bool {
 
 // forgetAcknowledgments replaces the acknowledgments of a deleted cluster with a tombstone.
 func (tx *txn) forgetAcknowledgments(cluster intent.Path) {
-	for _, typ := range slices.AppendSeq([]string{intent.ProposalType, intent.DenialType}, maps.Keys(tx.next.Acknowledged(cluster))) {
+	for _, typ := range slices.AppendSeq([]string{intent.ClaimType}, maps.Keys(tx.next.Acknowledged(cluster))) {
 		tx.acknowledged().Delete(acknowledgmentKey(cluster, typ))
 	}
 	tx.rememberRevocation(cluster, tx.base.RevokedBefore(cluster))

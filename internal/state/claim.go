@@ -10,12 +10,11 @@ import (
 	"github.com/meshwright/meshwright/api/intent/field"
 )
 
-// These limit what an installer can add to the store and its history. After a burst, it may change its record
-// or its proposal once in each interval.
+// These limit what an installer can add to the store and its history. After a burst, it may change its claim
+// once in each interval.
 const (
-	claimBurst       = 10
-	claimInterval    = 6 * time.Minute
-	maxProposalBytes = 32 << 10
+	claimBurst    = 10
+	claimInterval = 6 * time.Minute
 )
 
 // isClaim reports whether a command writes a cluster, and is not an admin's.
@@ -30,7 +29,7 @@ func (s *Set) isClaim(c Command) bool {
 }
 
 // applyClaim applies the record that an installer has sent, whatever the route. The fields that it may change
-// are written, and the others replace the cluster's proposal. A proposal has no revision and no history.
+// are written, and the others are ignored and listed in the cluster's status, which creates no revision.
 // It returns s itself if the claim has no news.
 func (s *Set) applyClaim(c Command) (*Set, Result, error) {
 	refuse := func(err error) (*Set, Result, error) {
@@ -40,11 +39,8 @@ func (s *Set) applyClaim(c Command) (*Set, Result, error) {
 	if err := s.checkClaim(c); err != nil {
 		return refuse(err)
 	}
-	var proposal *intent.Proposal
-	op.Object, proposal = s.splitClaim(c)
-	if size := sizeOfObject(&intent.Object{Spec: proposal.Spec}); size > maxProposalBytes {
-		return refuse(intent.Errorf(intent.Invalid, "the fields that need approval take %d bytes, and the limit is %d: have an admin write the record", size, maxProposalBytes))
-	}
+	var ignored map[string]string
+	op.Object, ignored = s.splitClaim(c)
 	c.Ops = []intent.Op{op}
 	next, r, err := s.applyChanges(c)
 	if err != nil {
@@ -53,10 +49,8 @@ func (s *Set) applyClaim(c Command) (*Set, Result, error) {
 	if slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Path.Kind() == intent.KindRollout }) {
 		return refuse(intent.Errorf(intent.Conflict, "the record contradicts a rollout: try again when that has ended"))
 	}
-	stored := s.Acknowledgment(op.Path, intent.ProposalType)
-	last := cmp.Or(stored.Proposal, &intent.Proposal{})
-	isRepeated := proposal.HasSameClaim(last)
-	if isRepeated && len(r.Changes) == 0 {
+	last := cmp.Or(s.Acknowledgment(op.Path, intent.ClaimType).Claim, &intent.ClaimStatus{})
+	if maps.Equal(ignored, last.Ignored) && len(r.Changes) == 0 {
 		return s, r, nil
 	}
 	tx := begin(next, c.At)
@@ -66,11 +60,8 @@ func (s *Set) applyClaim(c Command) (*Set, Result, error) {
 		return refuse(intent.Errorf(intent.Conflict, "an installer may change its claim %d times in a row, and then once in %s: try again at %s",
 			claimBurst, claimInterval, due.Add(time.Second).Format(time.RFC3339)))
 	}
-	proposal.RefilledAt = now.Add(max(last.RefilledAt.Sub(now), 0) + claimInterval)
-	if !isRepeated {
-		stored.At = now
-	}
-	tx.acknowledged().Set(acknowledgmentKey(op.Path, intent.ProposalType), intent.Acknowledgment{Cluster: op.Path, Type: intent.ProposalType, At: stored.At, Proposal: proposal})
+	status := &intent.ClaimStatus{Ignored: ignored, RefilledAt: now.Add(max(last.RefilledAt.Sub(now), 0) + claimInterval)}
+	tx.acknowledged().Set(acknowledgmentKey(op.Path, intent.ClaimType), intent.Acknowledgment{Cluster: op.Path, Type: intent.ClaimType, At: now, Claim: status})
 	return tx.next, r, nil
 }
 
@@ -101,22 +92,22 @@ func (s *Set) recordOrDefault(cluster intent.Path) *intent.Object {
 	return o
 }
 
-// splitClaim returns the record after a claim, and the fields that wait. All of them wait while a rollout changes
+// splitClaim returns the record after a claim, and the ignored fields. All fields are ignored while a rollout changes
 // the record, because a write would take the record out of the rollout.
-func (s *Set) splitClaim(c Command) (*intent.Object, *intent.Proposal) {
+func (s *Set) splitClaim(c Command) (*intent.Object, map[string]string) {
 	cluster, claimed := c.Ops[0].Path, c.Ops[0].Object
 	old := s.recordOrDefault(cluster)
 	record, claim := old.Spec.(*intent.ClusterSpec), claimed.Spec.(*intent.ClusterSpec)
 	isRollingOut := len(s.RolloutsAt(cluster)) > 0
-	changes := record.ChangesTo(claim)
-	var allowed, waiting []string
+	var allowed []string
+	ignored := map[string]string{}
 	for _, name := range intent.ClusterFields {
-		switch {
-		case !slices.ContainsFunc(changes, func(c intent.FieldChange) bool { return c.IsWithin(name) }):
+		switch digest := claim.FieldDigest(name); {
+		case digest == record.FieldDigest(name):
 		case !isRollingOut && s.canClaim(c, name, record, claim):
 			allowed = append(allowed, name)
 		default:
-			waiting = append(waiting, name)
+			ignored[name] = digest
 		}
 	}
 	next := *old
@@ -126,10 +117,10 @@ func (s *Set) splitClaim(c Command) (*intent.Object, *intent.Proposal) {
 	if len(allowed) > 0 {
 		next.Spec = record.WithFields(claim, allowed)
 	}
-	return &next, &intent.Proposal{Fields: waiting, Spec: new(intent.ClusterSpec).WithFields(claim, waiting)}
+	return &next, ignored
 }
 
-// canClaim reports whether the author of a claim may change a field without approval.
+// canClaim reports whether the author of a claim may change a field.
 func (s *Set) canClaim(c Command, name string, record, claim *intent.ClusterSpec) bool {
 	for b := range s.RoleBindings(c.By, cmp.Or(c.Authorization, &Authorization{}).Groups) {
 		if b.Cluster == c.Ops[0].Path.ClusterName() && b.Allow.Allows(name, record, claim) {
@@ -139,8 +130,19 @@ func (s *Set) canClaim(c Command, name string, record, claim *intent.ClusterSpec
 	return slices.Contains(intent.LocalClusterFields, name)
 }
 
-// ProposedRecord returns the record of an existing cluster as it would be after the approval of its proposal.
-// Without a proposal that is the record's own spec.
-func (s *Set) ProposedRecord(cluster *intent.Object) *intent.ClusterSpec {
-	return s.Acknowledgment(cluster.Path, intent.ProposalType).Proposal.ApplyTo(cluster.Spec.(*intent.ClusterSpec))
+// IgnoredFields returns the fields that were ignored in the last claim of a cluster's installer.
+// It omits a field once the record contains the claimed value.
+func (s *Set) IgnoredFields(cluster intent.Path) []string {
+	status := s.Acknowledgment(cluster, intent.ClaimType).Claim
+	if status == nil {
+		return nil
+	}
+	record := s.recordOrDefault(cluster).Spec.(*intent.ClusterSpec)
+	var names []string
+	for _, name := range intent.ClusterFields {
+		if digest, ok := status.Ignored[name]; ok && digest != record.FieldDigest(name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

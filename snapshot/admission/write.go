@@ -130,7 +130,6 @@ func (w *writeWarnings) validateUnit(ctx context.Context, old *state.Set, unit *
 					return check.NewRefusal(config, unit, cluster, err)
 				}
 			}
-			w.warnOfProposedReleases(set, unit, config, equal)
 			if isIstioResource || isGeneratorResult {
 				continue
 			}

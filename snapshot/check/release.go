@@ -54,16 +54,6 @@ func ValidateRelease(t *resource.Type, spec proto.Message, cluster *intent.Objec
 	return fmt.Errorf("%s needs Istio 1.%d or later, and the cluster runs %s", path, since, cluster.Spec.(*intent.ClusterSpec).Istio.Version)
 }
 
-// NeedsRecentRelease reports whether a spec has a field that some Istio release does not know.
-func NeedsRecentRelease(spec proto.Message) bool {
-	m := spec.ProtoReflect()
-	if newestWithin()[m.Descriptor().FullName()] == 0 {
-		return false
-	}
-	path, _ := firstUnknown(m, 0, "spec")
-	return path != ""
-}
-
 // firstUnknown finds the first field or enum value in a message that an Istio
 // release does not know: its path, and the release that knows it.
 func firstUnknown(m protoreflect.Message, release int, at string) (path string, since int) {

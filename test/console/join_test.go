@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -54,37 +53,4 @@ func TestJoin(t *testing.T) {
 	p.open(node.URL() + "/ui/join")
 	p.click("Revoke")
 	p.see("No agent waits for approval.")
-}
-
-// TestProposal lets an installer change its proposal while an admin reads it.
-func TestProposal(t *testing.T) {
-	issuer := accesstest.NewIssuer(t)
-	node := meshwright.Start(t, "--oidc-issuer", issuer.URL, "--oidc-audience", accesstest.Audience, "--admin", issuer.URL+"#root")
-	send := func(user, method, path, body string) string {
-		t.Helper()
-		status, _, answer, err := node.Do(t.Context(), method, path, body, http.Header{"Authorization": {"Bearer " + issuer.Token(user)}})
-		if err != nil || status/100 != 2 {
-			t.Fatalf("%s %s: %d %s %v", method, path, status, answer, err)
-		}
-		return string(answer)
-	}
-	const cluster = "/v2/cluster-providers/edge/clusters/shop-1"
-	send("root", http.MethodPut, "/v2/role-bindings/shop", `{metadata: {name: shop}, spec: {role: installer, cluster: edge/shop-1, subjects: [{user: "`+issuer.URL+`#shop"}]}}`)
-	send("shop", http.MethodPost, cluster+"/bundle", `{spec: {region: north}}`)
-	p := newPage(t, browser(t), 1400, 900)
-	p.open(node.URL() + "/ui/edges/edge/shop-1")
-	p.fill("Token", issuer.Token("root"))
-	p.click("Sign in")
-	p.see("The installer proposes to change the record")
-	p.click("Approve or deny it.")
-	p.see("Approve the changes")
-	p.checkAccessibility("the proposals")
-	send("shop", http.MethodPost, cluster+"/bundle", `{spec: {region: south}}`)
-	p.click("Show them")
-	p.see(`region: none → "south"`)
-	p.click("Approve the changes")
-	p.see("No installer has proposed a change")
-	if record := send("root", http.MethodGet, cluster, ""); !strings.Contains(record, `"region":"south"`) {
-		t.Errorf("the record is %s", record)
-	}
 }

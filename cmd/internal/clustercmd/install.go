@@ -94,7 +94,7 @@ func (o *installOptions) flags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("install", pflag.ContinueOnError)
 	flags.SortFlags = false
 	flags.StringVar(&o.channel, "channel", "bundle-only", "Which objects to install: `bundle-only|all`. bundle-only leaves out those that the cluster's istiod gets over xDS.")
-	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` of the cluster's record. It registers or updates the cluster, now and whenever the file changes. Most fields wait for approval. A dry run does not send it.")
+	flags.StringVar(&o.configuration, "cluster-configuration", "", "YAML `file` of the cluster's record. It registers or updates the cluster, now and whenever the file changes. Fields that the role binding does not allow are ignored. A dry run does not send it.")
 	flags.StringVar(&o.verifyKey, "verify-key", "", "PEM `file` of a public key. Install only bundles that the server has signed with the private one.")
 	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "The `file` that says how to reach the Kubernetes API server. The default is that of kubectl, or in a pod its service account.")
 	flags.StringVar(&o.context, "kube-context", "", "The `context` of the kubeconfig.")

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -15,24 +14,19 @@ import (
 )
 
 const requestsLong = `List the agents that wait for approval: new sites with a shared token, and agents whose certificate or join token is
-no longer good. KEY is the fingerprint of an agent's key, which its log shows too. Compare the two before you approve.
-
-It also lists the proposals of installers, with each value that would change in the cluster's record.`
+no longer good. KEY is the fingerprint of an agent's key, which its log shows too. Compare the two before you approve.`
 
 const approveLong = `Approve the agent that has a key. It gets its certificate within half a minute. A new site is registered with the labels
-of its shared token. In a registered cluster, the certificates of all earlier agents are revoked.
+of its shared token. In a registered cluster, the certificates of all earlier agents are revoked.`
 
-The key of a proposal writes exactly the changes that ` + "`meshwright cluster requests`" + ` has shown with it, and prints them.
-If the proposal or these fields of the record have changed since, it has another key.`
-
-const denyLong = `Deny the agent or the proposal that has a key. It stays in the list, an agent for up to a week.
+const denyLong = `Deny the agent that has a key. It stays in the list for up to a week.
 You can still approve it.`
 
 func newRequests(conn *cli.Connection) *cobra.Command {
 	f := cli.FormatTable
 	cmd := &cobra.Command{
 		Use:     "requests",
-		Short:   "List the agents and proposals that wait for approval",
+		Short:   "List the agents that wait for approval",
 		Long:    requestsLong,
 		Example: "  meshwright cluster requests",
 		Args:    cobra.NoArgs,
@@ -43,10 +37,7 @@ func newRequests(conn *cli.Connection) *cobra.Command {
 			}
 			return cli.PrintValue(cmd.OutOrStdout(), f, list, func(w io.Writer) {
 				writeJoinRequests(w, list.Requests)
-				for _, p := range list.Proposals {
-					writeProposal(w, &p)
-				}
-				if more := list.Total + list.TotalProposals - len(list.Requests) - len(list.Proposals); more > 0 {
+				if more := list.Total - len(list.Requests); more > 0 {
 					fmt.Fprintf(w, "and %d more\n", more)
 				}
 			})
@@ -73,26 +64,9 @@ func describeDecision(isDenied bool) string {
 	return "Waiting"
 }
 
-// writeProposal prints a proposal, which may be nil, with its changes.
-func writeProposal(w io.Writer, p *response.Proposal) {
-	if p == nil {
-		return
-	}
-	fmt.Fprintln(w)
-	cli.WriteRow(w, "PROPOSAL", "KEY", "STATE", "SINCE")
-	cli.WriteRow(w, p.Cluster, p.Key, describeDecision(p.Denied), cli.FormatTime(p.Since))
-	writeFieldChanges(w, p.Changes)
-}
-
-func writeFieldChanges(w io.Writer, changes []intent.FieldChange) {
-	for _, c := range changes {
-		fmt.Fprintf(w, "  %s: %s -> %s\n", c.Field, cmp.Or(c.From, "none"), cmp.Or(c.To, "none"))
-	}
-}
-
 func newApprove(conn *cli.Connection) *cobra.Command {
 	var replace, confirm bool
-	cmd := newDecision(conn, "approve", "approved", "Approve an agent or a proposal that waits", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
+	cmd := newDecision(conn, "approve", "approved", "Approve an agent that waits", approveLong, func(c *client.Client, ctx context.Context, cluster intent.Path, key string) error {
 		return c.ApproveAgent(ctx, cluster, key, replace, confirm)
 	})
 	cmd.Flags().BoolVar(&replace, "replace", false, "Let a site with a shared token take the name of a registered cluster, which keeps its record.")
@@ -101,10 +75,10 @@ func newApprove(conn *cli.Connection) *cobra.Command {
 }
 
 func newDeny(conn *cli.Connection) *cobra.Command {
-	return newDecision(conn, "deny", "denied", "Deny an agent or a proposal that waits", denyLong, (*client.Client).DenyAgent)
+	return newDecision(conn, "deny", "denied", "Deny an agent that waits", denyLong, (*client.Client).DenyAgent)
 }
 
-// newDecision makes a command that decides on a join request or a proposal.
+// newDecision makes a command that decides on a join request.
 func newDecision(conn *cli.Connection, name, outcome, short, long string, decide func(*client.Client, context.Context, intent.Path, string) error) *cobra.Command {
 	return cli.TakeCluster(conn, &cobra.Command{
 		Use:     name + " CLUSTER KEY",
@@ -117,16 +91,7 @@ func newDecision(conn *cli.Connection, name, outcome, short, long string, decide
 			if err != nil {
 				return err
 			}
-			status, err := c.ClusterStatus(cmd.Context(), cluster)
-			if err != nil && !client.IsNotFound(err) { // a new site is not registered
-				return err
-			}
 			if err := decide(c, cmd.Context(), cluster, args[1]); err != nil {
-				return err
-			}
-			if p := status.Proposal; p != nil && p.Key == args[1] {
-				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s the proposal with the key %s\n", cluster.ClusterName(), outcome, args[1])
-				writeFieldChanges(cmd.OutOrStdout(), p.Changes)
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: %s the agent with the key %s\n", cluster.ClusterName(), outcome, args[1])

@@ -239,7 +239,9 @@ func writeClusterStatus(w io.Writer, s *response.ClusterStatus) {
 		fmt.Fprintln(w)
 		writeJoinRequests(w, s.JoinRequests)
 	}
-	writeProposal(w, s.Proposal)
+	if len(s.IgnoredFields) > 0 {
+		fmt.Fprintf(w, "\nIgnored fields from the installer: %s\n", strings.Join(s.IgnoredFields, ", "))
+	}
 	writeSurplus(w, s.Agent)
 	writePending(w, s.Pending)
 	writeDNSNames(w, s.DNSNames)

@@ -32,11 +32,8 @@ function findings(status, items) {
   for (const { key, reason, denied } of status.joinRequests ?? []) {
     add('refused', `The hub refuses the agent with the key ${key}`, [`${reason}. `, denied ? 'An admin has denied it.' : h('a', { href: '/ui/join' }, 'Approve or deny it.')]);
   }
-  const { agent, installer, proposal } = status;
-  if (proposal) {
-    const changes = proposal.changes.map(({ field, from = 'none', to = 'none' }) => `${field}: ${from} → ${to}`).join('; ');
-    add('warned', 'The installer proposes to change the record', [`${changes}. `, proposal.denied ? 'An admin has denied it.' : h('a', { href: '/ui/join' }, 'Approve or deny it.')]);
-  }
+  const { agent, installer, ignoredFields } = status;
+  if (ignoredFields) add('warned', `The installer's change to ${ignoredFields.join(', ')} was ignored`, "An admin can update the cluster's record, or allow the change in the installer's role binding.");
   if (agent?.heldBack) add('refused', 'The agent keeps an older configuration', agent.heldBack);
   for (const object of agent?.hold?.objects ?? []) add('warned', `${objectName(object)} would be ${object.effect} by the held update`);
   for (const object of agent?.unused ?? []) add('refused', `Istiod does not use ${objectName(object)}`, object.message, originsOfNamed(items, object));

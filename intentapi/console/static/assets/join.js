@@ -1,5 +1,5 @@
 // The page Join: it adds a cluster, makes tokens for many sites, and lets an admin decide on the
-// agents and proposals that wait.
+// agents that wait.
 
 import { clusterPath, get, request } from './api.js';
 import { ago, count, failure, fill, h, icon, panel, sentence, table } from './dom.js';
@@ -61,22 +61,6 @@ function requestTable({ requests, total }, act) {
     total > requests.length && h('p.faint', `and ${count(total - requests.length)} more`)];
 }
 
-function proposalTable({ proposals = [], totalProposals = 0 }, act) {
-  if (!totalProposals) return h('p.faint', 'No installer has proposed a change of its cluster.');
-  const rows = proposals.map(({ cluster, key, changes, since, denied }) => {
-    const path = `/v2/join-requests/${cluster}/${key}`;
-    return h('tr', h('th', { scope: 'row' }, cluster),
-      h('td', changes.map(({ field, from = 'none', to = 'none' }) => h('p', h('code', field), `: ${from} → ${to}`))),
-      h('td',
-        h('button', { type: 'button', onclick: () => act(() => post(`${path}/approve`)) }, 'Approve the changes'), ' ',
-        denied ? 'Denied' : h('button', { type: 'button', onclick: () => act(() => post(`${path}/deny`)) }, 'Deny the changes')),
-      h('td', ago(since)));
-  });
-  return [h('p.hint', 'These changes decide where other clusters send calls, and whom they admit.'),
-    table('Proposals', ['Cluster', 'Changes', 'Decision', 'Since'], rows),
-    totalProposals > proposals.length && h('p.faint', `and ${count(totalProposals - proposals.length)} more`)];
-}
-
 function tokenTable(tokens, act) {
   return tokens.length > 0 && table('Shared tokens', ['ID', 'Provider', 'Labels', 'Expires', 'Action'], tokens.map(({ id, provider, labels, expiresAt }) => h('tr',
     h('th', { scope: 'row' }, h('code', id)), h('td', provider), h('td', Object.entries(labels ?? {}).map((pair) => h('code.tag', pair.join('=')))),
@@ -85,23 +69,17 @@ function tokenTable(tokens, act) {
 }
 
 export async function render({ main, signal }) {
-  const [outcome, requests, proposals, tokens] = [h('div'), h('div'), h('div'), h('div')];
+  const [outcome, requests, tokens] = [h('div'), h('div'), h('div')];
   let shown;
-  let shownKeys = [];
   const load = async () => {
     const lists = await Promise.all([get('/v2/join-requests', signal), get('/v2/shared-tokens', signal)]);
     if (shown === JSON.stringify(lists)) return; // the buttons keep their focus
     shown = JSON.stringify(lists);
     fill(requests, requestTable(lists[0], act));
-    // A new proposal must not take the place of the one that the admin is reading, under the same button.
-    const keys = (lists[0].proposals ?? []).map(({ key }) => key);
-    const showProposals = () => { shownKeys = keys; fill(proposals, proposalTable(lists[0], act)); };
-    if (!shownKeys.length || String(keys) === String(shownKeys)) showProposals();
-    else fill(proposals, h('p.notice.warned', icon('warning'), h('span', 'The proposals have changed.')), h('button', { type: 'button', onclick: showProposals }, 'Show them'));
     fill(tokens, tokenTable(lists[1], act));
   };
   const showProblem = (error) => signal.aborted || fill(outcome, problem(error));
-  const act = (send) => send().then(() => { shownKeys = []; fill(outcome); }).then(load).catch(showProblem);
+  const act = (send) => send().then(() => fill(outcome)).then(load).catch(showProblem);
   const createToken = async ({ labels = '', ...spec }) => {
     const { body } = await post('/v2/shared-tokens', { spec: { ...spec, labels: parseLabels(labels) } });
     load().catch(showProblem);
@@ -109,7 +87,7 @@ export async function render({ main, signal }) {
   };
 
   await load();
-  fill(main, h('div.fields', h('h1', 'Join'), outcome, panel('Waiting agents', requests), panel('Proposals of installers', proposals),
+  fill(main, h('div.fields', h('h1', 'Join'), outcome, panel('Waiting agents', requests),
     panel('Add a cluster', form('add', [
       ['name', 'Name', 'edge/shop-1', { required: true, pattern: '[^\\/]+\\/[^\\/]+' }], ['labels', 'Labels', 'tier=shop'], ['network', 'Network', 'the name of the cluster'],
       ['region', 'Region'], ['zone', 'Zone'], ['trustDomain', 'Trust domain', 'cluster.local'], ['gateway', 'Addresses of the east-west gateway', 'none'],

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/intentapi"
 	"github.com/meshwright/meshwright/internal/access/accesstest"
@@ -15,7 +14,7 @@ import (
 )
 
 const (
-	decisionsPath = "/v2/join-requests/acme/edge-1/"
+	claimRemedy   = ": an admin can update the cluster's record, or allow the change in the installer's role binding"
 	edge1Gateways = `"gateways":[{"name":"eastwestgateway","role":"eastwest","addresses":["192.0.2.1"]}]`
 )
 
@@ -42,29 +41,19 @@ func (c claims) claim(fields string) string {
 	return encode(c.root.t, map[string]any{"spec": spec})
 }
 
-// send sends a claim an hour after the last one, and returns the changes that wait.
+// send sends a claim an hour after the last one, and returns the ignored fields.
 func (c claims) send(fields string) []string {
 	c.root.t.Helper()
 	c.passed.Add(int64(time.Hour))
 	c.installer.must(200, "POST", edge1+"/bundle?confirm=true", c.claim(fields))
-	return c.waiting()
+	return c.ignored()
 }
 
-func (c claims) proposal() *response.Proposal {
+func (c claims) ignored() []string {
 	c.root.t.Helper()
 	var status response.ClusterStatus
 	parseInto(c.root.t, c.root.must(200, "GET", edge1+"/status", "").body, &status)
-	return status.Proposal
-}
-
-func (c claims) waiting() (out []string) {
-	c.root.t.Helper()
-	if p := c.proposal(); p != nil {
-		for _, change := range p.Changes {
-			out = append(out, change.Field+": "+change.From+" -> "+change.To)
-		}
-	}
-	return out
+	return status.IgnoredFields
 }
 
 func (c claims) record() any { return c.root.must(200, "GET", edge1, "").decoded(c.root.t) }
@@ -80,34 +69,36 @@ func withAddresses(addresses string) string {
 	return strings.Replace(edge1Gateways, `"192.0.2.1"`, addresses, 1)
 }
 
-// TestClaimsWaitForApproval lets an installer claim each field that could change another cluster.
-func TestClaimsWaitForApproval(t *testing.T) {
+// TestDisallowedFieldsAreIgnored lets an installer claim each field that could change another cluster.
+func TestDisallowedFieldsAreIgnored(t *testing.T) {
 	c := startClaims(t)
 	record, bundles, revision := c.record(), c.root.bundles(""), c.root.store.Set().Revision()
 	for fields, want := range map[string][]string{
-		`"region":"north","zone":"n-1"`:          {`region:  -> "north"`, `zone:  -> "n-1"`},
-		`"allowUnauthenticated":true`:            {`allowUnauthenticated:  -> true`},
-		`"network":"n2"`:                         {`network: "n1" -> "n2"`},
-		`"trustDomain":"bank.example"`:           {`trustDomain: "cluster.local" -> "bank.example"`},
-		`"clusterDomain":"k8s.local"`:            {`clusterDomain: "cluster.local" -> "k8s.local"`},
-		`"dns":{}`:                               {`dns:  -> {}`},
-		`"authorities":["hub.example"]`:          {`authorities:  -> ["hub.example"]`},
-		`"dataPlane":"ambient","delivery":"xds"`: {`dataPlane:  -> "ambient"`, `delivery: "both" -> "xds"`},
-		`"istio":{"version":"1.10.0"}`:           {`istio.version:  -> "1.10.0"`},
-		`"istio":{"rootNamespace":"shop"}`:       {`istio.rootNamespace:  -> "shop"`},
-		withAddresses(`"203.0.113.66"`):          {`gateways[0].addresses: ["192.0.2.1"] -> ["203.0.113.66"]`},
+		`"region":"north","zone":"n-1"`:          {"region", "zone"},
+		`"allowUnauthenticated":true`:            {"allowUnauthenticated"},
+		`"network":"n2"`:                         {"network"},
+		`"trustDomain":"bank.example"`:           {"trustDomain"},
+		`"clusterDomain":"k8s.local"`:            {"clusterDomain"},
+		`"dns":{}`:                               {"dns"},
+		`"authorities":["hub.example"]`:          {"authorities"},
+		`"dataPlane":"ambient","delivery":"xds"`: {"dataPlane", "delivery"},
+		`"istio":{"version":"1.10.0"}`:           {"istio.version"},
+		`"istio":{"rootNamespace":"shop"}`:       {"istio.rootNamespace"},
+		withAddresses(`"203.0.113.66"`):          {"gateways"},
 		``:                                       nil,
 	} {
-		diff(t, "the proposal for "+fields, want, c.send(fields))
+		diff(t, "the ignored fields for "+fields, want, c.send(fields))
 	}
-	c.send(`"region":"north"`)
+	answer := c.installer.must(200, "POST", edge1+"/bundle", c.claim(`"region":"north","zone":"n-1"`))
+	diff(t, "warning", `299 - "ignored the installer's change to region, zone`+claimRemedy+`"`, answer.header.Get("Warning"))
+	diff(t, "the installer's bundle", c.installer.must(200, "GET", edge1+"/bundle", "").body, answer.body)
 	pairs := c.installer.must(201, "POST", edge1+"/kv-pairs", `{"istioIngressGatewayAddress":"203.0.113.66"}`)
-	diff(t, "warnings", []any{"the installer's change of gateways, region waits for an admin's approval"}, pairs.member(t, "warnings"))
+	diff(t, "warnings", []any{"ignored the installer's change to gateways" + claimRemedy}, pairs.member(t, "warnings"))
 	diff(t, "record", record, c.record())
 	diff(t, "bundles", bundles, c.root.bundles(""))
 	diff(t, "revision", revision, c.root.store.Set().Revision())
 
-	diff(t, "beside local fields", []string{`region:  -> "north"`}, c.send(`"region":"north","ipFamilies":["IPv4"],"istio":{"revision":"canary"}`))
+	diff(t, "beside local fields", []string{"region"}, c.send(`"region":"north","ipFamilies":["IPv4"],"istio":{"revision":"canary"}`))
 	spec := record.(map[string]any)["spec"].(map[string]any)
 	spec["ipFamilies"], spec["istio"] = []any{"IPv4"}, map[string]any{"revision": "canary"}
 	diff(t, "the record with local fields", spec, c.record().(map[string]any)["spec"])
@@ -118,7 +109,7 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	c := startClaims(t)
 	c.send(`"region":"north"`)
 	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"both"},"spec":{"role":"editor","project":"*","subjects":[{"user":"`+c.issuer.URL+`#installer"}]}}`)
-	before, key := c.root.store.Set(), c.proposal().Key
+	before := c.root.store.Set()
 	const cluster = `{"metadata":{"name":"edge-1","labels":{"tier":"core"}},"spec":{"region":"north"}}`
 	const binding = `{"metadata":{"name":"more"},"spec":{"role":"installer","cluster":"acme/edge-1","subjects":[{"user":"x"}],"allow":{"fields":["region"]}}}`
 	for _, r := range [][3]string{
@@ -131,8 +122,6 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 		{"POST", edge1 + "/labels", `{"clusterLabel":"core"}`},
 		{"POST", "/v2/transactions", tx(op("PUT", edge1, `,"body":`+cluster))},
 		{"POST", "/v2/role-bindings", binding},
-		{"POST", decisionsPath + key + "/approve", ""},
-		{"POST", decisionsPath + key + "/deny", ""},
 	} {
 		c.installer.must(403, r[0], r[1], r[2])
 	}
@@ -142,74 +131,35 @@ func TestInstallerHasNoOtherWayToItsRecord(t *testing.T) {
 	}
 }
 
-// TestApprovalIsOfTheProposalThatTheAdminSaw lets the installer and another admin change things before a decision.
-func TestApprovalIsOfTheProposalThatTheAdminSaw(t *testing.T) {
+// TestIgnoredFieldsInStatus checks that a field is listed until the record has the claimed value or is deleted.
+func TestIgnoredFieldsInStatus(t *testing.T) {
 	c := startClaims(t)
-	findings := func() (out []string) {
-		var d response.Diagnosis
-		parseInto(t, c.root.must(200, "GET", edge1+"/diagnosis", "").body, &d)
-		for _, f := range d.Findings {
-			if f.Check == "Proposal" {
-				out = append(out, f.Message)
-			}
-		}
-		return out
-	}
-	c.send(withAddresses(`"192.0.2.7"`))
-	seen := c.proposal()
-	var list response.JoinRequests
-	parseInto(t, c.root.must(200, "GET", "/v2/join-requests", "").body, &list)
-	diff(t, "list", response.JoinRequests{Requests: []response.JoinRequest{}, Proposals: []response.Proposal{*seen}, TotalProposals: 1}, list)
-	diff(t, "findings", []string{"The record may be out of date: the installer's change of gateways waits for an admin's approval."}, findings())
-
-	c.send(withAddresses(`"203.0.113.66"`))
-	c.root.must(404, "POST", decisionsPath+seen.Key+"/approve", "")
-	c.root.must(204, "POST", decisionsPath+c.proposal().Key+"/deny", "")
-	again := c.installer.must(200, "POST", edge1+"/bundle", c.claim(withAddresses(`"203.0.113.66"`)))
-	diff(t, "warning", `299 - "an admin has denied the installer's change of gateways"`, again.header.Get("Warning"))
-	diff(t, "findings after the denial", []string(nil), findings())
-
-	c.send(withAddresses(`"192.0.2.7"`))
-	put := func(fields string) {
-		c.root.must(200, "PUT", edge1, `{"metadata":{"name":"edge-1"},`+c.claim(fields)[1:])
-	}
-	put(withAddresses(`"192.0.2.8"`))
-	c.root.must(404, "POST", decisionsPath+seen.Key+"/approve", "")
-	put(`"region":"north"`)
-	c.root.must(204, "POST", decisionsPath+seen.Key+"/approve", "")
-	diff(t, "waiting", []string(nil), c.waiting())
-	diff(t, "region", "north", c.record().(map[string]any)["spec"].(map[string]any)["region"])
-	if bundle := c.root.must(200, "GET", clustersPath+"/edge-2/bundle", "").body; !strings.Contains(bundle, `"192.0.2.7"`) {
-		t.Errorf("the other cluster lacks the approved address: %s", bundle)
-	}
+	c.send(`"region":"north","zone":"n-1"`)
+	c.root.must(200, "PATCH", edge1, `{"spec":{"region":"north","zone":"other"}}`, mergePatchHeader)
+	diff(t, "after an admin's write", []string{"zone"}, c.ignored())
 
 	c.send(`"zone":"z"`)
 	c.root.must(204, "DELETE", groupPath+"?cascade=true", "")
 	c.root.must(204, "DELETE", edge1, "")
 	c.root.must(201, "PUT", edge1, `{"metadata":{"name":"edge-1"}}`)
-	diff(t, "waiting for a new cluster of the same name", []string(nil), c.waiting())
+	diff(t, "ignored for a new cluster of the same name", []string(nil), c.ignored())
 }
 
-// TestProposalSurvivesRestore restores a backup with a denied proposal into a new store.
-func TestProposalSurvivesRestore(t *testing.T) {
+// TestIgnoredFieldsSurviveRestore restores a backup into a new store.
+func TestIgnoredFieldsSurviveRestore(t *testing.T) {
 	c, restored := startClaims(t), claims{root: start(t)}
 	c.send(`"region":"north"`)
-	c.root.must(204, "POST", decisionsPath+c.proposal().Key+"/deny", "")
 	restored.root.must(200, "POST", "/v2/backup?store="+restored.root.store.Set().StoreID(), c.root.must(200, "GET", "/v2/backup", "").body, "Content-Type: application/octet-stream")
-	diff(t, "proposal", c.proposal(), restored.proposal())
+	diff(t, "ignored", []string{"region"}, restored.ignored())
 }
 
-// TestQuarantinedClusterHasNoProposal checks that an installer can neither set nor end a quarantine, and that
-// nobody can approve its proposal during one.
-func TestQuarantinedClusterHasNoProposal(t *testing.T) {
+// TestClaimCantChangeQuarantine checks that an installer can neither start nor end a quarantine.
+func TestClaimCantChangeQuarantine(t *testing.T) {
 	c := startClaims(t)
 	c.installer.must(200, "POST", edge1+"/bundle", `{"metadata":{"description":"x","quarantinedAt":"2026-01-01T00:00:00Z"},"spec":{}}`)
 	diff(t, "quarantined by its installer", false, c.root.store.Set().IsQuarantined(edge1))
-	c.send(`"region":"north"`)
-	key := c.proposal().Key
 	c.root.must(200, "PUT", edge1+"/quarantine", "")
 	c.installer.must(403, "POST", edge1+"/bundle", c.claim(""))
-	c.root.must(404, "POST", decisionsPath+key+"/approve", "")
 }
 
 // TestAllowance checks which claims an admin's allowance lets pass.
@@ -221,7 +171,7 @@ func TestAllowance(t *testing.T) {
 	}
 	for _, test := range []struct {
 		allowance, record, claim string
-		waits                    []string
+		ignored                  []string
 	}{
 		{`"fields":["zone"]`, "", `"region":"r","zone":"z"`, []string{"region"}},
 		{ranges, "", withAddresses(`"192.0.2.1","198.51.100.15"`), nil},
@@ -239,8 +189,7 @@ func TestAllowance(t *testing.T) {
 	} {
 		c.allow(200, test.allowance)
 		c.root.must(200, "PUT", edge1+"?confirm=true", `{"metadata":{"name":"edge-1"},`+c.claim(test.record)[1:])
-		c.send(test.claim)
-		diff(t, fmt.Sprint("the fields that wait with ", test), test.waits, c.root.store.Set().Acknowledgment(edge1, intent.ProposalType).Proposal.Fields)
+		diff(t, fmt.Sprint("the ignored fields with ", test), test.ignored, c.send(test.claim))
 	}
 	c.allow(422, `"fields":["labels"]`)
 	c.allow(422, `"gatewayCIDRs":["198.51.100.1/8"]`)
@@ -252,10 +201,10 @@ func TestClusterRegistersWithDefaults(t *testing.T) {
 	c.root.must(201, "POST", "/v2/role-bindings", `{"metadata":{"name":"new"},"spec":{"role":"installer","cluster":"acme/new",
 		"subjects":[{"user":"`+c.issuer.URL+`#installer"}],"allow":{"fields":["network","region"]}}}`)
 	r := c.installer.must(201, "POST", clustersPath+"/new/bundle", `{"spec":{"network":"n3","trustDomain":"bank.example"}}`)
-	diff(t, "warning", `299 - "the installer's change of trustDomain waits for an admin's approval"`, r.header.Get("Warning"))
+	diff(t, "warning", `299 - "ignored the installer's change to trustDomain`+claimRemedy+`"`, r.header.Get("Warning"))
 	diff(t, "record", parse(t, `{"network":"n3","trustDomain":"cluster.local","clusterDomain":"cluster.local","delivery":"both"}`),
 		c.root.must(200, "GET", clustersPath+"/new", "").member(t, "spec"))
-	diff(t, "with the allowance of another cluster", []string{`region:  -> "north"`}, c.send(`"region":"north"`))
+	diff(t, "with the allowance of another cluster", []string{"region"}, c.send(`"region":"north"`))
 }
 
 // TestClaimedReleaseRefusesNoWrite lets an installer claim an Istio that does not know a field of an admin's DENY.
@@ -263,11 +212,7 @@ func TestClaimedReleaseRefusesNoWrite(t *testing.T) {
 	c := startClaims(t)
 	c.allow(200, `"fields":["istio.version"]`)
 	c.send(`"istio":{"version":"1.29.0"}`)
-	r := c.root.must(201, "POST", tgPath+"/istio-resources", istioResource("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{"from":[{"source":{"trustDomains":["old.example"]}}]}]}`))
-	const want = "AuthorizationPolicy.rules[0].from[0].source.trustDomains needs Istio 1.30 or later, and the cluster runs 1.29.0 according to its installer: it may have no effect there"
-	if warnings := fmt.Sprint(r.member(t, "warnings")); !strings.Contains(warnings, "on acme/edge-1: "+want) {
-		t.Errorf("the warnings are %s, want %s", warnings, want)
-	}
+	c.root.must(201, "POST", tgPath+"/istio-resources", istioResource("AuthorizationPolicy", "shop", `{"action":"DENY","rules":[{"from":[{"source":{"trustDomains":["old.example"]}}]}]}`))
 	if bundle := c.installer.must(200, "GET", edge1+"/bundle", "").body; !strings.Contains(bundle, "old.example") {
 		t.Errorf("the bundle lacks the DENY: %s", bundle)
 	}
@@ -292,19 +237,12 @@ func TestClaimsCantFloodTheStore(t *testing.T) {
 	}
 	c.passed.Add(int64(6 * time.Minute))
 	diff(t, "after an interval", []int{200, 409}, []int{send(10), send(11)})
-
-	c.passed.Add(int64(time.Hour))
-	var hosts []string
-	for i := range 250 {
-		hosts = append(hosts, fmt.Sprint(strings.Repeat("long.", 40), "h", i))
-	}
-	c.installer.must(422, "POST", edge1+"/bundle", c.claim(`"authorities":`+encode(t, hosts)))
 }
 
 // TestClaimLeavesRolloutAlone sends a local field while an admin rolls out a change of the same record.
 func TestClaimLeavesRolloutAlone(t *testing.T) {
 	c := startClaims(t)
 	rollout := c.root.must(202, "PUT", edge1+withStrategy(`{"waves":[{"clusters":["acme/edge-2"]}]}`), `{"metadata":{"name":"edge-1"},`+c.claim(withAddresses(`"192.0.2.7"`))[1:]).header.Get("Location")
-	diff(t, "waiting", []string{`istio.revision:  -> "canary"`}, c.send(`"istio":{"revision":"canary"}`))
+	diff(t, "ignored", []string{"istio.revision"}, c.send(`"istio":{"revision":"canary"}`))
 	diff(t, "phase", "Progressing", c.root.must(200, "GET", rollout, "").member(t, "phase"))
 }
