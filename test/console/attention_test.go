@@ -65,7 +65,7 @@ func TestUnverifiedEdge(t *testing.T) {
 	p.do("only unverified objects", "document.querySelector('.objects .badge.Unverified') && !document.querySelector('main .badge.InSync') && document.body", "")
 	p.setColors("dark")
 	p.checkAccessibility("an unverified edge in the dark")
-	p.open(node.URL() + "/ui/change?path=" + catalog)
+	p.open(node.URL() + "/ui/service?path=" + catalog)
 	p.see("Unverified")
 }
 
@@ -129,9 +129,8 @@ func TestDeletionOnOfflineEdge(t *testing.T) {
 	disconnect()
 
 	p := newPage(t, browser(t), 1400, 900)
-	p.open(node.URL() + "/ui/change?path=" + catalog + "/clients/frontend")
-	p.click("Delete…")
-	p.do("the button of the plan", "document.querySelector('button.primary.danger')", "e.click()")
+	node.Run(t, "", "delete", catalog+"/clients/frontend", "--cascade")
+	p.open(node.URL() + "/ui/deletion?path=" + catalog + "/clients/frontend")
 	p.see("is still in force on these clusters")
 	p.see("the cluster is disconnected")
 	p.checkAccessibility("a deletion")

@@ -45,15 +45,8 @@ func TestMendEdge(t *testing.T) {
 	p.see("Istiod rejects the current ServiceEntry objects")
 	p.checkAccessibility("edge")
 	p.click("service catalog")
-	p.fill("Port", "99999")
-	p.click("Show the plan")
-	p.see("must be from 1 to 65535, is 99999")
-	p.checkAccessibility("change")
-	p.fill("Port", "8080")
-	p.click("Show the plan")
-	p.see("2 clusters get another configuration")
-	p.click("Apply")
-	p.see("Stored at revision")
+	p.see("kind: Service")
+	node.Put(t, catalog, `{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}}`)
 	p.see("In sync")
 	p.click("Fleet")
 	p.see("All 2 edges are in sync")
@@ -85,24 +78,14 @@ func TestClusterGroups(t *testing.T) {
 	p.checkAccessibility("a group of clusters")
 }
 
-// TestRollout rolls a change out, steers it, looks at its effect on an edge, and goes back in time.
+// TestRollout rolls a change out, steers it, and looks at its effect on an edge.
 func TestRollout(t *testing.T) {
 	node := startExample(t)
 	p := newPage(t, browser(t), 1400, 900)
-	p.open(node.URL() + "/ui/change?path=" + catalog)
-	p.fill("Port", "8081")
-	p.click("Show the plan")
-	p.click("Roll out in waves…")
-	p.click("Show the steps")
-	p.see("would fail whichever gets the change first")
-	p.fill("Percent", "101")
-	p.click("Show the steps")
-	p.see("at most 100")
-	p.fill("Percent", "100")
-	p.click("Show the steps")
-	p.see("get the change together")
-	p.checkAccessibility("the form of a rollout")
-	p.click("Start the rollout")
+	rollout := node.StartRollout(t, http.MethodPut, catalog,
+		`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8081, targetPort: 8080, protocol: HTTP}}`,
+		`{"waves":[{"percent":100}],"soak":"5m"}`)
+	p.open(node.URL() + "/ui/rollouts/" + path.Base(rollout))
 	p.see("wave 1 soaks until")
 	p.see("2 in sync")
 	p.checkAccessibility("rollout")
@@ -119,75 +102,8 @@ func TestRollout(t *testing.T) {
 	p.do("the latest revision", "document.querySelector('.history summary')", "e.click()")
 	p.see("gateway-8081")
 	p.checkAccessibility("edge with its history")
-
-	group, _, _ := strings.Cut(catalog, "/traffic-group-intents")
-	p.open(node.URL() + "/ui/change?path=" + group)
-	p.fill("Revision or time", "1")
-	p.click("Plan the restore")
-	p.see("can now call catalog.shop.mesh.internal:8080")
-	p.click("Restore")
+	p.click("Activity")
 	p.see("Rollout 2")
-	wait.Until(t, "the gateway to drop the other port, after which nothing differs", func() error {
-		_, err := node.TryRun(t, "", "diff", "--from", "1")
-		return err
-	})
-}
-
-// TestConfirmation checks that a change which opens pods says so, and is stored once it is confirmed.
-func TestConfirmation(t *testing.T) {
-	node := startExample(t)
-	p := newPage(t, browser(t), 1400, 900)
-	p.open(node.URL() + "/ui/change?path=" + catalog)
-	p.click("YAML")
-	p.fill("YAML", "metadata: {name: catalog}\nspec: {app: catalog, appLabel: app=catalgo, serviceName: catalog, port: 8080, protocol: HTTP}\n")
-	p.click("Show the plan")
-	p.see("anybody could call the pods with app=catalog in shop")
-	p.checkAccessibility("a plan that needs confirmation")
-	p.click("Confirm and apply")
-	p.see("Stored at revision")
-}
-
-// TestYAML checks that an intent can be edited as YAML, and that errors have their line.
-func TestYAML(t *testing.T) {
-	node := startExample(t)
-	p := newPage(t, browser(t), 1400, 900)
-	p.open(node.URL() + "/ui/change?path=" + catalog)
-	p.click("YAML")
-	p.fill("YAML", "metadata:\n  name: catalog\nspec:\n  app: catalog\n  appLabel: app=catalog\n  serviceName: catalog\n  port: 0\n  protocol: HTTP\n")
-	p.click("Show the plan")
-	p.see("Line 7")
-	p.fill("YAML", "metadata: {name: catalog, description: from YAML}\nspec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: 8080, protocol: HTTP}\n")
-	p.click("Form")
-	p.fill("Description", "from the form")
-	p.click("Show the plan")
-	p.click("Apply")
-	p.see("Stored at revision")
-	var stored struct{ Metadata struct{ Description string } }
-	if node.Get(t, catalog, &stored); stored.Metadata.Description != "from the form" {
-		t.Errorf("the description is %q", stored.Metadata.Description)
-	}
-}
-
-// TestTwoWindows checks that the second of two writers overwrites nothing.
-func TestTwoWindows(t *testing.T) {
-	node := startExample(t)
-	b := browser(t)
-	first, second := newPage(t, b, 1400, 900), newPage(t, b, 1400, 900)
-	for _, p := range []*page{first, second} {
-		p.open(node.URL() + "/ui/change?path=" + catalog)
-		p.see("Service name")
-	}
-	first.fill("Port", "8081")
-	first.click("Show the plan")
-	second.fill("Port", "8082")
-	second.click("Show the plan")
-	second.see("get another configuration")
-	first.click("Apply")
-	first.see("Stored at revision")
-	second.click("Apply")
-	second.see("Somebody else has changed it meanwhile")
-	second.click("Load the present content")
-	second.do("the port of the first window", "document.getElementById('field/spec/port')?.value === '8081' && document.body", "")
 }
 
 // TestNodeGoesAway checks that a page says when it does not show the present, and goes on
@@ -232,12 +148,12 @@ func TestRoles(t *testing.T) {
 
 	b := browser(t)
 	for _, test := range []struct {
-		caller, fleet, members, change string
+		caller, fleet, members string
 	}{
-		{"root", "needs attention", "Leader", ""},
-		{"editor", "needs attention", "the role admin is required", ""},
-		{"viewer", "needs attention", "the role admin is required", "You can read this, but not change it"},
-		{"installer", "the role viewer or editor or admin is required", "the role admin is required", "is required"},
+		{"root", "needs attention", "Leader"},
+		{"editor", "needs attention", "the role admin is required"},
+		{"viewer", "needs attention", "the role admin is required"},
+		{"installer", "the role viewer or editor or admin is required", "the role admin is required"},
 	} {
 		t.Run(test.caller, func(t *testing.T) {
 			p := newPage(t, b, 1400, 900)
@@ -253,15 +169,6 @@ func TestRoles(t *testing.T) {
 			p.see("#" + test.caller)
 			p.click("Activity")
 			p.see(test.members)
-			p.do("the page of the group", "document.body", "history.pushState(null, '', '/ui/change?path="+group+"'); dispatchEvent(new PopStateEvent('popstate'))")
-			if test.change != "" {
-				p.see(test.change)
-				return
-			}
-			p.fill("Namespace", "shop-"+test.caller)
-			p.click("Show the plan")
-			p.click("Apply")
-			p.see("Stored at revision")
 		})
 	}
 }

@@ -51,7 +51,6 @@ func TestScreenshots(t *testing.T) {
 		{"fleet", "/ui/", "2 reject configuration"},
 		{"edge", "/ui/edges/edge/shop-1", "Istiod rejects"},
 		{"services", "/ui/services", "frontend calls"},
-		{"change", "/ui/change?path=" + catalog, "Service name"},
 		{"rollout", "/ui/rollouts/" + path.Base(rollout), "4 in sync"},
 		{"activity", "/ui/activity", "Leader"},
 	} {

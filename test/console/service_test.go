@@ -66,9 +66,6 @@ func TestServices(t *testing.T) {
 	node.Put(t, catalog, fmt.Sprintf(`{metadata: {name: catalog}, spec: {app: catalog, appLabel: app=catalog, serviceName: catalog, port: %d, protocol: HTTP}}`, reservedPort))
 	p.see(fmt.Sprint("port: ", reservedPort))
 	p.see("Rejected")
-	p.click("Change the service")
-	p.see("Show the plan")
-	p.see("kind: Service")
 
 	p.open(node.URL() + "/ui/service?path=" + catalog + "-2")
 	p.see("There is no service catalog-2 that you may read")

@@ -10,8 +10,7 @@ import { rolloutList } from './rollout.js';
 const effects = { created: 'created', replaced: 'changed', deleted: 'deleted' };
 
 function changeItem({ revision, at, by, path, effect }) {
-  const link = intentLink(path);
-  if (effect === 'deleted' && isDelivered(path)) link.setAttribute('href', deletionURL(path));
+  const link = effect === 'deleted' && isDelivered(path) ? intentLink(path, deletionURL(path)) : intentLink(path);
   return h('li', ago(at), h('div', h('span', `${by ?? 'Somebody'} ${effects[effect]} the `, link), h('small', [describePath(path).place, `revision ${revision}`].filter(Boolean).join(' · '))));
 }
 

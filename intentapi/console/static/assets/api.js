@@ -9,7 +9,6 @@ export class Problem extends Error {
     super(withNames(body.detail ?? `the server answered ${status}`));
     this.status = status;
     this.errors = body.errors ?? [];
-    this.outcome = body.outcome;
   }
 }
 
@@ -32,7 +31,7 @@ export async function request(path, options) {
   const isJSON = /json/.test(response.headers.get('Content-Type') ?? '');
   const body = isJSON ? await response.json() : null;
   if (!response.ok) throw new Problem(response.status, body ?? {});
-  return { body, headers: response.headers, status: response.status };
+  return { body, headers: response.headers };
 }
 
 /** Reads JSON. */

@@ -1,7 +1,7 @@
 // The calls of the call graph in words.
 
 import { h, icon } from './dom.js';
-import { serviceLink } from './intents.js';
+import { intentLink } from './intents.js';
 
 function lookOf({ possible, notEvaluated }) {
   if (notEvaluated) return ['Pending', 'warning', ' may call '];
@@ -13,5 +13,5 @@ export function callItem(call, names) {
   return call.ways.map((way) => h(`li.${lookOf(way)[0]}`, icon(lookOf(way)[1]), h('div',
     h('p', h('b', names.get(call.from)), lookOf(way)[2], h('b', `${call.host}:${call.port}`)),
     h('p.faint', [...way.summary, ...(way.problems ?? [])].join(', ')),
-    h('p.faint', `From ${way.clusters.join(', ')}${call.identity ? ` as ${call.identity}` : ''}. `, serviceLink(call.intent)))));
+    h('p.faint', `From ${way.clusters.join(', ')}${call.identity ? ` as ${call.identity}` : ''}. `, intentLink(call.intent)))));
 }

@@ -32,7 +32,7 @@ export async function render({ main, query, signal }) {
   const { noun, name, place } = describePath(path);
   const content = h('div', { 'aria-live': 'polite' });
   document.title = `${name} · Meshwright`;
-  fill(main, h('p', h('a', { href: '/ui/change' }, 'Change'), place && h('span.faint', ` / ${place}`)), h('h1', `Deletion of the ${noun} ${name}`), content);
+  fill(main, h('p', h('a', { href: '/ui/activity' }, 'Activity'), place && h('span.faint', ` / ${place}`)), h('h1', `Deletion of the ${noun} ${name}`), content);
   let shown;
   // The state of an edge need not change when it confirms a deletion, so the fleet's events don't tell.
   const load = async () => {

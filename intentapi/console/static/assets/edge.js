@@ -237,7 +237,7 @@ export async function render({ main, rest, signal }) {
       isOutdated = false;
       [status, cluster] = await Promise.all([get(`${path}/status`, signal), get(path, signal)]);
       await Promise.all([loadBundle(), loadConfirmed()]);
-      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services'), h('a', { href: `/ui/change?path=${path}` }, 'Change')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
+      fill(head, h('p.links', h('a', { href: '/ui/' }, 'Fleet'), h('a', { href: `/ui/services?cluster=${name}` }, 'Services')), h('h1', name, badge(status.state)), cluster.metadata.description && h('p.summary', cluster.metadata.description), facts(status, cluster));
       const found = findings(status, bundle.items);
       fill(wrong, found.length > 0 && h('ul.findings', { 'aria-label': 'Problems' }, found));
       fill(left, panel('Delivery', delivery(status, bundle.items)));

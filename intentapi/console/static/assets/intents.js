@@ -41,22 +41,19 @@ export const withNames = (message) => message.replaceAll(pathInText, (text, path
   return kind ? `${noun} ${fullName}` : text;
 });
 
-/** Returns the path of the object whose document has an object. A traffic group is in none. */
-export function documentOf(path) {
-  return /^.*?\/inbound-intents\/[^/]+/.exec(path)?.[0] ?? (describePath(path).kind === 'TrafficGroupIntent' ? null : path);
-}
-
-export const changeURL = (path) => `/ui/change?path=${encodeURIComponent(path)}`;
-
 export const serviceURL = (path) => `/ui/service?path=${encodeURIComponent(path)}`;
 
-function link(href, path) {
-  const { noun, name, place } = describePath(path);
-  return h('a', { href, title: place }, `${noun} ${name}`);
+/** Returns the URL of the page that shows an object, or undefined if there is no such page. */
+function pageURL(path) {
+  const { kind, fullName } = describePath(path);
+  if (kind === 'Rollout') return `/ui/rollouts/${fullName}`;
+  if (kind === 'Cluster') return `/ui/edges/${fullName}`;
+  const service = /^.*?\/traffic-group-intents\/[^/]+\/(in|out)bound-intents\/[^/]+/.exec(path)?.[0];
+  return service && serviceURL(service);
 }
 
-/** Links to the page that changes an object. */
-export const intentLink = (path) => link(describePath(path).kind === 'Rollout' ? `/ui/rollouts/${describePath(path).name}` : changeURL(path), path);
-
-/** Links to the page of a service, or of an external one. */
-export const serviceLink = (path) => link(serviceURL(path), path);
+/** Shows the name of an object, as a link if the object has a page. */
+export function intentLink(path, href = pageURL(path)) {
+  const { noun, name, place } = describePath(path);
+  return h(href ? 'a' : 'span', { href, title: place }, `${noun} ${name}`);
+}

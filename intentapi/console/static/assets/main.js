@@ -12,7 +12,6 @@ const pages = [
   { path: 'services', name: 'Services', load: () => import('./services.js') },
   { path: 'service', load: () => import('./service.js') },
   { path: 'why', name: 'Why', load: () => import('./why.js') },
-  { path: 'change', name: 'Change', load: () => import('./change.js') },
   { path: 'join', name: 'Join', load: () => import('./join.js') },
   { path: 'deletion', load: () => import('./delivery.js') },
   { path: 'activity', name: 'Activity', load: () => import('./activity.js') },

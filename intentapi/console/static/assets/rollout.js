@@ -1,11 +1,9 @@
-// Rollouts: the form that starts one, the page that follows one, and their list.
+// Rollouts: the page that follows one, and their list.
 
 import { request } from './api.js';
 import { ago, clusterGroup, count, failure, fill, h, icon, panel } from './dom.js';
 import { states } from './fleetstate.js';
-import { SchemaForm } from './form.js';
 import { intentLink } from './intents.js';
-import { warningList } from './plan.js';
 import { toYAML } from './yaml.js';
 
 const phases = {
@@ -46,37 +44,7 @@ const stepList = ({ steps, clusters = {}, clusterGroups = [] }) => h('ol.steps',
 /** Lists the latest rollouts, and all that are active. */
 export const rolloutList = (all) => h('ul.delivery', all.filter(({ phase }, i) => i < 8 || phases[phase].actions.length).map(({ name, phase, strategy, createdAt, by }) => h('li',
   h('a', { href: `/ui/rollouts/${name}` }, `Rollout ${name}`), badge(phases[phase].look), h('p.faint', strategy.description && `${strategy.description} · `, by && `${by} · `, ago(createdAt)))),
-!all.length && h('li.faint', 'There has been none. The page Change starts one.'));
-
-/** Returns the form that sends a planned request as a rollout. */
-export function strategyPanel(openapi, planned, go) {
-  const editor = h('div');
-  const result = h('div');
-  let form;
-  const build = (value, errors) => {
-    form = new SchemaForm(openapi, openapi.components.schemas.RolloutStrategy, value, errors);
-    fill(editor, form.element);
-  };
-  const send = async (dryRun) => {
-    const url = new URL(planned.url, location);
-    url.searchParams.set('rollout', JSON.stringify(form.read()));
-    url.searchParams.set('dryRun', dryRun);
-    fill(result);
-    try {
-      const { body, status } = await request(url, planned);
-      if (!dryRun) return void go(status === 202 ? `/ui/rollouts/${body.name}` : '/ui/activity');
-      build(form.read());
-      fill(result, stepList({ steps: body.steps ?? [], clusterGroups: body.clusterGroups }), warningList(body.warnings), h('button.primary', { type: 'button', onclick: () => send(false) }, 'Start the rollout'));
-      result.lastChild.focus();
-    } catch (error) {
-      build(form.read(), error.errors?.map(({ field, message }) => ({ field: field.replace('?rollout', ''), message })));
-      fill(result, failure(error), form.otherErrors.map(({ field, message }) => h('p', `${field}: ${message}`)));
-    }
-  };
-  editor.addEventListener('input', () => fill(result)); // the steps were for the strategy before
-  build({ waves: [{ percent: 10 }], soak: '5m' });
-  return panel('Waves', editor, h('div.actions', h('button', { type: 'button', onclick: () => send(true) }, 'Show the steps')), result);
-}
+!all.length && h('li.faint', 'There are no rollouts. Start one with ', h('code', 'meshwright apply --rollout'), '.'));
 
 export async function render({ main, rest, signal }) {
   const path = `/v2/rollouts/${encodeURIComponent(rest[0])}`;

@@ -5,7 +5,7 @@ import { get } from './api.js';
 import { callersPanel, readCallers, whyURL } from './callers.js';
 import { deliveryPanel } from './delivery.js';
 import { failure, fill, h, panel, sentence } from './dom.js';
-import { changeURL, describePath } from './intents.js';
+import { describePath } from './intents.js';
 import { warningList } from './plan.js';
 import { documentPanel, keepCurrent, readRow, stateOf, whenChanged } from './table.js';
 
@@ -36,8 +36,8 @@ export async function render({ main, query, signal }) {
     showDocument(row.document ?? null);
     return row;
   };
-  const loadHead = part(head, readOwnRow, (row) => [h('p.summary', stateOf(row), ' ', row.cells.Description), facts(row), h('p.links', h('a', { href: changeURL(path) }, `Change the ${noun}`),
-      h('a', { href: whyURL({ service: path }) }, 'Explain a call'))]);
+  const loadHead = part(head, readOwnRow, (row) => [h('p.summary', stateOf(row), ' ', row.cells.Description), facts(row),
+    h('p.links', h('a', { href: whyURL({ service: path }) }, 'Explain a call'))]);
   const parts = [ // a deleted service has no calls, but may still be in force
     part(calls, () => readCallers(path, signal), callersPanel),
     part(delivery, async () => ({ ...await get(`${path}/status`, signal), revision: 0 }),

@@ -21,32 +21,3 @@ export function toYAML(value, indent = '') {
     return `${indent}${scalar(key)}:\n${toYAML(item, `${indent}  `)}`;
   }).join('');
 }
-
-/** Returns the number of the line, from 0, that has the field of a JSON pointer, or -1. */
-export function findLine(text, pointer) {
-  const lines = text.split('\n');
-  let at = -1;
-  let indent = -1;
-  for (const segment of pointer.split('/').slice(1).map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'))) {
-    const isItem = /^\d+$/.test(segment);
-    let left = isItem ? Number(segment) : 0;
-    let found = -1;
-    let wanted = -1; // the indent of the fields at this level
-    for (let i = isItem || at < 0 || !lines[at].trim().startsWith('- ') ? at + 1 : at; i < lines.length; i++) {
-      const line = i === at ? lines[i].replace('- ', '  ') : lines[i];
-      const own = line.search(/\S/);
-      if (own < 0) continue;
-      if (own < indent || (own === indent && !(isItem && line.trim().startsWith('-')))) break;
-      if (wanted < 0) wanted = own;
-      if (own !== wanted) continue;
-      if (isItem ? line.trim().startsWith('-') && left-- === 0 : line.trim().replaceAll('"', '').startsWith(`${segment}:`)) {
-        found = i;
-        break;
-      }
-    }
-    if (found < 0) return at;
-    at = found;
-    indent = wanted;
-  }
-  return at;
-}
