@@ -123,9 +123,6 @@ func serverFlags(c *node.Config) *pflag.FlagSet {
 	text(&c.JWKSNetworks, "jwks-networks", "The private or loopback `CIDRs` from which the leader may fetch the jwksUri of an intent, separated by commas. By default it connects only to public addresses.")
 
 	text(&c.LogLevel, "log-level", "The lowest `level` to log: debug, info, warn or error.")
-	text(&c.FluentdEndpoint, "fluentd-endpoint", "The `URL` of a Fluentd that gets the log, too: tls://HOST:PORT or tcp://HOST:PORT.")
-	text(&c.FluentdCA, "fluentd-ca", "PEM `file` of the authority that issues Fluentd's certificate. By default any authority that this machine trusts may.")
-	text(&c.FluentdSharedKeyFile, "fluentd-shared-key-file", "The `file` of the shared key that Fluentd asks for.")
 	text(&c.OTLPEndpoint, "otlp-endpoint", "The `URL` of an OTLP/gRPC collector that gets traces. By default there are none.")
 	text(&c.PprofAddr, "pprof-addr", "The loopback `address` of Go's profiles, below /debug/pprof. By default there are none.")
 	cli.AddVariables(flags)

@@ -1,14 +1,11 @@
 package main
 
 import (
-	"crypto/tls"
 	"encoding/json"
 	"strings"
 	"testing"
 
 	"github.com/meshwright/meshwright/cmd/internal/cli"
-	"github.com/meshwright/meshwright/internal/access/accesstest"
-	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 )
 
@@ -58,26 +55,6 @@ func (s serverProcess) waitForOutput(args []string, texts ...string) {
 		got := s.run("", args...)
 		return got.Stdout + got.Stderr
 	}, texts...)
-}
-
-// TestFluentdCAIsReadAgain replaces the file of --fluentd-ca while the server can't verify its Fluentd.
-func TestFluentdCAIsReadAgain(t *testing.T) {
-	t.Parallel()
-	old, current := accesstest.NewAuthority(t), accesstest.NewAuthority(t)
-	fluentd := tls.NewListener(process.Listen(t), &tls.Config{Certificates: []tls.Certificate{current.ServerCertificate()}})
-	var handshakes process.Log
-	go func() {
-		for conn, err := fluentd.Accept(); err == nil; conn, err = fluentd.Accept() {
-			if conn.(*tls.Conn).Handshake() == nil {
-				_, _ = handshakes.Write([]byte("verified\n")) // never fails
-			}
-			_ = conn.Close()
-		}
-	}()
-	s := launchServer(t, "--fluentd-endpoint", "tls://"+fluentd.Addr().String(), "--fluentd-ca", old.CAFile)
-	s.waitForLog("certificate signed by unknown authority")
-	replaceFile(t, old.CAFile, testfile.Read(t, current.CAFile))
-	waitForLine(t, handshakes.String, "verified")
 }
 
 // TestServerProcess starts the server as a process of its own, from a file of

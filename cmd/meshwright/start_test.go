@@ -43,7 +43,7 @@ func TestUnusableFiles(t *testing.T) {
 	for _, args := range [][]string{
 		serverArgs(strings.Fields(`--rest-cert cert.pem --rest-key key.pem --xds-cert cert.pem --xds-key key.pem
 			--raft-cert cert.pem --raft-key key.pem --raft-ca ca.pem --orchestrator-cert cert.pem --orchestrator-key key.pem
-			--emco-etcd-user user --emco-etcd-password-file text --fluentd-endpoint tls://127.0.0.1:1`)...),
+			--emco-etcd-user user --emco-etcd-password-file text`)...),
 		strings.Fields("agent --hub 127.0.0.1:1 --xds-cert cert.pem --xds-key key.pem"),
 		strings.Fields("install edge/shop-1 --kubeconfig kubeconfig --server https://127.0.0.1:1 --cert-file cert.pem --key-file key.pem"),
 	} {

@@ -2,7 +2,6 @@ package access
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/tls"
 	"fmt"
 	"log/slog"
@@ -17,7 +16,7 @@ import (
 // minCheckInterval is the least time between two reads of the certificate files.
 const minCheckInterval = time.Second
 
-// CertificateReloader keeps the certificate, the key and the CAs of one listener or client
+// CertificateReloader keeps the certificate, the key and the CAs of one listener
 // current. Handshakes and scrapes of its metrics trigger it to read the files again, so that
 // renewed files count without a restart. Files that can't be used change nothing.
 type CertificateReloader struct {
@@ -30,15 +29,14 @@ type CertificateReloader struct {
 	lastRead  [][]byte // content of the files, valid or not; nil after a failed read
 }
 
-// CertificateConfig names the PEM files of one listener or client.
+// CertificateConfig names the PEM files of one listener.
 type CertificateConfig struct {
-	Listener          string             // xds, rest or raft: a label of the metrics
-	CertFile, KeyFile string             // a listener needs them
-	ServerCAFile      string             // CAs that a client trusts; "": those of the system
+	Listener          string // xds, rest or raft: a label of the metrics
+	CertFile, KeyFile string
 	ClientCAFile      string             // authorities of client certificates; "": clients are not asked for any
 	ClientAuth        tls.ClientAuthType // whether a client must have a certificate
 	Logger            *slog.Logger
-	Registerer        prometheus.Registerer // nil: metrics are not exported; only a listener has them
+	Registerer        prometheus.Registerer // nil: metrics are not exported
 }
 
 // NewCertificateReloader reads the files. It returns an error when they can't be used.
@@ -93,23 +91,20 @@ func (r *CertificateReloader) reload() {
 	if !changed {
 		return
 	}
-	log := r.Logger.With("certFile", r.CertFile, "caFile", cmp.Or(r.ClientCAFile, r.ServerCAFile))
+	log := r.Logger.With("certFile", r.CertFile, "caFile", r.ClientCAFile)
 	if err != nil {
 		r.reloads.WithLabelValues("failed").Inc()
 		log.Error("the changed certificate files can't be used: the old ones stay in use", "error", err)
 		return
 	}
 	r.reloads.WithLabelValues("served").Inc()
-	if r.CertFile != "" {
-		log = log.With("notAfter", r.current.Load().Certificates[0].Leaf.NotAfter)
-	}
-	log.Info("certificate files reloaded")
+	log.Info("certificate files reloaded", "notAfter", r.current.Load().Certificates[0].Leaf.NotAfter)
 }
 
 // readFiles replaces the current configuration if the files have changed since they
 // were last read.
 func (r *CertificateReloader) readFiles() (changed bool, err error) {
-	content, err := readPEMFiles(r.ServerCAFile, r.CertFile, r.KeyFile, r.ClientCAFile)
+	content, err := readPEMFiles(r.CertFile, r.KeyFile, r.ClientCAFile)
 	if err != nil {
 		changed, r.lastRead = r.lastRead != nil, nil
 		return changed, err
@@ -118,16 +113,14 @@ func (r *CertificateReloader) readFiles() (changed bool, err error) {
 		return false, nil
 	}
 	r.lastRead = content
-	c, err := parseTLSFiles(r.ServerCAFile, content)
+	c, err := ParseClientTLS(nil, content[0], content[1])
 	if err != nil {
 		return true, err
 	}
-	if r.CertFile != "" {
-		c.NextProtos = []string{"h2", "http/1.1"}
-	}
+	c.NextProtos = []string{"h2", "http/1.1"}
 	if r.ClientCAFile != "" {
 		c.ClientAuth = r.ClientAuth
-		if c.ClientCAs, err = parseCAFile(r.ClientCAFile, content[3]); err != nil {
+		if c.ClientCAs, err = parseCAFile(r.ClientCAFile, content[2]); err != nil {
 			return true, err
 		}
 	}

@@ -32,18 +32,12 @@ func ParseClientTLS(ca, cert, key []byte) (*tls.Config, error) {
 	return config, nil
 }
 
-// LoadClientTLS is [ParseClientTLS] for files, each of which may be "". It reads them once. A
-// client that must survive a half-finished renewal uses a [CertificateReloader].
+// LoadClientTLS is [ParseClientTLS] for files, each of which may be "". It reads them once.
 func LoadClientTLS(caFile, certFile, keyFile string) (*tls.Config, error) {
 	content, err := readPEMFiles(caFile, certFile, keyFile)
 	if err != nil {
 		return nil, err
 	}
-	return parseTLSFiles(caFile, content)
-}
-
-// parseTLSFiles parses the content of a CA file, a certificate file and a key file.
-func parseTLSFiles(caFile string, content [][]byte) (*tls.Config, error) {
 	config, err := ParseClientTLS(content[0], content[1], content[2])
 	if errors.Is(err, errNoCertificate) {
 		err = fmt.Errorf("%s %w", caFile, err)

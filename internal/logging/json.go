@@ -7,7 +7,7 @@ import (
 )
 
 // NewJSONHandler returns a handler that writes one JSON object a line, with time, level and
-// message. Fluentd's JSON parser reads it without configuration.
+// message.
 func NewJSONHandler(w io.Writer, level slog.Leveler) slog.Handler {
 	return slog.NewJSONHandler(w, &slog.HandlerOptions{
 		Level: level,

@@ -8,9 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
-	"github.com/meshwright/meshwright/internal/testing/process"
 	"github.com/meshwright/meshwright/internal/testing/repository"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -19,43 +16,27 @@ import (
 
 // collectedRecord is a log record as the program collector writes it.
 type collectedRecord struct {
-	Receiver, Severity, TraceID, Body string
-	Attributes                        map[string]any
-}
-
-// readCollected returns the records of one receiver by their messages, "audit" for one.
-func readCollected(collector *process.Process, receiver string) map[string]collectedRecord {
-	out := map[string]collectedRecord{}
-	for line := range strings.Lines(collector.Logs()) {
-		var r collectedRecord
-		if json.Unmarshal([]byte(line), &r) != nil || r.Receiver != receiver { // the collector's own log
-			continue
-		}
-		if message, ok := r.Attributes["message"].(string); ok {
-			out[message] = r
-		} else {
-			out[r.Body] = r
-		}
+	Severity, TraceID string
+	Attributes        struct {
+		Message, Method, Path string
+		Status                int
 	}
-	return out
 }
 
-// TestLogInCollector sends the log to the Forward receiver of an OpenTelemetry Collector,
-// which acknowledges it, and lets the collector read the same log from a file. The first
-// records are sent again and again until the collector runs.
+// TestLogInCollector lets an OpenTelemetry Collector parse the log of a node.
 func TestLogInCollector(t *testing.T) {
-	addr, logFile, config := process.FreeAddr(t), filepath.Join(t.TempDir(), "meshwright.log"), filepath.Join(t.TempDir(), "collector.yaml")
-	n := meshwright.Start(t, "--fluentd-endpoint", "tcp://"+addr)
+	logFile, config := filepath.Join(t.TempDir(), "meshwright.log"), filepath.Join(t.TempDir(), "collector.yaml")
+	n := meshwright.Start(t)
 	const traceID = "0af7651916cd43dd8448eb211c80319c"
 	header := http.Header{"Traceparent": {"00-" + traceID + "-b7ad6b7169203331-01"}}
 	status, _, answer, err := n.Do(t.Context(), http.MethodPut, "/v2/cluster-providers/edge/clusters/a", "{metadata: {name: a}, spec: {}}", header)
 	if err != nil || status != http.StatusCreated {
 		t.Fatalf("PUT: %d %s %v", status, answer, err)
 	}
+	n.Stop(t)
+	testfile.Write(t, logFile, n.Logs())
 	testfile.Write(t, config, fmt.Appendf(nil, `
 receivers:
-  fluentforward:
-    endpoint: %s
   filelog:
     include: [%s]
     start_at: beginning
@@ -64,34 +45,18 @@ receivers:
         timestamp: {parse_from: attributes.time, layout_type: gotime, layout: "2006-01-02T15:04:05.999999999Z07:00"}
         severity: {parse_from: attributes.level}
         trace: {trace_id: {parse_from: attributes.trace_id}}
-`, addr, logFile))
+`, logFile))
 	collected := startProgram(t, repository.Binary(t, "collector", "", "build-telemetry"), config)
-	wait.Within(t, 2*wait.Limit, "the collector to have the write", func() error {
-		if _, ok := readCollected(collected, "fluentforward")["audit"]; !ok {
-			return fmt.Errorf("it has %v", readCollected(collected, "fluentforward"))
+	want := collectedRecord{Severity: "Info", TraceID: traceID}
+	want.Attributes.Message, want.Attributes.Status = "audit", http.StatusCreated
+	want.Attributes.Method, want.Attributes.Path = http.MethodPut, "/v2/cluster-providers/edge/clusters/a"
+	wait.Within(t, 2*wait.Limit, "the collector to read the audit record", func() error {
+		for line := range strings.Lines(collected.Logs()) {
+			var got collectedRecord
+			if json.Unmarshal([]byte(line), &got) == nil && got == want {
+				return nil
+			}
 		}
-		return nil
+		return fmt.Errorf("want %+v, got %s", want, collected.Logs())
 	})
-	n.Stop(t) // the node's last records are sent, too
-	testfile.Write(t, logFile, n.Logs())
-	wait.Until(t, "the collector to read the file", func() error {
-		forwarded, read := readCollected(collected, "fluentforward"), readCollected(collected, "filelog")
-		if len(forwarded) < len(read) || len(read) == 0 || read["audit"].TraceID == "" {
-			return fmt.Errorf("%d messages came from the node, and %d from the file", len(forwarded), len(read))
-		}
-		return nil
-	})
-
-	forwarded, read := readCollected(collected, "fluentforward")["audit"], readCollected(collected, "filelog")["audit"]
-	if read.TraceID != traceID || read.Severity != "Info" {
-		t.Errorf("the record of the file has the trace %s and the severity %s", read.TraceID, read.Severity)
-	}
-	if forwarded.Attributes["fluent.tag"] != "meshwright" {
-		t.Errorf("the tag is %v", forwarded.Attributes["fluent.tag"])
-	}
-	for _, field := range []string{"level", "component", "method", "path", "status", "request_id", "trace_id"} {
-		if diff := cmp.Diff(read.Attributes[field], forwarded.Attributes[field]); diff != "" || read.Attributes[field] == nil {
-			t.Errorf("%s (-file +forwarded):\n%s", field, diff)
-		}
-	}
 }

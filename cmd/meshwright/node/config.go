@@ -149,14 +149,6 @@ type Config struct {
 
 	// LogLevel is the lowest level that is logged: debug, info, warn or error.
 	LogLevel string
-	// FluentdEndpoint is the URL of a Fluentd that gets the log, tcp://host:port or
-	// tls://host:port. Without it the log goes to LogOutput alone.
-	FluentdEndpoint string
-	// FluentdCA issues the certificate of Fluentd. By default an authority that this
-	// machine trusts does.
-	FluentdCA string
-	// FluentdSharedKeyFile has the key that Fluentd asks for.
-	FluentdSharedKeyFile string
 	// OTLPEndpoint is the URL of an OTLP/gRPC collector that gets traces. Without it
 	// there are none.
 	OTLPEndpoint string

@@ -19,7 +19,6 @@ func startWithTraffic(t *testing.T) *Node {
 	c := testConfig(t)
 	c.XDSCert, c.XDSKey = authority.ServerFiles()
 	c.RaftCert, c.RaftKey, c.RaftCA = c.XDSCert, c.XDSKey, authority.CAFile
-	c.FluentdEndpoint = "tcp://127.0.0.1:1" // nobody is there
 	c.DNSConfigFile = writeDNSSettings(t)
 	c.BackupDir, c.BackupInterval = filepath.Join(c.DataDir, "backups"), time.Second
 	c.EMCOEtcd = "http://127.0.0.1:1"

@@ -100,10 +100,8 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	n := &Node{config: c, logLevel: new(slog.LevelVar), registry: newRegistry(), cancel: cancel, ready: make(chan struct{}), stopped: make(chan struct{})}
-	if err := n.openLog(); err != nil {
-		cancel()
-		return nil, err
-	}
+	n.logger = newLogger(c, n.logLevel)
+	n.log = n.componentLogger("node")
 	Risks.LogAccepted(n.log, splitList(c.Insecure))
 	if err := n.startComponents(ctx); err != nil {
 		cancel()

@@ -14,12 +14,11 @@ var (
 	unauthenticatedRaft   = access.Risk{Name: "unauthenticated-raft", Effect: "whoever reaches --raft-addr, including every local user, can read and change everything"}
 	plaintextGenerators   = access.Risk{Name: "plaintext-generators", Effect: "the network can read intents, and change the objects of generators"}
 	plaintextOrchestrator = access.Risk{Name: "plaintext-orchestrator", Effect: "the network can read the token of --orchestrator-token-file"}
-	plaintextLog          = access.Risk{Name: "plaintext-log", Effect: "the network can read and change the log that Fluentd gets"}
 )
 
 // Risks are the values of [Config.Insecure].
 var Risks = access.Risks{
-	unauthenticatedREST, plaintextREST, anyHost, plaintextXDS, unauthenticatedRaft, plaintextGenerators, plaintextOrchestrator, plaintextLog,
+	unauthenticatedREST, plaintextREST, anyHost, plaintextXDS, unauthenticatedRaft, plaintextGenerators, plaintextOrchestrator,
 }
 
 func (c Config) accepts(r access.Risk) bool { return slices.Contains(splitList(c.Insecure), r.Name) }

@@ -31,7 +31,6 @@ func TestEachRefusalNamesItsRisk(t *testing.T) {
 		{"unauthenticated-raft", func(c *Config) { c.RaftAddr = "192.0.2.1:9019" }},
 		{"unauthenticated-raft", func(c *Config) { authenticate(c); c.Join = "127.0.0.1:9020" }},
 		{"plaintext-orchestrator", func(c *Config) { c.OrchestratorURL, c.OrchestratorTokenFile = "http://a.example", "token" }},
-		{"plaintext-log", func(c *Config) { c.FluentdEndpoint = "tcp://192.0.2.1:24224" }},
 	} {
 		c := DefaultConfig()
 		test.change(&c)
@@ -51,7 +50,7 @@ func TestEachRefusalNamesItsRisk(t *testing.T) {
 	c := DefaultConfig()
 	c.Insecure = "true"
 	want := `--insecure: "true" is not a risk: name one or more of unauthenticated-rest, plaintext-rest, any-host, plaintext-xds, ` +
-		"unauthenticated-raft, plaintext-generators, plaintext-orchestrator, plaintext-log"
+		"unauthenticated-raft, plaintext-generators, plaintext-orchestrator"
 	if got := fmt.Sprint(c.Validate()); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -59,7 +58,7 @@ func TestEachRefusalNamesItsRisk(t *testing.T) {
 
 func TestAcceptedRisksAreLogged(t *testing.T) {
 	c, log := testConfig(t), &process.Log{}
-	c.Insecure, c.LogOutput = "plaintext-log, any-host", log
+	c.Insecure, c.LogOutput = "plaintext-generators, any-host", log
 	mustStop(t, start(t, c))
 	var got []string
 	for line := range strings.Lines(log.String()) {
@@ -71,7 +70,7 @@ func TestAcceptedRisksAreLogged(t *testing.T) {
 			got = append(got, event.Risk)
 		}
 	}
-	if !slices.Equal(got, []string{"any-host", "plaintext-log"}) {
+	if !slices.Equal(got, []string{"any-host", "plaintext-generators"}) {
 		t.Errorf("the log has the risks %v", got)
 	}
 }

@@ -67,6 +67,6 @@ func (n *Node) watchStore(ctx context.Context) error {
 func Recover(c Config, dryRun bool) (raftstore.Recovery, error) {
 	rc := raftstore.DefaultConfig()
 	rc.Dir, rc.Addr, rc.EncryptionKeyFile = c.DataDir, c.RaftAddr, c.EncryptionKeyFile
-	rc.Logger = newLogger(c, c.logOutput(), new(slog.LevelVar)).With("component", "raftstore")
+	rc.Logger = newLogger(c, new(slog.LevelVar)).With("component", "raftstore")
 	return raftstore.Recover(rc, dryRun)
 }

@@ -78,11 +78,6 @@ func (c Config) Validate() error {
 	if _, err := c.logLevel(); err != nil {
 		v.add("log-level", "must be debug, info, warn or error, is %q", c.LogLevel)
 	}
-	if _, _, err := c.fluentd(); err != nil {
-		v.add("fluentd-endpoint", "%v", err)
-	} else if c.FluentdEndpoint == "" && (c.FluentdCA != "" || c.FluentdSharedKeyFile != "") {
-		v.add("fluentd-endpoint", "must be given with --fluentd-ca and --fluentd-shared-key-file")
-	}
 	if _, err := c.settings(); err != nil {
 		v = append(v, err)
 	}

@@ -1,5 +1,5 @@
-// Command collector runs receivers of the OpenTelemetry Collector, and writes each log
-// record that they get to standard output, as one JSON object a line. Its argument is a
+// Command collector runs the filelog receiver of the OpenTelemetry Collector, and writes each log
+// record that it reads to standard output, as one JSON object a line. Its argument is a
 // file with the receivers, as a configuration of the collector has them. The collector
 // itself would take three times as long to build.
 package main
@@ -14,7 +14,6 @@ import (
 	"sync"
 
 	"github.com/open-telemetry/opentelemetry-collector-contrib/receiver/filelogreceiver"
-	"github.com/open-telemetry/opentelemetry-collector-contrib/receiver/fluentforwardreceiver"
 	"go.opentelemetry.io/collector/component"
 	"go.opentelemetry.io/collector/component/componenttest"
 	"go.opentelemetry.io/collector/confmap"
@@ -43,18 +42,12 @@ func run(ctx context.Context, file string) error {
 	if err := yaml.Unmarshal(text, &config); err != nil {
 		return err
 	}
-	for _, factory := range []receiver.Factory{fluentforwardreceiver.NewFactory(), filelogreceiver.NewFactory()} {
-		name := string(factory.Type())
-		if config.Receivers[name] == nil {
-			continue
-		}
-		r, err := newReceiver(ctx, factory, confmap.NewFromStringMap(config.Receivers[name]))
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		if err := r.Start(ctx, componenttest.NewNopHost()); err != nil {
-			return fmt.Errorf("start %s: %w", name, err)
-		}
+	r, err := newReceiver(ctx, filelogreceiver.NewFactory(), confmap.NewFromStringMap(config.Receivers["filelog"]))
+	if err != nil {
+		return err
+	}
+	if err := r.Start(ctx, componenttest.NewNopHost()); err != nil {
+		return err
 	}
 	<-ctx.Done()
 	return nil
@@ -71,7 +64,7 @@ func newReceiver(ctx context.Context, factory receiver.Factory, settings *confma
 	}
 	telemetry := componenttest.NewNopTelemetrySettings()
 	telemetry.Logger = log
-	output, err := consumer.NewLogs(writer(string(factory.Type())))
+	output, err := consumer.NewLogs(writeRecords)
 	if err != nil {
 		return nil, err
 	}
@@ -80,27 +73,24 @@ func newReceiver(ctx context.Context, factory receiver.Factory, settings *confma
 
 var writing sync.Mutex
 
-// writer returns a function that writes the records of one receiver.
-func writer(name string) consumer.ConsumeLogsFunc {
-	return func(_ context.Context, logs plog.Logs) error {
-		writing.Lock()
-		defer writing.Unlock()
-		out := json.NewEncoder(os.Stdout)
-		for i := range logs.ResourceLogs().Len() {
-			for j := range logs.ResourceLogs().At(i).ScopeLogs().Len() {
-				records := logs.ResourceLogs().At(i).ScopeLogs().At(j).LogRecords()
-				for k := range records.Len() {
-					r := records.At(k)
-					traceID := r.TraceID()
-					if err := out.Encode(map[string]any{
-						"receiver": name, "time": r.Timestamp().AsTime(), "severity": r.SeverityNumber().String(),
-						"traceID": hex.EncodeToString(traceID[:]), "body": r.Body().AsString(), "attributes": r.Attributes().AsRaw(),
-					}); err != nil {
-						return err
-					}
+func writeRecords(_ context.Context, logs plog.Logs) error {
+	writing.Lock()
+	defer writing.Unlock()
+	out := json.NewEncoder(os.Stdout)
+	for i := range logs.ResourceLogs().Len() {
+		for j := range logs.ResourceLogs().At(i).ScopeLogs().Len() {
+			records := logs.ResourceLogs().At(i).ScopeLogs().At(j).LogRecords()
+			for k := range records.Len() {
+				r := records.At(k)
+				traceID := r.TraceID()
+				if err := out.Encode(map[string]any{
+					"time": r.Timestamp().AsTime(), "severity": r.SeverityNumber().String(),
+					"traceID": hex.EncodeToString(traceID[:]), "body": r.Body().AsString(), "attributes": r.Attributes().AsRaw(),
+				}); err != nil {
+					return err
 				}
 			}
 		}
-		return nil
 	}
+	return nil
 }
