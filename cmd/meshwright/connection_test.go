@@ -78,9 +78,9 @@ func TestToken(t *testing.T) {
 	}{
 		{"", nil, []string{"status"}, cli.ExitRefused, "401 Unauthorized: the request has no credential"},
 		{"", nil, []string{"status", "--token-file", file}, cli.ExitRefused, "403 Forbidden: " + issuer.URL + "#alice may not do this: the role viewer or editor or admin is required"},
-		{binding, cli.Environment{"MESHWRIGHT_TOKEN": issuer.Token("root")}, []string{"apply", "-f", "-"}, cli.ExitOK, "created   rolebinding readers"},
+		{binding, cli.Environment{"MESHWRIGHT_SERVER": server, "MESHWRIGHT_TOKEN": issuer.Token("root")}, []string{"apply", "-f", "-"}, cli.ExitOK, "created   rolebinding readers"},
 		{"", nil, []string{"status", "--token-file", file}, cli.ExitOK, ""},
-		{"", cli.Environment{"MESHWRIGHT_TOKEN": issuer.Token("root") + "\n"}, []string{"status"}, cli.ExitOK, ""},
+		{"", cli.Environment{"MESHWRIGHT_SERVER": server, "MESHWRIGHT_TOKEN": issuer.Token("root") + "\n"}, []string{"status"}, cli.ExitOK, ""},
 		{"", nil, []string{"get", "/v2/role-bindings", "--token", issuer.Token("root")}, cli.ExitOK, "readers"},
 	} {
 		got := meshwright(step.stdin, step.env, append(step.args, "--server", server)...)

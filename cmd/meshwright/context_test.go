@@ -74,7 +74,7 @@ func TestContextCommands(t *testing.T) {
 	expectResult(t, env, "context use x", usageResult(`there is no context "x": the contexts are a, n0, n1, n2, n3, n4, n5, n6, n7`))
 
 	env["MESHWRIGHT_TOKEN"] = "secret"
-	expectResult(t, env, "context use a", result{0, "The current context is a, for https://c.example\n", "warning: the variable MESHWRIGHT_TOKEN overrides this context: unset it\n"})
+	expectResult(t, env, "context use a", result{0, "The current context is a, for https://c.example\n", "warning: the variable MESHWRIGHT_TOKEN conflicts with this context: unset it\n"})
 }
 
 // TestContextCredentials checks which server gets which token.
@@ -96,6 +96,11 @@ contexts:
   old: {server: %[1]q, session: {idToken: of-old, expiresAt: "2001-01-01T00:00:00Z"}}
 `, a, b, testfile.Write(t, filepath.Join(dir, "token"), "of-b")))
 	damaged := testfile.Write(t, filepath.Join(dir, "damaged.yaml"), "contexts: secret")
+	refusal := func(variable string) string {
+		return "meshwright: " + variable + " is used only with the server in MESHWRIGHT_SERVER, but a context or --server selects another server: " +
+			"unset " + variable + ", or set MESHWRIGHT_SERVER to the server that the credential belongs to\n"
+	}
+	token, pipeline := cli.Environment{"MESHWRIGHT_TOKEN": "mine"}, cli.Environment{"MESHWRIGHT_SERVER": b, "MESHWRIGHT_TOKEN": "mine"}
 	for _, test := range []struct {
 		flags string
 		env   cli.Environment
@@ -111,7 +116,19 @@ contexts:
 		{"--context b --server " + a, nil, "a:"},
 		{"", cli.Environment{"MESHWRIGHT_SERVER": b}, "b:"},
 		{"--token mine", nil, "a:mine"},
-		{"--context b", cli.Environment{"MESHWRIGHT_TOKEN": "mine"}, "b:mine"},
+		{"", pipeline, "b:mine"},
+		{"--context b", pipeline, "b:mine"},
+		{"--server " + b + "/", pipeline, "b:mine"},
+		{"--server " + a + " --token mine", pipeline, "a:mine"},
+		{"--server " + a, pipeline, refusal("MESHWRIGHT_TOKEN")},
+		{"", token, refusal("MESHWRIGHT_TOKEN")},
+		{"--context b", token, refusal("MESHWRIGHT_TOKEN")},
+		{"--server " + b, token, refusal("MESHWRIGHT_TOKEN")},
+		{"", cli.Environment{"MESHWRIGHT_CONTEXT": "b", "MESHWRIGHT_TOKEN": "mine"}, refusal("MESHWRIGHT_TOKEN")},
+		{"", cli.Environment{"MESHWRIGHT_TOKEN_FILE": "token"}, refusal("MESHWRIGHT_TOKEN_FILE")},
+		{"", cli.Environment{"MESHWRIGHT_CERT_FILE": "cert", "MESHWRIGHT_KEY_FILE": "key"}, refusal("MESHWRIGHT_CERT_FILE")},
+		{"--cert-file cert", cli.Environment{"MESHWRIGHT_KEY_FILE": "key"}, refusal("MESHWRIGHT_KEY_FILE")},
+		{"", cli.Environment{"MESHWRIGHT_TOKEN": ""}, "a:of-a"},
 		{"--context a", cli.Environment{"MESHWRIGHT_SERVER": b}, "meshwright: the context a is for " + a + ", but MESHWRIGHT_SERVER is " + b + ": unset the variable\n"},
 		{"--context old", nil, "meshwright: your sign-in to " + a + " has expired (the provider has given no refresh token): run `meshwright login --context old`\n"},
 		{"--contexts-file= --server " + a, nil, "a:"},

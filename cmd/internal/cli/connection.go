@@ -1,15 +1,18 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/meshwright/meshwright/cmd/internal/contexts"
 	"github.com/meshwright/meshwright/intentapi/client"
 	"github.com/meshwright/meshwright/internal/access"
 )
@@ -23,6 +26,7 @@ type Connection struct {
 
 	context      string // the value of --context
 	contextsFile string
+	fromVariable map[string]bool // the flags that the environment has set
 }
 
 // connectionAnnotation marks these flags. Help describes them apart from a command's
@@ -31,7 +35,7 @@ const connectionAnnotation = "connection"
 
 // NewConnection makes the flags. env has the variables that can set them.
 func NewConnection(env Environment) *Connection {
-	c := &Connection{env: env, stderr: io.Discard, flags: pflag.NewFlagSet("connection", pflag.ContinueOnError)}
+	c := &Connection{env: env, stderr: io.Discard, fromVariable: map[string]bool{}, flags: pflag.NewFlagSet("connection", pflag.ContinueOnError)}
 	c.flags.StringVar(&c.context, "context", "", "The `name` of the context that has the server and the credentials. The default is the current context.")
 	c.flags.StringVar(&c.contextsFile, contextsFileFlag, "", "The `file` of the contexts. The default is meshwright/contexts.yaml in your configuration directory.")
 	c.flags.StringVar(&c.config.Server, "server", "http://127.0.0.1:9018", "`URL` of the server's REST address. It overrides the context's.")
@@ -58,6 +62,11 @@ func (c *Connection) AddTo(cmd *cobra.Command) *cobra.Command {
 
 // ReadVariables sets the flags that the command line left out from the environment.
 func (c *Connection) ReadVariables(flags *pflag.FlagSet) error {
+	flags.VisitAll(func(f *pflag.Flag) {
+		if _, isSet := c.env[VariableName(f.Name)]; isSet && !f.Changed {
+			c.fromVariable[f.Name] = true
+		}
+	})
 	return fillFlags(flags, c.env, settingsFile{})
 }
 
@@ -77,8 +86,28 @@ func (c *Connection) Config() (client.Config, error) {
 	if name != "" {
 		config = c.applyContext(name, selected)
 	}
+	if err := c.checkCredentialVariables(config.Server); err != nil {
+		return client.Config{}, err
+	}
 	config.OnWrite = sync.OnceFunc(func() { c.announceWrite(config.Server, name) })
 	return config, nil
+}
+
+// checkCredentialVariables refuses to use a credential from the environment with any server other than
+// MESHWRIGHT_SERVER, or the default server if that variable is not set. Ignoring the credential instead
+// could run the command under an identity that the user did not intend.
+func (c *Connection) checkCredentialVariables(server string) error {
+	owner := contexts.Context{Server: cmp.Or(strings.TrimSpace(c.env[VariableName("server")]), c.flags.Lookup("server").DefValue)}
+	if owner.IsFor(server) {
+		return nil
+	}
+	for _, flag := range []string{"token", "token-file", "cert-file", "key-file"} {
+		if c.fromVariable[flag] && c.flags.Lookup(flag).Value.String() != "" {
+			return Usagef("%[1]s is used only with the server in %[2]s, but a context or --server selects another server: "+
+				"unset %[1]s, or set %[2]s to the server that the credential belongs to", VariableName(flag), VariableName("server"))
+		}
+	}
+	return nil
 }
 
 // announceWrite names the server of a write, unless the user has named it and it is on this machine.

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -54,16 +53,11 @@ func (c *Connection) Context() (name string, selected contexts.Context, err erro
 	switch {
 	case !hasServer || selected.IsFor(c.config.Server):
 		return name, selected, nil
-	case c.context != "" && !c.isFromVariable("context") && c.isFromVariable("server"):
+	case c.context != "" && !c.fromVariable["context"] && c.fromVariable["server"]:
 		// A forgotten variable must not redirect a command that names its context.
 		return "", contexts.Context{}, Usagef("the context %s is for %s, but %s is %s: unset the variable", name, selected.Server, VariableName("server"), c.config.Server)
 	}
 	return "", contexts.Context{}, nil
-}
-
-// isFromVariable reports whether a flag has the value of its variable.
-func (c *Connection) isFromVariable(flag string) bool {
-	return strings.TrimSpace(c.env[VariableName(flag)]) == c.flags.Lookup(flag).Value.String()
 }
 
 // applyContext returns the configuration of the flags, completed by a context. A credential in a

@@ -17,7 +17,7 @@ import (
 
 const contextLong = `A context names a server, with your credentials and your default project there. Commands use the current context,
 unless --context names another one. Flags and variables override a context. If they name another server, the command
-uses nothing of the context.
+uses nothing of the context. A credential in a variable is used only with the server in MESHWRIGHT_SERVER.
 
 The contexts are in meshwright/contexts.yaml below $XDG_CONFIG_HOME, ~/.config or %APPDATA%. Only you can read the file.`
 
@@ -236,11 +236,11 @@ func updateContext(cmd *cobra.Command, conn *cli.Connection, name string, change
 // findOverrides returns a warning for each variable that keeps later commands from using a context.
 func findOverrides(conn *cli.Connection, name string, c contexts.Context) []string {
 	var warnings []string
-	for _, flag := range []string{"context", "server", "token", "token-file", "cert-file"} {
+	for _, flag := range []string{"context", "server", "token", "token-file", "cert-file", "key-file"} {
 		variable := cli.VariableName(flag)
 		value := strings.TrimSpace(conn.Variable(variable))
 		if isHarmless := value == "" || flag == "context" && value == name || flag == "server" && c.IsFor(value); !isHarmless {
-			warnings = append(warnings, "the variable "+variable+" overrides this context: unset it")
+			warnings = append(warnings, "the variable "+variable+" conflicts with this context: unset it")
 		}
 	}
 	return warnings
