@@ -45,7 +45,7 @@ func acceptTimeline(r *request) (*rest.Response, error) {
 		}
 	}
 	answer.Clusters = r.Set.NameClusters(&answer.ClusterGroups, clusters)
-	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision}, nil
+	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: answer.Revision, Warnings: r.successorWarnings()}, nil
 }
 
 // clustersToAccept returns the clusters that the query names or selects, in path order. A report

@@ -61,28 +61,6 @@ func TestAccept(t *testing.T) {
 	s.must(404, "POST", "/v2/accept?cluster=acme/shop-0,acme/none", "")
 }
 
-// TestFencedStore checks that a replaced store can still be read and backed up, that it takes no
-// writes and serves no bundles, and that a restore ends this.
-func TestFencedStore(t *testing.T) {
-	s := start(t)
-	s.fleet()
-	successor := s.store.Set().WithNewStoreID("recovered").Timeline()
-	if _, err := s.store.Propose(t.Context(), state.Command{Kind: state.Fence, Successor: &successor}); err != nil {
-		t.Fatal(err)
-	}
-	const want = "this store is fenced, because a recovered or restored one (timeline recovered) has replaced it: use that store, and start these nodes with --join and empty data directories"
-	for _, r := range []struct {
-		status       int
-		method, path string
-	}{{409, "DELETE", accessPath}, {503, "GET", clustersPath + "/edge-1/bundle"}, {503, "GET", "/v2/bundles/acme/edge-1/tags/list"}} {
-		diff(t, r.path, want, s.must(r.status, r.method, r.path, "").decoded(t).(map[string]any)["detail"])
-	}
-	s.must(503, "GET", "/readyz", "")
-	s.must(200, "POST", s.restorePath(), s.backup())
-	s.must(200, "GET", "/readyz", "")
-	s.must(204, "DELETE", accessPath, "")
-}
-
 // TestBundlePosition checks that an installer learns of a restore that has not changed its bundle.
 func TestBundlePosition(t *testing.T) {
 	s := start(t)

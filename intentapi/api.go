@@ -48,6 +48,9 @@ type Config struct {
 	// AgentHubs has the addresses at which agents reach the nodes. nil: they are not known.
 	AgentHubs []string
 
+	// HasSuccessor reports whether an agent has recently said that the store was replaced. It may be nil.
+	HasSuccessor func() bool
+
 	// SigningKey signs bundles. nil: they are not signed.
 	SigningKey ed25519.PrivateKey
 

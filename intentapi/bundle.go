@@ -231,9 +231,6 @@ func (r *request) bundleResponse(snap *snapshot.Snapshot, q bundle.Query, known 
 	if err := r.Authorize(set); err != nil { // the caller may have lost its role while it waited
 		return nil, err
 	}
-	if err := set.CheckFence(); err != nil {
-		return nil, problem.New(http.StatusServiceUnavailable, err.Error())
-	}
 	position := timeline.Position{Timeline: set.Timeline(), Revision: max(revision, snap.Revision), Changed: snap.Revision}
 	if position.Revision < position.Timeline.Start {
 		return nil, problem.Unavailable(1, "the store was just restored, and the bundle has not been built yet")

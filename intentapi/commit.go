@@ -64,6 +64,7 @@ func (r *request) commitOnce(command state.Command) (commitResult, error) {
 	if err := r.checkGeneratedObjects(&command, next, result); err != nil {
 		return done, err
 	}
+	done.warnings = append(done.warnings, r.successorWarnings()...)
 	done.warnings = append(done.warnings, grant.Warnings(next, result.Changes)...)
 	done.warnings = append(done.warnings, r.warnUnencryptedKeys(command.Ops)...)
 	if r.isClaim {

@@ -43,6 +43,7 @@ func quarantineCluster(r *request) (*rest.Response, error) {
 	if answer.HasAllKeys = isRegistration && !isImported(set, record, since); !answer.HasAllKeys {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the list of keys may be incomplete, because the history has the cluster's configuration only from revision %s on: also replace the keys of services that ran there earlier", since))
 	}
+	answer.Warnings = append(answer.Warnings, r.successorWarnings()...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 
@@ -80,6 +81,7 @@ func releaseCluster(r *request) (*rest.Response, error) {
 	for _, o := range bindingsOfCluster(next, cluster) {
 		answer.Warnings = append(answer.Warnings, fmt.Sprintf("the role binding %s counts again: delete it if its subjects' credentials were stolen", o.Path.Name()))
 	}
+	answer.Warnings = append(answer.Warnings, r.successorWarnings()...)
 	return &rest.Response{Status: http.StatusOK, Body: answer, Revision: done.Revision}, nil
 }
 

@@ -105,9 +105,6 @@ func (r *request) repository() (intent.Path, *bundle.Repository, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	if err := r.Set.CheckFence(); err != nil {
-		return "", nil, problem.New(http.StatusServiceUnavailable, err.Error())
-	}
 	if err := r.requireBuild(r.Set.Revision()); err != nil {
 		return "", nil, err
 	}

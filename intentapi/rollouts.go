@@ -279,7 +279,12 @@ func controlRollout(action waves.Action) handler {
 			return nil, err
 		}
 		r.Set = r.Store.Set()
-		return getRollout(r)
+		resp, err := getRollout(r)
+		if err != nil {
+			return nil, err
+		}
+		resp.Warnings = r.successorWarnings()
+		return resp, nil
 	}
 }
 

@@ -18,9 +18,6 @@ func (s *Store) Available() error {
 	if err := s.Ready(); err != nil {
 		return err
 	}
-	if err := s.Set().CheckFence(); err != nil {
-		return err
-	}
 	if s.IsLeader() { // with a full disk, it leads only while no member has room
 		return nil
 	}

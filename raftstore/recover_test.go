@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/meshwright/meshwright/internal/access/accesstest"
 	"github.com/meshwright/meshwright/internal/state"
@@ -86,9 +87,9 @@ func TestRecoverEmptyDirectory(t *testing.T) {
 	}
 }
 
-// TestRecoveredStoreFencesPredecessor recovers one of three nodes. The other two return with their
-// majority, find the recovered node at its old address, and take no writes until they are restored.
-func TestRecoveredStoreFencesPredecessor(t *testing.T) {
+// TestRecoveredStoreIsReported recovers one of three nodes. The other two return with their
+// majority, find the recovered node at its old address, and report it. Both stores accept writes.
+func TestRecoveredStoreIsReported(t *testing.T) {
 	configs := []Config{peerConfig(t)}
 	a := mustBeReady(t, configs[0])
 	configs = append(configs, peerConfig(t, a), peerConfig(t, a))
@@ -106,14 +107,10 @@ func TestRecoveredStoreFencesPredecessor(t *testing.T) {
 
 	a, b = mustOpen(t, configs[0]), mustOpen(t, configs[1])
 	for _, old := range []*Store{a, b} {
-		wait.True(t, "the old store is fenced", func() bool { return old.Ready() == nil && old.Set().CheckFence() != nil })
-		if _, err := old.Propose(t.Context(), cluster("late")); err == nil || !strings.Contains(err.Error(), "this store is fenced") || old.Available() == nil {
-			t.Errorf("a write to the old store: %v; available: %v", err, old.Available())
-		}
+		wait.True(t, "the old node reports the other store", func() bool {
+			return old.Available() == nil && testutil.ToFloat64(old.metrics.otherStores) == 1
+		})
 	}
 	mustPropose(t, c, cluster("c"))
-	if _, err := a.Restore(t.Context(), a.Set(), "", nil); err != nil {
-		t.Fatal(err)
-	}
 	mustPropose(t, a, cluster("again"))
 }

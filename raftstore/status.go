@@ -9,7 +9,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // nodeStatus is the status that a node reports to other nodes.
@@ -21,7 +20,6 @@ type nodeStatus struct {
 	Leader            raft.ServerAddress `json:"leader"`            // "" when it knows none
 	NotReady          string             `json:"notReady"`          // why it is not ready; "" when it is
 	Revision          intent.Revision    `json:"revision"`          // that it has applied
-	Timeline          timeline.Timeline  `json:"timeline"`          // of the revision
 	LastIndex         uint64             `json:"lastIndex"`         // of its log
 	Format            intent.Format      `json:"format"`            // the newest that it can read
 	Time              time.Time          `json:"time"`              // its clock's
@@ -36,7 +34,7 @@ func (s *Store) status() nodeStatus {
 	leader, _ := s.raft.LeaderWithID()
 	status := nodeStatus{
 		ID: s.transport.NodeID, Address: s.transport.Address, Store: s.transport.StoreID(), Joined: s.hasJoined(), Leader: leader,
-		Revision: s.Set().Revision(), Timeline: s.Set().Timeline(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
+		Revision: s.Set().Revision(), LastIndex: s.raft.LastIndex(), Format: s.config.newestFormat, Time: s.clock.localTime(time.Now()),
 		DiskFull: s.logs.Reserve.IsFull(), WaitsForBootstrap: s.waitsForBootstrap(), Replace: s.config.Replace,
 	}
 	if err := s.Available(); err != nil {

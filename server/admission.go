@@ -52,10 +52,7 @@ func (s *Server) admitStream(ctx context.Context, c client) (intent.Path, error)
 		return "", err
 	}
 	cluster, err := s.reserveStream(c)
-	if err == errFenced && !c.isAgent {
-		connOf(ctx).abort()
-	}
-	if err == nil || err == errNodeFull || err == errFenced {
+	if err == nil || err == errNodeFull {
 		return cluster, err
 	}
 	if isFinal(err) || !s.startWaiting(c) {

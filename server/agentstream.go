@@ -124,6 +124,11 @@ func (s *agentStream) handleRequest(r request) error {
 	if s.sent == nil || r.nonce != s.sent.nonce {
 		return nil
 	}
+	if r.errorDetail.GetCode() == int32(codes.Aborted) {
+		// This is not recorded as a rejection, which would fail the rollouts of the cluster's real agent.
+		s.server.recordSuccessor(s.session, s.sent.terms.Timeline)
+		return status.Error(codes.Aborted, "the agent follows a successor of this hub's store")
+	}
 	if r.errorDetail != nil {
 		s.handleRefusal(r.errorDetail.GetMessage())
 		return nil

@@ -70,9 +70,6 @@ func (s *Server) resolveCluster(c client) (intent.Path, error) {
 	if c.isAgent && c.identity == nil {
 		return "", errAgentUnidentified
 	}
-	if s.config.Store.Set().CheckFence() != nil {
-		return "", errFenced
-	}
 	cluster, known := s.config.Resolver.Resolve(c.sni, c.authority)
 	if c.identity == nil {
 		if !known {

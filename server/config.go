@@ -72,8 +72,6 @@ type Config struct {
 	// WithholdsSecrets keeps Secrets even from their own cluster's agents. An agent sets it, because it
 	// does not have those of other clusters.
 	WithholdsSecrets bool
-	// Fence takes the checkpoints with which agents prove that the store was replaced.
-	Fence func(context.Context, *agentpb.SignedCheckpoint) error
 	// RegisterServices adds more gRPC services to the TLS listener. They get requests of
 	// clients that nobody has authenticated.
 	RegisterServices func(grpc.ServiceRegistrar)

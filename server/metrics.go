@@ -17,7 +17,7 @@ type metrics struct {
 	acks            *prometheus.CounterVec
 }
 
-func newMetrics(reg prometheus.Registerer) *metrics {
+func newMetrics(reg prometheus.Registerer, hasSuccessor func() bool) *metrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "meshwright", Subsystem: "xds", Name: name, Help: help}, labels)
 	}
@@ -38,6 +38,14 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		}),
 		acks: counter("acks_total", "Answers of clients to responses, by type and result: ack, nack, or stale if a later response was already sent.", "type", "result"),
 	}
+	successor := prometheus.NewGaugeFunc(
+		gauge("successor_reported", "1 if an agent has told this node in the last 10 minutes that a restored or recovered store has replaced its store, else 0."),
+		func() float64 {
+			if hasSuccessor() {
+				return 1
+			}
+			return 0
+		})
 	// Series that start with 0 let an alert see the first event.
 	for _, outcome := range []string{"waiting", "served", "refused", "refused at once"} {
 		m.unknownClusters.WithLabelValues(outcome)
@@ -52,7 +60,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		m.acks.WithLabelValues(typeNames[t.ID], "nack")
 	}
 	if reg != nil {
-		reg.MustRegister(m.streams, m.waiting, m.unknownClusters, m.refused, m.pushes, m.sentBytes, m.pushSeconds, m.acks)
+		reg.MustRegister(m.streams, m.waiting, m.unknownClusters, m.refused, m.pushes, m.sentBytes, m.pushSeconds, m.acks, successor)
 	}
 	return m
 }

@@ -36,6 +36,7 @@ type Server struct {
 	certificateFiles   *access.CertificateReloader
 	stopping           chan struct{} // closed when Run begins to shut down
 	lastPublication    atomic.Pointer[publication]
+	successor          atomic.Pointer[successorNotice] // the latest notice, or nil
 	starts             *startQueue
 	compressed         compressedResponses
 
@@ -54,12 +55,14 @@ func New(config Config) (*Server, error) {
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
-	return &Server{
-		config: config, metrics: newMetrics(config.Registerer), logLimiter: logging.NewLimiter(10*time.Minute, 1_000),
+	s := &Server{
+		config: config, logLimiter: logging.NewLimiter(10*time.Minute, 1_000),
 		stopping: make(chan struct{}), streams: map[*session]struct{}{}, unauthenticated: map[*session]struct{}{},
 		clusterStreams: map[streamGroup]int{}, waitingStreams: map[bool]int{},
 		sentStates: map[nodeKey]*sentState{}, starts: newStartQueue(config.MaxStartingStreams),
-	}, nil
+	}
+	s.metrics = newMetrics(config.Registerer, s.HasSuccessor)
+	return s, nil
 }
 
 // Run serves until ctx ends. It then gives responses that are being sent time to

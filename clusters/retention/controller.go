@@ -70,9 +70,6 @@ func (c *Controller) Run(ctx context.Context) error {
 func (c *Controller) check(ctx context.Context) {
 	set, now, known := c.config.Store.Set(), c.config.Delivery.Now(), c.progress
 	c.progress = map[*intent.Object]progress{}
-	if set.CheckFence() != nil {
-		return // the store takes no writes
-	}
 	var ops []intent.Op
 	awaited := c.config.Delivery.Awaited(ctx, set)
 	for o := range set.List(intent.KindRetention, "") {

@@ -71,6 +71,7 @@ var symptoms = []symptom{
 	{section: "A node does not start", provokedBy: "cmd/meshwright TestFailedStart"},
 	{section: "A member is missing", provoke: provokeMissingMember},
 	{section: "Another store answers", provoke: provokeOtherStore},
+	{section: "The store may have been replaced", provokedBy: "cmd/meshwright/simulation TestSimulation"},
 
 	{section: "An istiod refuses a configuration", provoke: provokeRejection},
 	{section: "An istiod does not use an object", row: "`Dropped`, its release does not know the kind or the field", provokedBy: "clusters/istiod TestReasons"},

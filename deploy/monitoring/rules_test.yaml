@@ -127,6 +127,19 @@ tests:
               description: After that, callers refuse the connection.
               runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#a-certificate-is-about-to-expire
 
+  - name: one node hears of a successor for ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'meshwright_xds_successor_reported{instance="a"}', values: 0x4 1x9 0x10 }
+      - { series: 'meshwright_xds_successor_reported{instance="b"}', values: 0x25 }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="MeshwrightStoreReplaced"}', eval_time: 4m, exp_samples: [] }
+      - expr: ALERTS{alertname="MeshwrightStoreReplaced"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="MeshwrightStoreReplaced", alertstate="firing", severity="critical"}', value: 1 }
+      - { expr: 'ALERTS{alertname="MeshwrightStoreReplaced"}', eval_time: 16m, exp_samples: [] }
+
   - name: no node is reached
     interval: 1m
     promql_expr_test:

@@ -15,6 +15,7 @@
 // changed, and after them a SignedCheckpoint. The agent applies all of them at once or none, and
 // answers the checkpoint alone: with an ACK when they are on its disk, or with a NACK that
 // says why it keeps its configuration. The hub sends nothing more before it has the answer.
+// A NACK with the code ABORTED says that the agent has seen a successor of the hub's store.
 //
 // Secrets are sent only by a Meshwright server, and only to an agent whose certificate names
 // their cluster. The checkpoint always has their version, so an agent knows that it lacks them.
@@ -143,7 +144,7 @@ func (x UnusedResource_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use UnusedResource_State.Descriptor instead.
 func (UnusedResource_State) EnumDescriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18, 0}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17, 0}
 }
 
 // JoinRequest proves that an agent has a join token. It lacks the token itself, which an agent on the
@@ -1403,42 +1404,6 @@ func (x *HeldResource) GetName() string {
 	return ""
 }
 
-type FenceResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *FenceResponse) Reset() {
-	*x = FenceResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *FenceResponse) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*FenceResponse) ProtoMessage() {}
-
-func (x *FenceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use FenceResponse.ProtoReflect.Descriptor instead.
-func (*FenceResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15}
-}
-
 type Istiod struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -1453,7 +1418,7 @@ type Istiod struct {
 
 func (x *Istiod) Reset() {
 	*x = Istiod{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1465,7 +1430,7 @@ func (x *Istiod) String() string {
 func (*Istiod) ProtoMessage() {}
 
 func (x *Istiod) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1478,7 +1443,7 @@ func (x *Istiod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Istiod.ProtoReflect.Descriptor instead.
 func (*Istiod) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{16}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Istiod) GetName() string {
@@ -1535,7 +1500,7 @@ type SurplusResource struct {
 
 func (x *SurplusResource) Reset() {
 	*x = SurplusResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1547,7 +1512,7 @@ func (x *SurplusResource) String() string {
 func (*SurplusResource) ProtoMessage() {}
 
 func (x *SurplusResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1560,7 +1525,7 @@ func (x *SurplusResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SurplusResource.ProtoReflect.Descriptor instead.
 func (*SurplusResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SurplusResource) GetKind() string {
@@ -1604,7 +1569,7 @@ type UnusedResource struct {
 
 func (x *UnusedResource) Reset() {
 	*x = UnusedResource{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1616,7 +1581,7 @@ func (x *UnusedResource) String() string {
 func (*UnusedResource) ProtoMessage() {}
 
 func (x *UnusedResource) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1629,7 +1594,7 @@ func (x *UnusedResource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnusedResource.ProtoReflect.Descriptor instead.
 func (*UnusedResource) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *UnusedResource) GetKind() string {
@@ -1682,7 +1647,7 @@ type ReportResponse struct {
 
 func (x *ReportResponse) Reset() {
 	*x = ReportResponse{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1694,7 +1659,7 @@ func (x *ReportResponse) String() string {
 func (*ReportResponse) ProtoMessage() {}
 
 func (x *ReportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1707,7 +1672,7 @@ func (x *ReportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResponse.ProtoReflect.Descriptor instead.
 func (*ReportResponse) Descriptor() ([]byte, []int) {
-	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{19}
+	return file_internal_agentpb_agent_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ReportResponse) GetNeedsFullReport() bool {
@@ -1741,7 +1706,7 @@ type Timeline_Ancestor struct {
 
 func (x *Timeline_Ancestor) Reset() {
 	*x = Timeline_Ancestor{}
-	mi := &file_internal_agentpb_agent_proto_msgTypes[20]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1753,7 +1718,7 @@ func (x *Timeline_Ancestor) String() string {
 func (*Timeline_Ancestor) ProtoMessage() {}
 
 func (x *Timeline_Ancestor) ProtoReflect() protoreflect.Message {
-	mi := &file_internal_agentpb_agent_proto_msgTypes[20]
+	mi := &file_internal_agentpb_agent_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1903,8 +1868,7 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x12EFFECT_UNSPECIFIED\x10\x00\x12\v\n" +
 	"\aCREATED\x10\x01\x12\f\n" +
 	"\bREPLACED\x10\x02\x12\v\n" +
-	"\aDELETED\x10\x03\"\x0f\n" +
-	"\rFenceResponse\"\xaf\x01\n" +
+	"\aDELETED\x10\x03\"\xaf\x01\n" +
 	"\x06Istiod\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x18\n" +
@@ -1937,10 +1901,9 @@ const file_internal_agentpb_agent_proto_rawDesc = "" +
 	"\x04Join\x12 .meshwright.agent.v1.JoinRequest\x1a .meshwright.agent.v1.Credentials\x12L\n" +
 	"\x05Renew\x12!.meshwright.agent.v1.RenewRequest\x1a .meshwright.agent.v1.Credentials\x12O\n" +
 	"\n" +
-	"GetHubInfo\x12#.meshwright.agent.v1.HubInfoRequest\x1a\x1c.meshwright.agent.v1.HubInfo2\xb0\x01\n" +
+	"GetHubInfo\x12#.meshwright.agent.v1.HubInfoRequest\x1a\x1c.meshwright.agent.v1.HubInfo2\\\n" +
 	"\aReports\x12Q\n" +
-	"\x06Report\x12\".meshwright.agent.v1.ReportRequest\x1a#.meshwright.agent.v1.ReportResponse\x12R\n" +
-	"\x05Fence\x12%.meshwright.agent.v1.SignedCheckpoint\x1a\".meshwright.agent.v1.FenceResponseB3Z1github.com/meshwright/meshwright/internal/agentpbb\x06proto3"
+	"\x06Report\x12\".meshwright.agent.v1.ReportRequest\x1a#.meshwright.agent.v1.ReportResponseB3Z1github.com/meshwright/meshwright/internal/agentpbb\x06proto3"
 
 var (
 	file_internal_agentpb_agent_proto_rawDescOnce sync.Once
@@ -1955,7 +1918,7 @@ func file_internal_agentpb_agent_proto_rawDescGZIP() []byte {
 }
 
 var file_internal_agentpb_agent_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_internal_agentpb_agent_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_internal_agentpb_agent_proto_goTypes = []any{
 	(HeldResource_Effect)(0),      // 0: meshwright.agent.v1.HeldResource.Effect
 	(UnusedResource_State)(0),     // 1: meshwright.agent.v1.UnusedResource.State
@@ -1974,30 +1937,29 @@ var file_internal_agentpb_agent_proto_goTypes = []any{
 	(*ObjectResult)(nil),          // 14: meshwright.agent.v1.ObjectResult
 	(*Hold)(nil),                  // 15: meshwright.agent.v1.Hold
 	(*HeldResource)(nil),          // 16: meshwright.agent.v1.HeldResource
-	(*FenceResponse)(nil),         // 17: meshwright.agent.v1.FenceResponse
-	(*Istiod)(nil),                // 18: meshwright.agent.v1.Istiod
-	(*SurplusResource)(nil),       // 19: meshwright.agent.v1.SurplusResource
-	(*UnusedResource)(nil),        // 20: meshwright.agent.v1.UnusedResource
-	(*ReportResponse)(nil),        // 21: meshwright.agent.v1.ReportResponse
-	(*Timeline_Ancestor)(nil),     // 22: meshwright.agent.v1.Timeline.Ancestor
-	(*timestamppb.Timestamp)(nil), // 23: google.protobuf.Timestamp
+	(*Istiod)(nil),                // 17: meshwright.agent.v1.Istiod
+	(*SurplusResource)(nil),       // 18: meshwright.agent.v1.SurplusResource
+	(*UnusedResource)(nil),        // 19: meshwright.agent.v1.UnusedResource
+	(*ReportResponse)(nil),        // 20: meshwright.agent.v1.ReportResponse
+	(*Timeline_Ancestor)(nil),     // 21: meshwright.agent.v1.Timeline.Ancestor
+	(*timestamppb.Timestamp)(nil), // 22: google.protobuf.Timestamp
 }
 var file_internal_agentpb_agent_proto_depIdxs = []int32{
-	23, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
-	23, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
+	22, // 0: meshwright.agent.v1.Checkpoint.issued_at:type_name -> google.protobuf.Timestamp
+	22, // 1: meshwright.agent.v1.Checkpoint.certificates_valid_from:type_name -> google.protobuf.Timestamp
 	8,  // 2: meshwright.agent.v1.Checkpoint.timeline:type_name -> meshwright.agent.v1.Timeline
-	23, // 3: meshwright.agent.v1.Checkpoint.accepted_at:type_name -> google.protobuf.Timestamp
-	22, // 4: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
+	22, // 3: meshwright.agent.v1.Checkpoint.accepted_at:type_name -> google.protobuf.Timestamp
+	21, // 4: meshwright.agent.v1.Timeline.ancestors:type_name -> meshwright.agent.v1.Timeline.Ancestor
 	9,  // 5: meshwright.agent.v1.LastKnownGood.checkpoint:type_name -> meshwright.agent.v1.SignedCheckpoint
 	11, // 6: meshwright.agent.v1.LastKnownGood.types:type_name -> meshwright.agent.v1.StoredType
-	18, // 7: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
-	20, // 8: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
+	17, // 7: meshwright.agent.v1.ReportRequest.istiods:type_name -> meshwright.agent.v1.Istiod
+	19, // 8: meshwright.agent.v1.ReportRequest.unused:type_name -> meshwright.agent.v1.UnusedResource
 	13, // 9: meshwright.agent.v1.ReportRequest.installation:type_name -> meshwright.agent.v1.Installation
-	19, // 10: meshwright.agent.v1.ReportRequest.surplus_resources:type_name -> meshwright.agent.v1.SurplusResource
+	18, // 10: meshwright.agent.v1.ReportRequest.surplus_resources:type_name -> meshwright.agent.v1.SurplusResource
 	15, // 11: meshwright.agent.v1.ReportRequest.hold:type_name -> meshwright.agent.v1.Hold
 	14, // 12: meshwright.agent.v1.Installation.failures:type_name -> meshwright.agent.v1.ObjectResult
 	14, // 13: meshwright.agent.v1.Installation.repairs:type_name -> meshwright.agent.v1.ObjectResult
-	23, // 14: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
+	22, // 14: meshwright.agent.v1.ObjectResult.repaired_at:type_name -> google.protobuf.Timestamp
 	16, // 15: meshwright.agent.v1.Hold.resources:type_name -> meshwright.agent.v1.HeldResource
 	0,  // 16: meshwright.agent.v1.HeldResource.effect:type_name -> meshwright.agent.v1.HeldResource.Effect
 	1,  // 17: meshwright.agent.v1.UnusedResource.state:type_name -> meshwright.agent.v1.UnusedResource.State
@@ -2005,14 +1967,12 @@ var file_internal_agentpb_agent_proto_depIdxs = []int32{
 	3,  // 19: meshwright.agent.v1.Enrollment.Renew:input_type -> meshwright.agent.v1.RenewRequest
 	4,  // 20: meshwright.agent.v1.Enrollment.GetHubInfo:input_type -> meshwright.agent.v1.HubInfoRequest
 	12, // 21: meshwright.agent.v1.Reports.Report:input_type -> meshwright.agent.v1.ReportRequest
-	9,  // 22: meshwright.agent.v1.Reports.Fence:input_type -> meshwright.agent.v1.SignedCheckpoint
-	6,  // 23: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
-	6,  // 24: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
-	5,  // 25: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
-	21, // 26: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
-	17, // 27: meshwright.agent.v1.Reports.Fence:output_type -> meshwright.agent.v1.FenceResponse
-	23, // [23:28] is the sub-list for method output_type
-	18, // [18:23] is the sub-list for method input_type
+	6,  // 22: meshwright.agent.v1.Enrollment.Join:output_type -> meshwright.agent.v1.Credentials
+	6,  // 23: meshwright.agent.v1.Enrollment.Renew:output_type -> meshwright.agent.v1.Credentials
+	5,  // 24: meshwright.agent.v1.Enrollment.GetHubInfo:output_type -> meshwright.agent.v1.HubInfo
+	20, // 25: meshwright.agent.v1.Reports.Report:output_type -> meshwright.agent.v1.ReportResponse
+	22, // [22:26] is the sub-list for method output_type
+	18, // [18:22] is the sub-list for method input_type
 	18, // [18:18] is the sub-list for extension type_name
 	18, // [18:18] is the sub-list for extension extendee
 	0,  // [0:18] is the sub-list for field type_name
@@ -2029,7 +1989,7 @@ func file_internal_agentpb_agent_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_internal_agentpb_agent_proto_rawDesc), len(file_internal_agentpb_agent_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   21,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -15,6 +15,7 @@
 // changed, and after them a SignedCheckpoint. The agent applies all of them at once or none, and
 // answers the checkpoint alone: with an ACK when they are on its disk, or with a NACK that
 // says why it keeps its configuration. The hub sends nothing more before it has the answer.
+// A NACK with the code ABORTED says that the agent has seen a successor of the hub's store.
 //
 // Secrets are sent only by a Meshwright server, and only to an agent whose certificate names
 // their cluster. The checkpoint always has their version, so an agent knows that it lacks them.
@@ -231,7 +232,6 @@ var Enrollment_ServiceDesc = grpc.ServiceDesc{
 
 const (
 	Reports_Report_FullMethodName = "/meshwright.agent.v1.Reports/Report"
-	Reports_Fence_FullMethodName  = "/meshwright.agent.v1.Reports/Fence"
 )
 
 // ReportsClient is the client API for Reports service.
@@ -244,9 +244,6 @@ type ReportsClient interface {
 	// replaces the last one of the cluster. An agent sends the report and the facts
 	// in full only when they have changed or the hub asks, and otherwise their digests.
 	Report(ctx context.Context, in *ReportRequest, opts ...grpc.CallOption) (*ReportResponse, error)
-	// Fence shows a hub a checkpoint of a timeline that has replaced the hub's own. The hub's
-	// store then takes no writes and serves no clusters. Any other checkpoint changes nothing.
-	Fence(ctx context.Context, in *SignedCheckpoint, opts ...grpc.CallOption) (*FenceResponse, error)
 }
 
 type reportsClient struct {
@@ -267,16 +264,6 @@ func (c *reportsClient) Report(ctx context.Context, in *ReportRequest, opts ...g
 	return out, nil
 }
 
-func (c *reportsClient) Fence(ctx context.Context, in *SignedCheckpoint, opts ...grpc.CallOption) (*FenceResponse, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(FenceResponse)
-	err := c.cc.Invoke(ctx, Reports_Fence_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 // ReportsServer is the server API for Reports service.
 // All implementations must embed UnimplementedReportsServer
 // for forward compatibility.
@@ -287,9 +274,6 @@ type ReportsServer interface {
 	// replaces the last one of the cluster. An agent sends the report and the facts
 	// in full only when they have changed or the hub asks, and otherwise their digests.
 	Report(context.Context, *ReportRequest) (*ReportResponse, error)
-	// Fence shows a hub a checkpoint of a timeline that has replaced the hub's own. The hub's
-	// store then takes no writes and serves no clusters. Any other checkpoint changes nothing.
-	Fence(context.Context, *SignedCheckpoint) (*FenceResponse, error)
 	mustEmbedUnimplementedReportsServer()
 }
 
@@ -302,9 +286,6 @@ type UnimplementedReportsServer struct{}
 
 func (UnimplementedReportsServer) Report(context.Context, *ReportRequest) (*ReportResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Report not implemented")
-}
-func (UnimplementedReportsServer) Fence(context.Context, *SignedCheckpoint) (*FenceResponse, error) {
-	return nil, status.Error(codes.Unimplemented, "method Fence not implemented")
 }
 func (UnimplementedReportsServer) mustEmbedUnimplementedReportsServer() {}
 func (UnimplementedReportsServer) testEmbeddedByValue()                 {}
@@ -345,24 +326,6 @@ func _Reports_Report_Handler(srv interface{}, ctx context.Context, dec func(inte
 	return interceptor(ctx, in, info, handler)
 }
 
-func _Reports_Fence_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(SignedCheckpoint)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(ReportsServer).Fence(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Reports_Fence_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(ReportsServer).Fence(ctx, req.(*SignedCheckpoint))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 // Reports_ServiceDesc is the grpc.ServiceDesc for Reports service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -373,10 +336,6 @@ var Reports_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Report",
 			Handler:    _Reports_Report_Handler,
-		},
-		{
-			MethodName: "Fence",
-			Handler:    _Reports_Fence_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -46,7 +46,7 @@ func (s *Set) AgentCertificatesValidFrom(cluster intent.Path) time.Time {
 // versions of a Set. It takes the same short time for any number of agents.
 func (s *Set) HasSameAgents(other *Set) bool {
 	return s.tree(intent.KindAgent) == other.tree(intent.KindAgent) && s.tree(intent.KindAgentAuthority) == other.tree(intent.KindAgentAuthority) &&
-		s.timeline.ID == other.timeline.ID && s.successor == other.successor
+		s.timeline.ID == other.timeline.ID
 }
 
 // PutAgent returns the operation that replaces the agent record of a cluster. It fails

@@ -57,13 +57,7 @@ type Result struct {
 // If the error is [ErrUnknownCommand], the node must stop.
 func (s *Set) Apply(c Command) (*Set, Result, error) {
 	switch c.Kind {
-	case Transact, ControlRollout, Quarantine, Acquire:
-		if err := s.CheckFence(); err != nil {
-			return s, Result{Revision: s.revision}, err
-		}
-	case Configure, Restore, Release: // a fenced node must be able to start, and a restore ends the fence
-	case Fence:
-		return s.fence(c), Result{Revision: s.revision}, nil
+	case Transact, ControlRollout, Quarantine, Acquire, Configure, Restore, Release:
 	case Acknowledge:
 		return s.acknowledge(c)
 	case SetStoreID:

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/meshwright/meshwright/api/intent"
-	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // ErrUnknownCommand means that a newer release wrote a log entry.
@@ -27,7 +26,6 @@ const (
 	Restore     CommandKind = "restore"   // applies one Part of a backup that replaces everything
 	Acquire     CommandKind = "acquire"   // grants or renews Lease; a renewal keeps the revision
 	Release     CommandKind = "release"   // ends Lease; keeps the revision
-	Fence       CommandKind = "fence"     // records that Successor has replaced the store; keeps the revision
 
 	ControlRollout CommandKind = "rollout"    // applies Control
 	Quarantine     CommandKind = "quarantine" // applies Quarantine
@@ -54,7 +52,6 @@ type Command struct {
 
 	Acknowledgments []intent.Acknowledgment `json:"confirmations,omitempty"`
 	StoreID         string                  `json:"storeId,omitempty"`
-	Successor       *timeline.Timeline      `json:"successor,omitempty"`
 	Format          intent.Format           `json:"format,omitempty"`
 	Part            *RestorePart            `json:"part,omitempty"`
 	Lease           *intent.Lease           `json:"lease,omitempty"` // in a transaction: the lease that it depends on

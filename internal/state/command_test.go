@@ -18,7 +18,6 @@ import (
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/intent/waves"
 	"github.com/meshwright/meshwright/internal/testing/golden"
-	"github.com/meshwright/meshwright/internal/timeline"
 )
 
 // examples returns commands of every kind and method, by the names of their golden
@@ -59,7 +58,6 @@ func examples() map[string]Command {
 		"mixed":      {Kind: Transact, At: at, Ops: []intent.Op{{Method: intent.Put, Path: cluster.Path, Object: cluster, IfNoneMatch: true}, {Method: intent.Delete, Path: resource.Path, IfMatch: []string{"3"}}}},
 		"configure":  {Kind: Configure, At: at, Settings: &settings},
 		"found":      {Kind: SetStoreID, At: at, StoreID: "0f1e2d3c4b5a69788796a5b4c3d2e1f0"},
-		"fence":      {Kind: Fence, At: at, Successor: &timeline.Timeline{ID: "2d3c", Start: 9, Ancestors: []timeline.Point{{Timeline: "0f1e", Revision: 7}}}},
 		"quarantine": {Kind: Quarantine, At: at, Quarantine: &QuarantineChange{Cluster: cluster.Path, IsRelease: true}},
 		"upgrade":    {Kind: Upgrade, At: at, Format: NewestFormat},
 		"restore":    {Kind: Restore, At: at, ID: "0f1e", Part: part},

@@ -44,7 +44,6 @@ type Header struct {
 	HistoryHorizon intent.Revision `json:"historyHorizon,omitempty"`
 
 	Timeline           *timeline.Timeline `json:"timeline,omitempty"`
-	Successor          string             `json:"successor,omitempty"`
 	RetiredAuthorities []string           `json:"retiredAuthorities,omitempty"`
 }
 
@@ -99,7 +98,7 @@ type StoredHistoryEntry struct {
 func (s *Set) Records() iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		header := &Header{Format: s.format, Revision: s.revision, At: s.at, Settings: s.settings, NextVIP: s.nextVIP, StoreID: s.storeID}
-		header.Successor, header.RetiredAuthorities = s.successor, s.retiredAuthorities
+		header.RetiredAuthorities = s.retiredAuthorities
 		if s.timeline.ID != "" {
 			header.Timeline = &s.timeline
 		}
@@ -204,7 +203,7 @@ func (s *Set) add(r Record) error {
 		s.format, s.history.horizon = r.Header.Format, r.Header.HistoryHorizon
 		s.revision, s.at = r.Header.Revision, r.Header.At
 		s.settings, s.nextVIP, s.storeID = r.Header.Settings, r.Header.NextVIP, r.Header.StoreID
-		s.successor, s.retiredAuthorities = r.Header.Successor, r.Header.RetiredAuthorities
+		s.retiredAuthorities = r.Header.RetiredAuthorities
 		if r.Header.Timeline != nil {
 			s.timeline = *r.Header.Timeline
 		}

@@ -103,7 +103,7 @@ func (s *Set) WithNewStoreID(id string) *Set {
 	tx := begin(s.WithoutPendingRestore(), s.at)
 	next := tx.next
 	next.storeID, next.revision, next.leases = id, s.revision+RevisionGap, newTree[string, intent.Lease](0)
-	next.timeline, next.successor = s.Timeline().Fork(s.revision, id, next.revision, s.Timeline()), ""
+	next.timeline = s.Timeline().Fork(s.revision, id, next.revision, s.Timeline())
 	tx.forgetVersions()
 	return next
 }
@@ -114,7 +114,7 @@ func (s *Set) Restore(backup *Set, at time.Time) (*Set, Result, error) {
 }
 
 // restoreBackup replaces the content of s with that of a backup, and starts a timeline. An earlier state of
-// the store that changes nothing needs none, unless the store is fenced.
+// the store that changes nothing needs none.
 func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 	tx := begin(s, c.At)
 	if err := tx.adoptBackup(backup); err != nil {
@@ -123,7 +123,7 @@ func (s *Set) restoreBackup(backup *Set, c Command) (*Set, Result, error) {
 	tx.retainRoutes(c)
 	r := Result{Revision: tx.next.revision, Changes: tx.changes()}
 	isIncluded := s.Timeline().Includes(timeline.Point{Timeline: backup.Timeline().ID, Revision: backup.revision})
-	if len(r.Changes) == 0 && isIncluded && s.successor == "" {
+	if len(r.Changes) == 0 && isIncluded {
 		tx = begin(s, c.At)
 		tx.next.revision, r.Revision = s.revision, s.revision
 	} else {

@@ -23,7 +23,6 @@ type Set struct {
 	nextVIP  uint32 // offset at which the search for a free address starts
 
 	timeline           timeline.Timeline // zero before the first restore or recovery
-	successor          string            // the timeline that has fenced this one, or ""
 	retiredAuthorities []string          // hashes of the certificates that were removed from the agent authority
 
 	// copying guards the copying of trees, which writes to the original. Sets share

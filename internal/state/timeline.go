@@ -23,7 +23,6 @@ func (tx *txn) forkTimeline(backup *Set, c Command) {
 	own := tx.base.Timeline()
 	sum := sha256.Sum256(fmt.Appendln(nil, own.ID, tx.next.revision, tx.next.at.UnixNano(), c.ID))
 	tx.next.timeline = backup.Timeline().Fork(backup.revision, hex.EncodeToString(sum[:8]), tx.next.revision, own)
-	tx.next.successor = ""
 }
 
 // Accept returns the operation by which an admin accepts the store's timeline for a cluster.
@@ -39,27 +38,6 @@ func (s *Set) AcceptedAt(cluster intent.Path) time.Time {
 		return a.At
 	}
 	return time.Time{}
-}
-
-// fence returns s with a successor, at the same revision. It returns s itself unless the command's
-// timeline replaces that of s: the proposer may have seen s before a restore.
-func (s *Set) fence(c Command) *Set {
-	if c.Successor == nil || s.successor != "" || !c.Successor.Replaces(s.Timeline().ID) {
-		return s
-	}
-	next := *s
-	next.successor, next.staged = c.Successor.ID, &stagedSets{}
-	return &next
-}
-
-// CheckFence returns an [intent.Error] if another store has replaced this one. A fenced store takes no
-// writes and serves no clusters, until a restore or a recovery starts a new timeline.
-func (s *Set) CheckFence() error {
-	if s.successor == "" {
-		return nil
-	}
-	return intent.Errorf(intent.Conflict, "this store is fenced, because a recovered or restored one (timeline %s) has replaced it: "+
-		"use that store, and start these nodes with --join and empty data directories", s.successor)
 }
 
 // forgetVersions marks the acknowledgments as being of unknown versions. The clusters may have

@@ -1,11 +1,8 @@
 package agent
 
 import (
-	"context"
 	"errors"
 	"fmt"
-
-	"google.golang.org/grpc"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/internal/agentpb"
@@ -20,7 +17,6 @@ type heldUpdate struct {
 	reason   timeline.HoldError
 	hold     *agentpb.Hold
 	position timeline.Position
-	signed   *agentpb.SignedCheckpoint
 }
 
 // Error names neither the cluster nor a revision, so that the fleet's status groups like clusters.
@@ -28,15 +24,6 @@ func (h *heldUpdate) Error() string {
 	return fmt.Sprintf("an update is held back, because %s. It would delete %d objects, replace %d and create %d: if that is right, run `meshwright cluster accept` for the cluster",
 		h.reason, h.hold.Deleted, h.hold.Replaced, h.hold.Created)
 }
-
-// replacedHubError says that a hub has the predecessor of a store that the agent has seen.
-type replacedHubError struct {
-	successor *agentpb.SignedCheckpoint // nil if the agent has lost its stored configuration
-}
-
-func (replacedHubError) Error() string { return timeline.ErrReplaced.Error() }
-
-func (replacedHubError) Unwrap() error { return timeline.ErrReplaced }
 
 // isOutdated reports whether a configuration was refused because the agent has had a later one. It
 // then asks another hub.
@@ -61,7 +48,7 @@ func (c *configuration) decide(next *version) error {
 		effect = timeline.Empties
 	}
 	if held != nil && held.position.Timeline.Replaces(offered.Timeline.ID) {
-		return replacedHubError{held.signed}
+		return timeline.ErrReplaced
 	}
 	next.position = have.MoveTo(offered)
 	if held != nil && held.position.Timeline.ID == offered.Timeline.ID && held.position.At.Before(have.At) {
@@ -70,12 +57,10 @@ func (c *configuration) decide(next *version) error {
 	err := timeline.Decide(have, offered, effect)
 	reason, isHold := errors.AsType[timeline.HoldError](err)
 	switch {
-	case errors.Is(err, timeline.ErrReplaced):
-		return replacedHubError{old.signed}
 	case isHold && c.cluster == c.identity.current.Load().cluster:
 		hold := describeHold(old.snap, next.snap)
 		hold.Timeline = offered.Timeline.ID
-		return &heldUpdate{reason: reason, hold: hold, position: offered, signed: next.signed}
+		return &heldUpdate{reason: reason, hold: hold, position: offered}
 	case err != nil && !isHold: // the agent of another cluster holds by itself: only it knows what that cluster has
 		return err
 	}
@@ -138,12 +123,4 @@ func (c *configuration) hold() *agentpb.Hold {
 		return nil
 	}
 	return c.held.hold
-}
-
-// fence shows the current hub a checkpoint of its store's successor.
-func (u *upstream) fence(ctx context.Context, successor *agentpb.SignedCheckpoint) error {
-	return u.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
-		_, err := agentpb.NewReportsClient(conn).Fence(ctx, successor)
-		return err
-	})
 }

@@ -12,14 +12,11 @@ import (
 	discovery "github.com/envoyproxy/go-control-plane/envoy/service/discovery/v3"
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus/testutil"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/meshwright/meshwright/api/intent"
 	"github.com/meshwright/meshwright/api/response"
 	"github.com/meshwright/meshwright/internal/access"
-	"github.com/meshwright/meshwright/internal/agentpb"
 	"github.com/meshwright/meshwright/internal/fleettest"
 	"github.com/meshwright/meshwright/internal/testing/testfile"
 	"github.com/meshwright/meshwright/internal/testing/wait"
@@ -206,6 +203,9 @@ func TestOlderBackup(t *testing.T) {
 	}
 	revokeAndRestore()
 	wait.True(t, "the hub knows of the hold", isRejected)
+	if h.server.HasSuccessor() {
+		t.Error("the hub mistakes a held update for the report of a successor")
+	}
 	var got *intent.Hold
 	wait.True(t, "the agent reports the hold", func() bool {
 		for _, a := range h.tracker.TakeAcknowledgments() {
@@ -315,23 +315,18 @@ func TestHoldBehindAgent(t *testing.T) {
 }
 
 // TestPredecessorReturns recovers a store, and lets the old one return. An agent that has seen the
-// successor, directly or behind another agent, fences it. One that has not then finds the successor.
+// successor refuses the old hub, and tells it why. Other agents stay with the old hub until it stops.
 func TestPredecessorReturns(t *testing.T) {
-	for _, name := range []string{"applied", "held", "behind an agent"} {
+	for _, name := range []string{"applied", "held"} {
 		t.Run(name, func(t *testing.T) {
 			old := newFleet(t, fleettest.Fleet(t, 2))
-			old.store.MustApply(t, regionRole(t, 1))
 			next := old.withStore(old.store.Recovered())
 			if name == "held" {
 				putRoutes(t, old, "lost", 1, 1)
 			}
 			nextHub, oldHub := next.startHub(""), old.startHub("")
 			nextHub.stop()
-			first := oldHub
-			if name == "behind an agent" {
-				first = &hub{addr: old.startInSync(old.region([]int{1}, oldHub), oldHub).XDSTLSAddr().String()}
-			}
-			c := old.config(fleettest.ClusterPath(1), first)
+			c := old.config(fleettest.ClusterPath(1), oldHub)
 			r := old.startInSync(c, oldHub)
 			before := servedVersions(r)
 			mustStop(t, r)
@@ -339,63 +334,27 @@ func TestPredecessorReturns(t *testing.T) {
 
 			// The agent reaches the successor, and then the old store at the same address.
 			nextHub = next.startHub(nextHub.addr)
-			moving := next.startHub("")
+			moving, refused := next.startHub(""), oldHub
 			if c.Hubs = []string{moving.addr}; name == "held" {
 				r = startAgent(t, c)
 				next.waitHeld(r, timeline.ErrLostWrites, before)
 				putRoutes(t, old, "late", 2, 2)
 				moving.stop()
-				old.startHub(moving.addr)
+				refused = old.startHub(moving.addr)
 			} else {
 				r = startAgent(t, c)
 				next.waitOnTimeline(r, nextHub)
 				mustStop(t, r)
 				putRoutes(t, old, "late", 2, 2)
-				c.Hubs = []string{first.addr}
+				c.Hubs = []string{oldHub.addr}
 				r = startAgent(t, c)
 			}
-			wait.True(t, "the old store is fenced", func() bool { return old.store.Set().CheckFence() != nil })
+			wait.True(t, "the old hub knows of its successor", refused.server.HasSuccessor)
 			if servedVersions(r) != before {
 				t.Error("the agent has applied a write of the old store")
 			}
-			if err := old.store.Apply(route(t, 3, "fenced")); !errors.As(err, new(*intent.Error)) {
-				t.Errorf("a write to the old store: %v", err)
-			}
+			oldHub.stop()
 			next.waitOnTimeline(unaware, nextHub)
 		})
-	}
-}
-
-// TestForgedSuccessor checks that an agent can't fence a store with a checkpoint of its own making,
-// nor with a real one.
-func TestForgedSuccessor(t *testing.T) {
-	f := newFleet(t, fleettest.Fleet(t, 2))
-	_, r := f.startHubAndAgent()
-	current := ownConfiguration(r).latest()
-	described := proto.CloneOf(current.checkpoint)
-	described.Timeline = &agentpb.Timeline{Id: "forged", Ancestors: []*agentpb.Timeline_Ancestor{{Id: described.Timeline.Id}}}
-	text, err := proto.Marshal(described)
-	if err != nil {
-		t.Fatal(err)
-	}
-	signature, err := access.Sign(r.identity.current.Load().key, access.CheckpointSignature, text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	forged := r.upstream.fence(t.Context(), &agentpb.SignedCheckpoint{Checkpoint: text, Signature: signature})
-	if err := errors.Join(r.upstream.fence(t.Context(), current.signed), f.store.Set().CheckFence()); err != nil || status.Code(forged) != codes.FailedPrecondition {
-		t.Errorf("the forged checkpoint: %v; the real one and the store: %v", forged, err)
-	}
-}
-
-// TestRevokedAgentCantFence lets an agent show the real checkpoint of a successor, after its certificate was revoked.
-func TestRevokedAgentCantFence(t *testing.T) {
-	old := newFleet(t, fleettest.Fleet(t, 2))
-	_, stolen := old.startHubAndAgent()
-	_, other := old.withStore(old.store.Recovered()).startHubAndAgent()
-	old.store.MustApply(t, old.store.Set().PutAgent(stolen.identity.current.Load().cluster, intent.AgentSpec{CertificatesValidFrom: time.Now().Add(time.Hour)}))
-	refusal := stolen.upstream.fence(t.Context(), ownConfiguration(other).latest().signed)
-	if err := old.store.Set().CheckFence(); err != nil || status.Code(refusal) != codes.Unauthenticated {
-		t.Errorf("the answer: %v; the store: %v", refusal, err)
 	}
 }

@@ -45,7 +45,6 @@ func (d *downstream) listen(store *servedClusters) error {
 	}
 	c.AgentAuthority, c.CredentialTime = d.authority, d.agent.clock.now
 	c.ForwardReport, c.WithholdsSecrets = d.report, true
-	c.Fence = d.agent.upstream.fence
 	c.RegisterServices = func(services grpc.ServiceRegistrar) {
 		agentpb.RegisterEnrollmentServer(services, d)
 		agentpb.RegisterReportsServer(services, d.server)

@@ -73,6 +73,7 @@ func putAuthority(t testing.TB, authority *access.Authority) intent.Op {
 // hub is a running xDS server.
 type hub struct {
 	addr      string
+	server    *server.Server
 	snapshots *snapshot.Cache
 	tracker   *clusters.Tracker
 	isCutOff  atomic.Bool // from the other hubs
@@ -94,7 +95,6 @@ func (f *fleet) startHub(addr string) *hub {
 	c.Checkpoints = &checkpoint.Issuer{Store: f.store, Authorities: &access.AuthorityCache{}, Now: time.Now}
 	c.TLSAddr, c.ShutdownTimeout = addr, 0
 	authorities := &access.AuthorityCache{}
-	c.Fence = (&checkpoint.Fencer{Store: f.store, Authorities: authorities}).Fence
 	c.AgentAuthority = func() *access.Authority {
 		if current, err := authorities.Authority(f.store.Set()); err == nil && current != nil {
 			return current
@@ -133,7 +133,7 @@ func (f *fleet) startHub(addr string) *hub {
 	if err := xds.Listen(); err != nil {
 		f.t.Fatal(err)
 	}
-	h.addr = xds.TLSAddr().String()
+	h.server, h.addr = xds, xds.TLSAddr().String()
 	h.stop = background.Run(f.t, h.snapshots.Run, xds.Run)
 	return h
 }

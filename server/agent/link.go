@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/meshwright/meshwright/internal/timeline"
 	"github.com/meshwright/meshwright/snapshot/checkpoint"
 )
 
@@ -43,11 +44,6 @@ func (l *link) run(ctx context.Context) error {
 			return nil //nolint:nilerr // The agent was asked to stop.
 		}
 		l.status.disconnected(err)
-		if replaced, is := errors.AsType[replacedHubError](err); is && replaced.successor != nil {
-			if err := l.upstream.fence(ctx, replaced.successor); err != nil {
-				l.log.Warn("a hub of a replaced store could not be fenced", "error", reasonOf(err))
-			}
-		}
 		if !needsUpdateAgain(err) || isOutdated(err) { // else the hub has not failed
 			l.upstream.abandon(conn)
 		}
@@ -106,6 +102,11 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 		}
 		answer := &discovery.DeltaDiscoveryRequest{TypeUrl: response.TypeUrl, ResponseNonce: response.Nonce}
 		refusal := l.configuration.apply(response, updates)
+		if errors.Is(refusal, timeline.ErrReplaced) {
+			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.Aborted), Message: refusal.Error()}
+			sendLast(stream, answer)
+			return wasServed, refusal
+		}
 		if refusal != nil {
 			answer.ErrorDetail = &rpcstatus.Status{Code: int32(codes.FailedPrecondition), Message: refusal.Error()}
 		}
@@ -124,6 +125,14 @@ func (l *link) follow(ctx context.Context, conn *grpc.ClientConn) (wasServed boo
 			wasServed = true
 		}
 	}
+}
+
+// sendLast sends a request, and waits until the hub ends the stream. Canceling the stream earlier could
+// discard the request. Errors are ignored, because the agent leaves this hub in any case.
+func sendLast(stream discovery.AggregatedDiscoveryService_DeltaAggregatedResourcesClient, request *discovery.DeltaDiscoveryRequest) {
+	_ = stream.Send(request)
+	_ = stream.CloseSend()
+	_, _ = stream.Recv()
 }
 
 // sendLists tells the hub which resources the agent has of some types.

@@ -48,9 +48,6 @@ func (s *Server) authority(set *state.Set) (*access.Authority, error) {
 // issue issues a certificate for an agent, as of a Set.
 func (s *Server) issue(set *state.Set, a *applicant) (*agentpb.Credentials, error) {
 	cluster, key := a.cluster, a.key
-	if err := set.CheckFence(); err != nil { // the successor may have revoked the agent
-		return nil, err
-	}
 	if err := checkQuarantine(set, cluster); err != nil {
 		return nil, err
 	}

@@ -25,7 +25,6 @@ func (n *Node) newEnrollment(context.Context) error {
 // serveAgents makes the xDS server a hub.
 func (n *Node) serveAgents(c *server.Config) {
 	c.Checkpoints = &checkpoint.Issuer{Store: n.store, Authorities: &n.authorities, Now: time.Now}
-	c.Fence = (&checkpoint.Fencer{Store: n.store, Authorities: &n.authorities}).Fence
 	c.AgentAuthority, c.Degraded = n.agentAuthority, n.store.Degraded
 	c.RegisterServices = func(r grpc.ServiceRegistrar) {
 		agentpb.RegisterEnrollmentServer(r, n.enrollment)

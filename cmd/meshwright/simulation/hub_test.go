@@ -65,7 +65,7 @@ func (h *hub) start() {
 	var err error
 	h.node, err = node.Start(context.Background(), h.config)
 	must(err)
-	// Nobody sends requests to a lost hub, which may be fenced.
+	// Nobody sends requests to a lost hub.
 	for start := time.Now(); h == h.world.hub() && !h.isReady(); time.Sleep(60 * time.Millisecond) {
 		if time.Since(start) > patience {
 			failf("%s does not become ready", h.name)

@@ -45,7 +45,7 @@ var outcomes = []string{
 	"the guard asks for a confirmation",
 }
 
-// TestSimulation checks random histories. They share one bubble, and a process can have no second one:
+// TestSimulation checks a restore drill and random histories. They share one bubble, and a process can have no second one:
 // the compressors are global, and their channels belong to the bubble that has made them.
 func TestSimulation(t *testing.T) {
 	s := &setup{logOutput: io.Discard, counts: map[string]int{}}
@@ -54,6 +54,10 @@ func TestSimulation(t *testing.T) {
 		s.logOutput = t.Output()
 	}
 	synctest.Test(t, func(t *testing.T) {
+		drill := &setup{certFile: s.certFile, keyFile: s.keyFile, logOutput: io.Discard, counts: map[string]int{}}
+		if failed, story := drill.inNewWorld(1, (*world).drill); failed != "" {
+			t.Errorf("the restore drill fails:\n%s", story)
+		}
 		for i, seed := range seeds.New(*histories) {
 			random := mathrand.New(mathrand.NewPCG(seed, 0))
 			steps := make([]uint64, stepsPerHistory)
@@ -73,6 +77,16 @@ func TestSimulation(t *testing.T) {
 
 // run runs a history. Each step has a seed of its own, so that others can be left out.
 func (s *setup) run(seed uint64, steps []uint64) (failed failure, story string) {
+	return s.inNewWorld(seed, func(w *world) {
+		for _, step := range steps {
+			w.random = mathrand.New(mathrand.NewPCG(step, 0))
+			w.step()
+		}
+	})
+}
+
+// inNewWorld founds a world, lets a history happen, and checks that the world heals.
+func (s *setup) inNewWorld(seed uint64, history func(*world)) (failed failure, story string) {
 	w := &world{setup: s, random: mathrand.New(mathrand.NewPCG(seed, 1)), start: time.Now(), links: memorynetwork.New(seed, 2*time.Millisecond)}
 	failed = catch(func() {
 		if info, err := os.Stat("/dev/shm"); err == nil && info.IsDir() { // where a sync takes no time
@@ -85,10 +99,7 @@ func (s *setup) run(seed uint64, steps []uint64) (failed failure, story string) 
 	}
 	failed = catch(func() {
 		w.found()
-		for _, step := range steps {
-			w.random = mathrand.New(mathrand.NewPCG(step, 0))
-			w.step()
-		}
+		history(w)
 		w.heal()
 	})
 	failed = cmp.Or(failed, w.close())

@@ -45,6 +45,14 @@ groups:
           summary: "The nodes belong to different stores."
           description: "Callers and clusters get different data, depending on the node that they reach."
           runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#another-store-answers
+      - alert: MeshwrightStoreReplaced
+        expr: max without (instance, pod) (meshwright_xds_successor_reported) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "An agent reports that a restored or recovered store has replaced this store."
+          description: "Writes to this store may not reach all clusters. The node's log names the agent."
+          runbook_url: https://github.com/meshwright/meshwright/blob/main/docs/tasks/troubleshooting.md#the-store-may-have-been-replaced
       - alert: MeshwrightClockWrong
         expr: abs(meshwright_raftstore_clock_offset_seconds) > 1
         for: 2m
